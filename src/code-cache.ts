@@ -1,7 +1,7 @@
 /**
- * V8's code cache: compiled code for a faster start, stored in the user's cache folder. Only the build of Node.js that
- * wrote a cache may read it, since V8 crashes on the cache of another release. V8 itself does not detect this, since it
- * compares version numbers that are the same in all releases of Node 20.
+ * Speeds up the start with V8's code cache, which we store in the user's cache folder. Each build of Node.js needs a
+ * separate cache, since V8 crashes on a cache from another release. V8's own check misses the mismatch: it compares
+ * version numbers that are identical across all Node 20 releases.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,25 +15,25 @@ import { Script } from 'node:vm';
 const cacheFilesMax = 12;
 
 /**
- * The program saves the cache after this time. By then V8 has compiled all the start-up code, and has not dropped any
- * of this code yet.
+ * We save the code cache this long after the start: late enough for V8 to have compiled the start-up code, but before
+ * V8 discards any compiled code.
  */
 const cacheSaveDelayMs = 10_000;
 /**
- * A new cache replaces the stored one only if it is larger by this factor. A clearly larger cache covers code that the
- * stored one lacks, probably because a simpler command wrote the stored one.
+ * A new code cache replaces the stored cache only if it is larger by this factor. Such growth means that the stored
+ * cache lacks code, probably because it comes from a simpler command.
  */
 const worthwhileGrowth = 1.1;
 
 /**
- * Runs a bundle that is stored next to this file. The name of the bundle must change with its content, since V8
- * compares only the length of the code before it accepts a cache.
+ * Runs the bundle `name` from this folder, using V8's code cache. The name must change whenever the content does.
+ * Otherwise V8 could accept a stale cache, since V8 checks only the length of the source.
  */
 export function runCached(name: string): void {
   const file = join(__dirname, name);
   const cacheFile = cacheFileOf(`${name}-${startKind(process.argv.slice(2))}`);
   const cachedData = cacheFile === null ? undefined : readIfExists(cacheFile);
-  // The bundle is pure ASCII. Decoding it as UTF-8 would take 10 ms longer.
+  // The bundle is pure ASCII, so we can read it as latin1, which is 10 ms faster than UTF-8.
   const source = readFileSync(file, 'latin1');
   const script = new Script(source, { filename: file, ...(cachedData && { cachedData }) });
   const storedBytes = script.cachedDataRejected === false ? (cachedData?.length ?? 0) : 0;
@@ -42,8 +42,8 @@ export function runCached(name: string): void {
 }
 
 /**
- * Chooses one of several caches by the command line, since a cache holds only the code that was executed. For example,
- * the cache of `--help` lacks the code of the home screen, which would then take almost twice as long to appear.
+ * Chooses the code cache for this command line. Different commands need different caches, since a cache holds only code
+ * that has run. For example, with the cache from `--help`, the home screen would take almost twice as long to appear.
  */
 function startKind(words: readonly string[]): string {
   if (words.length === 0) return 'bare';
@@ -51,15 +51,17 @@ function startKind(words: readonly string[]): string {
 }
 
 /**
- * Saves the cache after `cacheSaveDelayMs`, if it is clearly larger than the stored one. On an earlier exit, the cache
- * is saved only if none is stored yet: creating a cache just to compare sizes would delay the exit by 40 ms.
+ * After `cacheSaveDelayMs`, saves the code cache if it is clearly larger than the stored cache. If the program exits
+ * sooner, we save only when there is no stored cache: creating a cache just to compare sizes would delay the exit by 40
+ * ms.
  */
 function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: number): void {
   const writtenBefore = fileModifiedAtMs(cacheFile);
   const save = (): void => {
     clearTimeout(timer);
     process.off('exit', saveFirst);
-    // All workers of a cluster reach this line at the same time, but only one needs to write the file.
+    // Skip if another process has written the cache since we started. All workers of a cluster get here at about the
+    // same time.
     if (fileModifiedAtMs(cacheFile) !== writtenBefore) return;
     const cache = script.createCachedData();
     if (cache.length > storedBytes * worthwhileGrowth) saveCache(cacheFile, cache);
@@ -74,20 +76,20 @@ function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: n
 const fileModifiedAtMs = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.mtimeMs;
 
 /**
- * Returns the path of the cache. The cache contains code, so its folder must not be writable by other users. Returns
- * null if there is no safe folder.
+ * Returns the path of the cache file, or null if there is no safe folder. The cache is executable code, so a folder is
+ * safe only if we alone can write to it.
  */
 function cacheFileOf(name: string): string | null {
   try {
     const caches = userCacheFolder();
     const folder = join(caches, 'paxos-tui');
-    // The folders are created one by one. Node's recursive mkdir never ends on file systems that answer ENOENT, such as
-    // /proc and autofs.
+    // Create the folders one by one. Node's recursive mkdir loops forever on file systems where mkdir fails with
+    // ENOENT, such as /proc and autofs.
     for (const missing of [caches, folder].filter((each) => !existsSync(each))) mkdirSync(missing, { mode: 0o700 });
     const { uid, mode } = statSync(folder);
     if (uid !== process.getuid?.() || (mode & 0o022) !== 0) return null;
-    // The executable's size and modification time are part of the name, since distributions build the same version of
-    // Node.js with different patches.
+    // The version alone does not identify a build of Node.js, since distributions apply different patches. So the file
+    // name also includes the executable's size and modification time.
     const { size, mtimeMs } = statSync(process.execPath);
     const node = [process.version, process.platform, process.arch, size, Math.floor(mtimeMs)].join('-');
     return join(folder, `${name}-${node}`);
@@ -100,8 +102,8 @@ function userCacheFolder(): string {
   const given = process.env.XDG_CACHE_HOME ?? '';
   if (given.startsWith('/')) return given;
   const home = process.env.HOME ?? '';
-  // Under sudo, the home folder may belong to another user. If root created the cache folder there, the home folder's
-  // owner could not write to it.
+  // Under sudo, $HOME may belong to another user. We must not create the cache folder there: root would own the folder,
+  // and that user could not write to it.
   if (statSync(home).uid !== process.getuid?.()) throw new Error(`${home} belongs to another user`);
   return join(home, process.platform === 'darwin' ? 'Library/Caches' : '.cache');
 }
@@ -115,7 +117,7 @@ function readIfExists(file: string): Buffer | undefined {
 }
 
 /**
- * Saves the cache. The file is written and synced before it gets its name. Otherwise a power failure could leave an
+ * Saves the cache atomically: write a temporary file, fsync, rename. Otherwise a power failure could leave an
  * incomplete cache, which would crash V8.
  */
 function saveCache(file: string, cache: Buffer): void {

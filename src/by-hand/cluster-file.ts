@@ -37,7 +37,7 @@ export type StandaloneClusterOptions = {
 
 type StandaloneClusterResult =
   | { readonly ok: true; readonly cluster: StandaloneCluster }
-  /** The reason has one sentence for each mistake, and says where in the file the mistake is. */
+  /** `reason` has one sentence for each mistake in the file, with the location of the mistake. */
   | { readonly ok: false; readonly reason: string };
 
 export async function loadStandaloneCluster(

@@ -1,7 +1,9 @@
 /**
- * Connects a node that was started by hand to a dashboard. The node first reports its current state, as if it had just
- * started, and then each step. The dashboard may change the faults and the pace, pass operations to a client, and end
- * the node. Only the user at the node's terminal can start it again.
+ * Connects a hand-started node to a dashboard. The node first reports its current state, in the form of a `boot`
+ * record, and then reports each step.
+ *
+ * The dashboard can inject faults, change the speed, pass operations to a client, and stop the node. A restart is
+ * possible only from the node's own terminal.
  */
 import type { FaultRule } from '../faults/settings.js';
 import type { Input } from '../paxos/effect.js';
@@ -43,20 +45,20 @@ export class DashboardReporting {
   readonly initialDashboardSearch: Promise<void>;
   readonly #link: DashboardLink;
   /**
-   * Whether the node has started. Before the start, a dashboard needs no state dump: the node's first trace record will
-   * contain the state.
+   * Whether the node has started. A dashboard that connects before the start needs no state dump, since the node's
+   * first trace record will contain the state.
    */
   #hasStarted = false;
   /** Fake `boot` inputs that only carry the node's state to a dashboard. The node never processes them. */
   readonly #stateDumps = new WeakSet<Input>();
   /**
-   * The state dump that has not been sent to the current dashboard yet, or null. The dashboard needs the node's state
-   * first, so no step is reported until the dump has gone out.
+   * The state dump that is waiting to be sent to the dashboard, or null. Steps are reported only after this dump, since
+   * the dashboard needs the node's state first.
    */
   #pendingStateDump: Input | null = null;
   #isReporting = false;
   #hasLoad = false;
-  /** The time on this machine's clock at which the run began. Records contain the time since then (`atMs`). */
+  /** The zero point for the timestamps (`atMs`) in trace records, on this machine's monotonic clock. */
   #zeroMs = machineClockMs();
 
   constructor(private readonly options: DashboardReportingOptions) {
@@ -156,8 +158,8 @@ export class DashboardReporting {
   }
 
   /**
-   * Clears the dashboard's faults and load, and returns to full speed. Without a dashboard, the user could not undo
-   * these settings.
+   * Undoes the dashboard's settings: injected faults, generated load and slow motion. Once the dashboard is gone, the
+   * user has no other way to undo them.
    */
   #handleDisconnected(): void {
     const { worker, onWatchedChange } = this.options;
@@ -198,10 +200,7 @@ export type DashboardLinkOptions = {
   readonly remoteDashboards?: RemoteDashboards | undefined;
 };
 
-/**
- * Time between two searches. A part of it is random, so that nodes that started together do not all search at the same
- * moment.
- */
+/** Time between two searches for a dashboard. The jitter spreads out the searches of nodes that started together. */
 const searchIntervalMinMs = 800;
 const searchIntervalJitterMs = 400;
 /** Time limit for a starting node's first search for a dashboard. */
@@ -220,8 +219,8 @@ export class DashboardLink {
   /** The records for the hub; null until a hub has accepted this node. */
   #outbox: RecordOutbox | null = null;
   /**
-   * Discovery files that we read and could not use. Maps each path to the `discoveryFileStamp` that the file had then.
-   * We skip the file until its stamp changes, which happens on every write.
+   * Caches the discovery files that turned out to be unusable, so that we do not read them again. Maps each path to its
+   * `discoveryFileStamp`. Any write changes the stamp, and the file is then retried.
    */
   readonly #rejectedFiles = new Map<string, string>();
   #timer: NodeJS.Timeout | null = null;

@@ -27,8 +27,8 @@ function appFilePrefix({ ports, hosts = null }: ReplicaAddresses): string {
 const isStaleAppFile = (name: string, stem: string): boolean => !isProcessAlive(Number(name.slice(stem.length)));
 
 /**
- * Writes the app file of a running replica, and returns a function that removes the file. A replica runs even if the
- * file cannot be written.
+ * Writes the name of this replica's app to a file, where clients and dashboards can look it up. Returns a function that
+ * removes the file. A failed write is ignored.
  */
 export function recordRunningApp(places: ReplicaAddresses, app: AppName): () => void {
   try {

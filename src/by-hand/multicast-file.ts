@@ -41,7 +41,7 @@ type PaxosConfLoadResult =
 
 const loopbackAddress = '127.0.0.1';
 
-/** Number of nodes that the scripts of the course start. Users may start more or fewer. */
+/** Number of nodes that the university course's scripts start for each role. Users may start more or fewer. */
 const defaultNodeCounts = { clients: 2, proposers: 2, learners: 2 };
 
 /** Settings of the broadcast's log. The snapshot interval is so long that no snapshot is ever taken. */

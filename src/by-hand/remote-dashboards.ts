@@ -69,8 +69,8 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
 }
 
 /**
- * Interval at which a starting dashboard asks the replicas whether another dashboard is running. The query is repeated
- * because a replica forwards dashboard notices only to addresses that it has recently heard from.
+ * A new dashboard checks for an existing dashboard by pinging the replicas at this interval. It keeps pinging because a
+ * replica forwards a dashboard's announcements only to addresses that were recently in contact.
  */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;
@@ -104,7 +104,8 @@ export async function findWatchingDashboard(
   return notice;
 }
 
-// Remembers the dashboard to which a node reports. A replica also forwards the notices of the dashboard to clients.
+// Tracks which dashboard this node reports to, based on the announcements that dashboards send. A replica also forwards
+// these announcements to its clients.
 
 export class RemoteDashboards {
   /** TLS options for connections to the dashboard. */

@@ -1,6 +1,6 @@
 /**
- * A node of an atomic broadcast that a user starts by hand: one role in one process, without a supervisor. The node
- * stores nothing, so each start counts as a new node, with a new disk id.
+ * Runs one hand-started node of an atomic broadcast: one role in one process, without a supervisor. The node keeps
+ * nothing on disk. So after a restart it gets a new disk id and counts as a new node.
  */
 import { createHash } from 'node:crypto';
 import { groupNames, groupOf, type MulticastSettings } from '../paxos/groups.js';
@@ -14,9 +14,9 @@ import type { Worker } from '../node/worker.js';
 
 export type BroadcastNodeOptions = StandaloneOptions & {
   readonly configuration: ClusterLayout & { readonly multicast: MulticastSettings };
-  /** The id of the run: 16 hexadecimal digits, the same for all of its nodes. */
+  /** The cluster id: 16 hexadecimal digits, the same on every node. */
   readonly cluster: string;
-  /** Returns false to drop datagrams, as if the socket were full. */
+  /** Backpressure: while this returns false, incoming datagrams are dropped, as if the socket's buffer were full. */
   readonly acceptsDatagrams: () => boolean;
 };
 
@@ -39,8 +39,8 @@ export function clusterIdOfGroups({ groups }: MulticastSettings): string {
 }
 
 /**
- * Derives a cluster id from the name of a run. Normally the id comes from the multicast groups. But a relay gives each
- * node different groups, so nodes that use a relay need this function.
+ * Derives a cluster id from a name, for nodes whose datagrams go through the relay process (course/relay-main.ts). Each
+ * of these nodes has its own multicast addresses, so `clusterIdOfGroups` would give each node a different id.
  */
 export const clusterIdOfName = (name: string): string => shortDigest(`run ${name}`);
 

@@ -122,7 +122,7 @@ export class StandaloneNodes implements RequestReceivers {
     for (const node of this.#named) this.#record(node, 1, { type: 'not-reporting', how: 'not yet' });
   }
 
-  /** Returns the configuration. Nodes that report to this dashboard are added if the configuration lacks them. */
+  /** Returns the configuration, extended by any connected nodes that the configuration file does not list. */
   get configuration(): ClusterLayout {
     const others = [...this.#reportingNodes.keys()].filter((node) => !this.#named.includes(node)).sort((a, b) => a - b);
     const withClients = (): ClusterLayout => ({ ...this.#configuration, clients: others });

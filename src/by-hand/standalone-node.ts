@@ -68,8 +68,8 @@ export type StandaloneNode = {
 };
 
 /**
- * Number of client addresses that a replica remembers. Beyond this number the oldest address is dropped. The replica
- * learns the address again from the client's next datagram.
+ * Maximum number of client addresses that a replica caches. The oldest address is evicted first, and is learned again
+ * from that client's next datagram.
  */
 const clientAddressesMax = 512;
 
@@ -132,8 +132,8 @@ export async function startStandaloneNode(start: StandaloneNodeOptions): Promise
     onPeersChanged: (known) => worker?.handleFrame({ type: 'peers', peers: known, decree: firstDecree, seated: true }),
     send: (bytes, port) => post(bytes, port),
   });
-  // The port is opened before the disk, since it works as a lock: a second process for this replica cannot open the
-  // port, and so never uses the disk.
+  // The port doubles as a lock on the disk, so we bind the port first. A second process for the same replica then fails
+  // before it touches the disk.
   const onDatagram = (arrival: ReceivedDatagram): void => {
     if (arrival.refusal === undefined) peers.learnAddress(arrival);
     worker?.receive(arrival);
@@ -148,7 +148,8 @@ export async function startStandaloneNode(start: StandaloneNodeOptions): Promise
     (await openUdpSocket({ port: ownPortOf(start), isPortRequired: true, onDatagram }));
   post = udp.send;
   const node = createNodeWorker(start, cluster, udp, remoteDashboards);
-  // Waits until the first search for a dashboard is over. An open dashboard then gets this node's start record.
+  // Waits for the first dashboard search to finish, so that an already open dashboard receives this node's start
+  // record.
   await node.watched.initialDashboardSearch;
   node.watched.markStarted();
   worker = node.worker;
@@ -220,9 +221,9 @@ async function openHostSocket(
 }
 
 /**
- * Returns advice for a user who starts a replica here although the configuration file puts it on another host. Usually
- * the user has copied that host's command line, so the advice suggests this host's own replica id. Returns null if
- * the file does not list this host.
+ * Suggests the right `--id` to a user who starts a replica on the wrong host, usually after copying another host's
+ * command line. The right id is the one that the configuration file gives to this host. Returns null if the file does
+ * not list this host.
  */
 function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string | null {
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
@@ -321,23 +322,24 @@ function createPeerTracker(
     known,
     /** Learns the sender's address from a datagram, if the node will accept the datagram. */
     learnAddress({ bytes, sender, peerIndex }: ReceivedDatagram): void {
-      // A client only needs to learn that a replica has moved, and only datagrams with a `peerIndex` can show that.
+      // A client tracks only the address changes of replicas. Such a change is trusted only if the datagram is
+      // authenticated, that is, has a `peerIndex`.
       if (!replicas.has(node) && peerIndex === undefined) return;
       const decoded = decodeHeader(bytes);
       if (!decoded.ok) return;
       const { from, to, ...header } = decoded.header;
       const port = peerIndex ?? sender.port;
       if (header.cluster !== cluster || header.configurationDigest !== configurationDigest) {
-        // The sender has another configuration, so its datagram is refused. If it is a client, a replica still replies
-        // with a greeting. From the greeting, the client sees that the configurations differ, and can tell its user.
-        // Without a reply, the client would wait forever.
+        // The sender's configuration differs from ours, so the datagram is refused. A replica still sends a greeting
+        // back to a client, so that the client can detect the mismatch and tell its user. Otherwise the client would
+        // wait forever.
         if (replicas.has(node) && from >= firstClientId) send(greetingTo(from), port);
         return;
       }
       if (to !== node) return;
       if (replicas.has(from)) {
-        // Only a datagram authenticated with the cluster's key has a `peerIndex`. If one comes from a new address, the
-        // replica has moved there, whatever the configuration file says.
+        // Updates the address of a replica that has moved, overriding the configuration file. We trust the new address
+        // only if the datagram was authenticated with the cluster's key, that is, has a `peerIndex`.
         if (peerIndex === undefined || replicas.get(from)?.port === port) return;
         moves.recordAddress(from, `${sender.address}:${sender.port}`);
         replicas.set(from, peerOf(from, port));
@@ -405,12 +407,12 @@ function readStartCount(path: string): number {
   }
 }
 
-// Duplicate-id check: detects that the same replica id runs on two hosts. Each of the two processes would miss some of
-// the replica's messages.
+// Duplicate-id check: detects two hosts running the same replica id. Each of the two processes would miss some of the
+// replica's messages.
 //
-// For example, the configuration file puts replica 1 on host A, but the user starts it on host B. Before it begins, the
-// new process asks host A whether replica 1 already runs there. A cluster on one host needs no check, since a second
-// process cannot bind the replica's port.
+// For example, the configuration file puts replica 1 on host A, but the user starts replica 1 on host B. The new
+// process first asks host A whether replica 1 is already running there. A cluster on one host needs no check, since a
+// second process cannot bind the replica's port.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
 type DuplicateIdMessage = {

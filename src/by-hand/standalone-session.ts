@@ -1,6 +1,6 @@
 /**
- * A session on a cluster whose nodes were started in terminals. The nodes find the session's hub through a discovery
- * file in the user's runtime folder. The nodes continue when the session ends.
+ * A dashboard session that attaches to a cluster of hand-started nodes. The nodes find the session's WebSocket server
+ * (the hub) through a discovery file in the user's runtime folder. The nodes keep running after the session ends.
  */
 import type { PaceName } from '../faults/pace.js';
 import type { NodeId } from '../paxos/ballot.js';
@@ -62,8 +62,8 @@ export type StandaloneSessionResult =
   | { readonly ok: false; readonly reason: string };
 
 /**
- * Starts a session. `unresponsivePid` is the process id of a dashboard that does not answer. The discovery file of that
- * dashboard is replaced.
+ * Starts a dashboard session. To take over from a hung dashboard, pass its process id as `unresponsivePid`. The new
+ * session then replaces the hung dashboard's discovery file.
  */
 export async function startStandaloneSession(
   preset: Preset,
@@ -159,8 +159,8 @@ class StandaloneClusterSession implements StandaloneSession {
       note(`refused a connection from ${address}: it does not have the cluster's key`);
     const remoteListener = await openRemoteListener({ hub, cluster, key, port, onUnauthenticated });
     this.teardown.add(() => remoteListener.close());
-    // The notice includes our clock only on Linux. Elsewhere, the name that identifies a clock is the same on every
-    // host, so a remote node could mistake our clock for its own.
+    // We announce our clock's id only on Linux, where the id is unique to the machine. On other systems every host
+    // computes the same id, so a remote node could wrongly conclude that it shares our clock.
     const notice = { cluster, port: remoteListener.port, startedAtMs, ...(process.platform === 'linux' ? clock : {}) };
     const announcement = await remoteAccess.announce(notice, note);
     this.teardown.add(() => announcement.close());
@@ -212,8 +212,8 @@ class StandaloneClusterSession implements StandaloneSession {
   }
 }
 
-// The discovery file, through which nodes that were started by hand find this hub. It is created atomically, so that
-// only one dashboard can own it. The file of a dashboard that was killed is replaced.
+// The discovery file tells hand-started nodes where to connect to this dashboard. The file is created atomically, so
+// only one dashboard can own it. A stale file, left by a killed dashboard, is replaced.
 
 export type OwnDiscoveryFile = {
   /** Stores the number of starts of a node, so that its next start can read it. */

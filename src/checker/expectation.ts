@@ -1,4 +1,7 @@
-/** Decides whether the expectation of a preset holds. The exit code and the screen show the result. */
+/**
+ * Decides whether a run had the outcome that its preset expects, such as "every request is answered". The result is
+ * shown on screen and affects the exit code.
+ */
 import { HostedAnswerTracker } from './hosted/answered.js';
 import { type Protocol, protocolOf } from '../paxos/configuration.js';
 import type { TraceRecord, ActivityCountsRecord, ProtocolEventsRecord, StepRecord } from '../schema/trace.js';
@@ -72,8 +75,8 @@ export function createExpectation(): ExpectationFold {
 export const noReasonFoundText = 'no reason was found; the cluster may just need more time';
 
 /**
- * Explains why the cluster did not get its work done. Normally returns null if the expectation held. But if the preset
- * expects no decision, the user is still told what prevented one.
+ * Explains why the cluster did not finish its work. Returns null if the run went as the preset expected, with one
+ * exception: for a preset that expects no decision, we still say what prevented the decision.
  */
 export function undecidedReason(
   preset: Preset | null,
@@ -86,8 +89,10 @@ export function undecidedReason(
 }
 
 /**
- * Returns the result for a truncated recording. A success stands, and so does a failure other than a timeout. Anything
- * else becomes 'unknown'. `last` is the result at the last record; `inTime` is the same check without timeouts.
+ * Returns the result of the expectation for a truncated recording. A success or a definite failure is kept. A timeout
+ * or a still open result becomes 'unknown'.
+ *
+ * `last` is the result at the last record. `inTime` is the same check with timeouts ignored.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;
@@ -171,9 +176,11 @@ function allLearnedText(view: ClusterView): string {
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 
-// For a log, the expectation `answered` means that every operation in the workload of every running client has its
-// answer, and every running replica has applied all decided slots. At trace level `decisions` and below, clients report
-// only counts.
+// For a replicated log, the expectation `answered` holds when:
+// - every running client has an answer to each operation of its workload
+// - every running replica has applied all decided slots
+//
+// At trace level `decisions` and below, clients report only how many operations they sent and how many were answered.
 
 type OperationCounts = { invoked: number; answered: number; incarnation: number };
 
@@ -183,8 +190,8 @@ class LogAnswerTracker {
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
   /**
-   * For each replica, the step in which it sent its last answer. Until the replica has reported that step, we do not
-   * know which slots it has applied.
+   * For each replica, the step in which it last answered a client. Our view of the replica's applied slots is out of
+   * date until the trace record of that step arrives.
    */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;
@@ -275,8 +282,8 @@ class LogAnswerTracker {
   }
 
   /**
-   * Whether the replica has yet to report the step in which it sent its last answer. The client's record of that answer
-   * may arrive before the replica's.
+   * Whether the replica's trace lags behind: a client has reported an answer from this replica, but the replica's own
+   * record of sending that answer has not arrived yet.
    */
   #isLate(node: NodeId): boolean {
     const [answer, heard] = [this.#answers.get(node), this.#lastRecords.get(node)];

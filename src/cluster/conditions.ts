@@ -1,4 +1,4 @@
-/** The current settings of the whole cluster. Workers that start later receive them, too. */
+/** The cluster-wide settings that can change during a run. A worker that starts later receives the current values. */
 import { type Decree, decreeNumber } from '../paxos/ballot.js';
 import type { PaceName } from '../faults/pace.js';
 import type { FaultSettings } from '../faults/settings.js';

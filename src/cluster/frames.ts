@@ -64,8 +64,8 @@ const hubFrameSchema = v.variant('type', [
 ]);
 
 /**
- * Parses a frame of a worker. The fields of its records are not checked, since there are tens of thousands of records a
- * second, and only processes of this program send them.
+ * Parses a frame from a worker. To save time, the fields of the trace records are not validated: tens of thousands of
+ * records arrive per second, and only paxos-tui's own processes send them.
  */
 export function parseWorkerFrame(text: string): WorkerToHub | null {
   const frame = parseJsonObject(text);
@@ -81,8 +81,8 @@ export function parseWorkerFrame(text: string): WorkerToHub | null {
 }
 
 /**
- * Returns the text of each record in a worker's frame. A worker writes each record on a separate line, so this function
- * copies the lines. This is much faster than writing the parsed records as JSON again.
+ * Returns the JSON text of each record in a worker's frame. Workers write one record per line, so we just split the
+ * frame into lines. That is much faster than serializing the parsed records again.
  */
 export function extractRecordLines(text: string, records: readonly NodeRecord[]): readonly string[] {
   const lines = text.split('\n').slice(1, -1);
@@ -111,8 +111,8 @@ export function parseHubFrame(text: string): HubToViewer | null {
 }
 
 /**
- * Returns the text of a frame. The frame is always a single buffer, since this program leaves the option `binaryType`
- * of `ws` unchanged.
+ * Returns the text of a WebSocket frame. The cast is safe: with its default `binaryType`, `ws` always delivers a single
+ * Buffer.
  */
 export function frameText(data: RawData): string {
   return (data as Buffer).toString('utf8');

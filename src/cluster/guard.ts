@@ -9,23 +9,29 @@ export type OrphanGuard = {
   readonly pid: number;
   addProcess(pid: number): void;
   removeProcess(pid: number): void;
-  /** Adds a whole process group, given the pid of its leader, since a program may have started child processes. */
+  /**
+   * Makes the guard kill a whole process group, so that a program's child processes die too. `leader` is the pid of the
+   * group leader.
+   */
   addGroup(leader: number): void;
   removeGroup(leader: number): void;
-  /** Makes the guard also kill every process whose environment contains this text, in any group. Linux only. */
+  /**
+   * Makes the guard also kill every process whose environment contains this text. This catches processes that have left
+   * their process group. Linux only.
+   */
   addEnvironmentMarker(text: string): void;
-  /** Adds a firewall rule that the guard removes if this program is killed. */
+  /** Registers a firewall rule, so that the guard removes the rule if paxos-tui is killed. */
   addKernelDropRule(drop: KernelDropRule): void;
   /** Ends the guard after this program has cleaned up by itself. Resolves when the guard has exited. */
   dismiss(): Promise<void>;
 };
 
 /**
- * Starts the guard, the clean-up process. Throws a one-sentence error if sh cannot be started. `onUnexpectedExit` is
- * called if the guard exits before this program ends it.
+ * Starts the guard, the process that cleans up if paxos-tui is killed. Throws a one-sentence error if sh cannot be
+ * started. Calls `onUnexpectedExit` if the guard exits before `dismiss` is called.
  *
- * The guard runs in its own session, so that it survives this process. It inherits the terminal, so that it can restore
- * the terminal's modes.
+ * The guard runs in a separate Unix session in order to outlive paxos-tui. With `attachTerminal`, the guard inherits
+ * the terminal and can restore the terminal modes.
  */
 export function startOrphanGuard(options: {
   readonly guardPath: string;
@@ -59,8 +65,7 @@ export function startOrphanGuard(options: {
     if (!isDone && stdin.writable) stdin.write(`${line}\n`);
   };
   /**
-   * Tells the guard that this process exits normally. The guard then leaves the terminal alone, since this process
-   * restores the terminal itself.
+   * Tells the guard not to restore the terminal. Called on a normal exit, where paxos-tui restores the terminal itself.
    */
   const leave = (): void => tell('leave');
   process.on('exit', leave);

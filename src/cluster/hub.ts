@@ -1,6 +1,7 @@
 /**
- * The hub: a WebSocket server on loopback. Workers report to it, and viewers connect to it. It checks tokens and passes
- * on frames, but knows nothing about processes.
+ * The hub is the cluster's WebSocket server, on loopback. Workers (node processes) send it their trace records, and
+ * viewers such as dashboards receive these records. The hub only checks tokens and forwards frames; it does not manage
+ * processes.
  */
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -17,7 +18,7 @@ import type { RecordBatch, Journal } from './journal.js';
 
 export type HelloFrame = Extract<WorkerToHub, { type: 'hello' }>;
 
-/** The control link of one worker. */
+/** The hub's WebSocket connection to one worker. */
 export type WorkerLink = {
   send(frame: HubToWorker): void;
   end(): void;
@@ -33,8 +34,8 @@ export type HubOptions = {
   readonly tokens: Tokens;
   readonly journal: Journal;
   /**
-   * Called when a worker connects. Returns false to refuse a worker that is not expected. Only an accepted worker can
-   * send records.
+   * Called when a worker connects. Returns true to accept the worker, or false if the worker is unexpected. Only an
+   * accepted worker can send records.
    */
   onHello(hello: HelloFrame, link: WorkerLink): boolean;
   onRecords(records: readonly NodeRecord[], lines: readonly string[]): void;
@@ -44,7 +45,7 @@ export type HubOptions = {
 const viewersMax = 32;
 /** A viewer with more unsent bytes than this is disconnected, since it reads too slowly. */
 const viewerBufferBytesMax = 32 * 1024 * 1024;
-/** Approximate size of the frames in which viewers receive batches. This is far below the maximum size of a frame. */
+/** Records are sent to viewers in frames of about this size, far below the frame size limit. */
 const viewerFrameBytes = 1024 * 1024;
 const closeTimeoutMs = 300;
 /** The WebSocket code for a normal close. */
@@ -74,8 +75,8 @@ export class WebSocketHub {
   }
 
   /**
-   * Accepts a connection from another host. The other host has proven that it has the cluster's key, so it needs no
-   * token.
+   * Accepts a connection from another host. That host has already authenticated with the cluster's key, so no token is
+   * required.
    */
   acceptAuthenticatedStream(stream: Duplex): void {
     this.#authenticatedStreams.add(stream);
@@ -92,7 +93,10 @@ export class WebSocketHub {
     return `${this.workerUrl}?${viewTokenParameter}=${this.options.tokens.viewToken}`;
   }
 
-  /** Closes the hub. Viewers first receive everything that is in the journal, unless they stop reading. */
+  /**
+   * Closes the hub after sending the viewers all remaining records. Does not wait for a viewer that has stopped
+   * reading.
+   */
   async close(): Promise<void> {
     const closed = new Promise((resolve) => this.#server.close(resolve));
     await this.options.journal.waitForListeners();
@@ -193,8 +197,8 @@ export class WebSocketHub {
   }
 
   /**
-   * Resolves when the batch has been sent. The journal awaits this between batches of past records, so that they are
-   * sent no faster than the viewer reads. For new records, the journal does not wait.
+   * Sends a batch of records to a viewer, and resolves when the batch is sent. While replaying past records, the
+   * journal awaits this promise, which provides backpressure. Live records are sent without waiting.
    */
   async #sendBatch(socket: WebSocket, { lines }: RecordBatch): Promise<void> {
     if (socket.bufferedAmount > viewerBufferBytesMax) {
@@ -214,7 +218,7 @@ export class WebSocketHub {
     await left;
   }
 
-  /** Records a problem of a connection, but only once for each kind of problem. */
+  /** Adds a note about a connection problem to the journal, at most once per `kind`. */
   #noteOnce(kind: string, text: string): void {
     if (this.#notedProblems.has(kind)) return;
     this.#notedProblems.add(kind);

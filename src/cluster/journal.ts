@@ -1,7 +1,7 @@
 /**
- * The journal: all records of the run, in the order in which every listener gets them. It is also the recording: the
- * trace file in the run folder has one record on each line. Late listeners read past records from the file, so these
- * records are not kept in memory.
+ * The journal is the log of all trace records of a run. Every listener gets the records in the same order. The journal
+ * writes them to the trace file (the recording), one per line. Past records are not kept in memory: a late listener
+ * reads them from the file.
  */
 import { closeSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import { copyFile, open, rename } from 'node:fs/promises';
@@ -21,20 +21,20 @@ export type JournalEntry = SupervisorRecord extends infer Each
 export type RecordBatch = { readonly lines: readonly string[]; records(): readonly TraceRecord[] };
 
 /**
- * Receives batches of records. While the listener receives past records, it may return a promise. The next batch then
- * waits until this promise resolves.
+ * Receives batches of records. While past records are being replayed, the listener can apply backpressure by returning
+ * a promise: the journal awaits the promise before the next batch.
  */
 export type BatchListener = (batch: RecordBatch) => unknown;
 
 /**
- * Limits for the recording. Without them, a forgotten run could fill the disk, or its recording could become too long
- * to open.
+ * Size limits for the recording. Without them, a cluster left running could fill the disk, or produce a recording too
+ * large to open.
  */
 const journalLimits = { bytes: 2 ** 30, records: traceRecordsMax };
 const chunkBytes = 256 * 1024;
 /**
- * When the journal closes, it waits for slow listeners. It stops waiting if no listener has made progress for this
- * long.
+ * On closing, the journal waits for listeners that are still reading past records. It gives up after this long without
+ * progress.
  */
 const listenerProgressTimeoutMs = 1_000;
 
@@ -50,7 +50,10 @@ export class Journal {
   #file: number | null;
   #keptPath: string | null = null;
   #problem: string | null = null;
-  /** The reason why the file contains only a part of the run; null if the file is complete. */
+  /**
+   * The write error that ended the recording early, as a sentence for the user; null if there was none. Reaching a size
+   * limit does not count as an error.
+   */
   #endProblem: string | null = null;
   #writtenBytes = 0;
   #writtenRecords = 0;
@@ -62,8 +65,8 @@ export class Journal {
     private readonly zeroMs: number,
     private readonly limits = journalLimits,
   ) {
-    // This wide mode is safe, since only this user can read the run folder. It gives a saved copy of the recording the
-    // usual permissions, limited only by the umask.
+    // Mode 0o666 (minus the umask) gives a saved copy of the recording the usual permissions. The original is still
+    // private, since only this user can read the run folder.
     this.#file = openSync(path, 'wx', 0o666);
   }
 
@@ -83,7 +86,7 @@ export class Journal {
     this.add({ kind: 'note', level, text });
   }
 
-  /** Adds records that already exist as text. `lines` contains the text of each record. */
+  /** Adds records that are already serialized. `lines` holds the JSON text of each record. */
   addAll(records: readonly TraceRecord[], lines: readonly string[]): void {
     if (records.length === 0) return;
     this.#write(lines);
@@ -111,14 +114,14 @@ export class Journal {
   }
 
   /**
-   * Returns one sentence that says why the kept recording is incomplete, else null. The result is final only after
-   * `close`.
+   * Returns the error that left the saved copy of the recording incomplete, in one sentence. Returns null if there was
+   * no error, or if no copy was requested. The result is final only after `close`.
    */
   get problem(): string | null {
     return this.#keptPath === null ? null : (this.#problem ?? this.#endProblem);
   }
 
-  /** Resolves when all listeners have read the past records or stopped reading. */
+  /** Resolves when every listener has either caught up with the past records or stalled. */
   async waitForListeners(): Promise<void> {
     for (let taken = -1; taken !== this.#deliveredPastBatches && this.#catchingUp.size > 0; ) {
       taken = this.#deliveredPastBatches;
@@ -129,7 +132,7 @@ export class Journal {
     }
   }
 
-  /** Ends the file. */
+  /** Closes the trace file, and saves a copy if `keepRecordingAt` was called. */
   async close(): Promise<void> {
     this.#closeFile();
     await this.waitForListeners();
@@ -137,8 +140,8 @@ export class Journal {
   }
 
   /**
-   * Copies the recording to `path`. If there is no space for a copy, moves the recording, which is possible only on the
-   * same disk. If the recording cannot be moved either, copies as many records as fit.
+   * Saves the recording at `path`. First tries to copy the file. If there is no space, tries to move the file, which
+   * works only on the same disk. As a last resort, copies as many records as fit.
    */
   async #keepRecording(path: string): Promise<string | null> {
     try {
@@ -161,8 +164,8 @@ export class Journal {
   }
 
   /**
-   * Passes waiting records to the listeners. A listener may add new records. These new records are passed on only after
-   * all listeners have received the waiting records.
+   * Delivers the queued batches to the listeners. If a listener adds records during its call, those records join the
+   * end of the queue. So all listeners see the same order.
    */
   #deliver(): void {
     if (this.#isDelivering) return;
@@ -202,8 +205,8 @@ export class Journal {
   }
 
   /**
-   * Delivers the past records from the file, then subscribes the listener to new records. It subscribes in the same
-   * event-loop turn in which it reaches the end of the file, so the listener gets each record exactly once.
+   * Replays the past records from the file, then subscribes the listener to new records. There is no `await` between
+   * reaching the end of the file and subscribing, so no record is missed or delivered twice.
    */
   async #catchUp(listener: BatchListener, subscription: { readonly isCancelled: boolean }): Promise<void> {
     const file = await open(this.path, 'r').catch(() => null);

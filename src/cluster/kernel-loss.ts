@@ -1,7 +1,7 @@
 /**
- * Message loss in the kernel, by one iptables rule for each multicast group. The kernel drops a datagram for all
- * receivers at once. The rules are added before the first worker starts, and removed at the end of the run. If this
- * program is killed, the clean-up process (guard.sh) removes them.
+ * Injects message loss in the kernel, with one iptables rule per multicast group. A dropped datagram is lost for all
+ * receivers at once. The rules are added before the first worker starts, and removed when the run ends. If paxos-tui is
+ * killed, the clean-up process (guard.sh) removes the rules.
  */
 import { type MulticastGroup, groupNames } from '../paxos/groups.js';
 import type { FaultRule } from '../faults/settings.js';
@@ -16,7 +16,7 @@ export type KernelDropRule = MulticastGroup & {
 export type PacketLossPlan =
   | {
       readonly ok: true;
-      /** The preset for the workers. Its loss rule has been removed, since the kernel now drops the messages. */
+      /** The preset for the workers, without the loss rule that the kernel has taken over. */
       readonly preset: Preset;
       readonly dropRules: readonly KernelDropRule[];
     }
@@ -24,9 +24,9 @@ export type PacketLossPlan =
   | { readonly ok: false; readonly reason: string };
 
 /**
- * Splits the message loss of a preset between the kernel and the workers. The kernel can only drop datagrams for a
- * whole multicast group, so it takes over only a loss rule that applies to all messages. Rules for specific links or
- * message types stay with the workers.
+ * Decides which message loss the kernel injects, and which the workers inject. The kernel can drop datagrams only for a
+ * whole multicast group, so it takes over just the loss rule for all messages. The workers keep the rules for specific
+ * links or message types.
  */
 export function planPacketLoss(preset: Preset): PacketLossPlan {
   const { multicast } = preset.configuration;

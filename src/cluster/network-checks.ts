@@ -7,8 +7,8 @@ import { selectByPaxosProtocol } from '../paxos/configuration.js';
 import { randomBytes } from 'node:crypto';
 
 /**
- * Checks whether all ports are available. Returns one sentence about the first port that is not available, else null.
- * All ports are bound at the same time, so duplicates are found, too.
+ * Returns a one-sentence error for the first unavailable port, or null if all are available. Binds all ports at once,
+ * so a port that is listed twice also fails.
  */
 export async function portProblem(ports: Preset['ports']): Promise<string | null> {
   const held = await Promise.all(ports.filter(({ port }) => port !== 0).map(({ port }) => tryBindPort(port)));
@@ -29,7 +29,7 @@ function tryBindPort(port: number): Promise<{ readonly problem: string | null; r
   });
 }
 
-/** Returns ports that were free a moment ago. To get distinct ports, it binds them all before it releases any. */
+/** Returns ports that were free a moment ago. All sockets stay bound until the end, so the ports are distinct. */
 export async function findFreePorts(count: number): Promise<readonly number[]> {
   const sockets = Array.from({ length: count }, () => createSocket('udp4'));
   const ports = await Promise.all(
@@ -45,13 +45,12 @@ export async function findFreePorts(count: number): Promise<readonly number[]> {
   return ports;
 }
 
-// Chooses multicast groups for a run. Simultaneous runs rarely get the same group, since each run computes the
-// addresses from its own id and takes free ports. If two runs do have the same group, each run refuses the datagrams of
-// the other run.
+// Chooses multicast groups for a run. The addresses come from the run's random id and the ports are free ones, so
+// concurrent runs rarely collide. If they do collide, each run rejects the other's datagrams.
 
 /**
- * Chooses the multicast groups that the preset does not name. A preset that names all groups, or needs none, is
- * returned unchanged.
+ * Returns the preset with an address and a port filled in for each multicast group that the preset leaves unspecified
+ * (port 0).
  */
 export async function withMulticastGroups(preset: Preset, cluster: string): Promise<Preset> {
   const { multicast } = preset.configuration;
@@ -76,14 +75,14 @@ function multicastAddressOf(cluster: string, index: number): string {
   return `239.255.${high}.${low}`;
 }
 
-/** Time limit for the test. On loopback the datagram arrives much sooner. */
+/** How long to wait for the datagram that tests whether multicast works. On loopback it arrives much sooner. */
 const multicastProbeTimeoutMs = 1_000;
-/** Number of attempts within the time limit, since a datagram may be lost. */
+/** How many times the test datagram is sent within the time limit, since a datagram may be lost. */
 const multicastProbeAttempts = 5;
 
 /**
- * Tests multicast on the preset's network interface by sending a datagram to each of the preset's multicast groups.
- * Returns an error message if one does not arrive, else null.
+ * Tests whether multicast works on the preset's network interface, by sending a datagram to each group. Returns null if
+ * all datagrams arrive, otherwise an error message.
  */
 export const multicastProblem = async ({ configuration }: Preset): Promise<string | null> =>
   selectByPaxosProtocol<Promise<string | null> | null>(configuration, {

@@ -1,5 +1,6 @@
 /**
- * The folder of a run, with its disks, recording and control token. Its parent folder can be read only by this user.
+ * A run's temporary folder holds the nodes' disks, the recording and the control token. Only the current user can read
+ * the parent folder.
  */
 import {
   chmodSync,
@@ -39,18 +40,18 @@ export type RunFolder = {
 };
 
 /**
- * The name of a run folder: the process id, the id of the running kernel and a random part. The process id is only a
- * hint for people. It cannot identify the owner, since processes in different containers may have the same id.
+ * Run folders are named run-PID-KERNELID-RANDOM. The pid is only a hint for people: it cannot identify the owner, since
+ * processes in different containers may share a pid.
  *
- * Version 0.1.0 used names without a kernel id. That version deletes a run folder if it cannot see the folder's
- * process. It leaves newer folders alone, because it does not recognize their names.
+ * Names from paxos-tui 0.1.0 have no kernel id. That version deletes any run folder whose pid it cannot see. Newer
+ * folders are safe from 0.1.0, since their names do not match the old pattern.
  */
 const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
 const lockFileName = 'alive';
 const traceFileName = 'trace.ndjson';
 /**
- * A run folder counts as abandoned, and is removed, if nothing in it has changed for this long. This rule applies only
- * if we cannot check the folder's lock.
+ * Normally a lock tells us whether a run folder is still in use. If we cannot check the lock, we remove the folder once
+ * nothing in it has changed for this long.
  */
 const abandonedFolderAgeMs = 3 * 24 * 3_600_000;
 
@@ -59,16 +60,16 @@ export function runtimeFolderPath(): string {
 }
 
 /**
- * Chooses the path of a run folder, but does not create it: the clean-up process must be told the path first. Throws a
- * one-sentence error if the parent folder (`runtimeFolderPath`) may belong to another user.
+ * Chooses the path of a run folder. The folder is created later, after the clean-up process knows the path. Throws a
+ * one-sentence error if the parent folder (`runtimeFolderPath`) is a link or belongs to another user.
  */
 export function planRunFolder(): RunFolder {
   const runtimeFolder = runtimeFolderPath();
   try {
     mkdirSync(runtimeFolder, { recursive: true, mode: 0o700 });
   } catch (error) {
-    // Replaces the system's error, which can mislead: on a read-only file system it says that the folder does not
-    // exist.
+    // We use our own message, since the system's can mislead: on a read-only file system, the error is "no such file or
+    // directory".
     throw new Error(`cannot write to the temporary folder ${tmpdir()}: set TMPDIR to a writable folder`, {
       cause: error,
     });
@@ -85,8 +86,8 @@ export function planRunFolder(): RunFolder {
 }
 
 /**
- * Creates the folder and returns a function that removes it. As long as this process runs, no other process removes the
- * folder.
+ * Creates the run folder, and returns a function that removes it. A lock keeps other paxos-tui processes from removing
+ * the folder while this process is alive.
  */
 export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
   mkdirSync(path, { mode: 0o700 });
@@ -98,8 +99,8 @@ export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
 }
 
 /**
- * Returns eight hexadecimal digits that identify the running kernel, from its boot id. A process can check a lock only
- * if the lock was taken under the same kernel.
+ * Returns eight hex digits that identify the running kernel, derived from the boot id. We need this id because a run
+ * folder's lock can be checked only under the kernel where the lock was taken.
  */
 function kernelId(): string {
   const name = machineBootId();
@@ -111,8 +112,8 @@ export function nodeDiskFolder(runFolder: RunFolder, node: NodeId): string {
 }
 
 /**
- * Returns the folder for the chat log of a replica. The preset may name this folder. Otherwise it is a subfolder of the
- * run folder. Returns null for all nodes without a chat log.
+ * Returns the folder to which a replica of the chat app writes its log: the preset's `logFolder`, or by default a
+ * subfolder of the run folder. Returns null for any other node.
  */
 export function logFolderOf(runFolder: RunFolder, { configuration, logFolder }: Preset, node: NodeId): string | null {
   const { log } = configuration;
@@ -152,8 +153,8 @@ async function* findLiveRuns(
       if ((await runOwnerState(runtimeFolder, name)) === 'alive') yield { control, path };
     }
   } catch {
-    // The runtime folder is missing or belongs to another user. So this program finds no control token and can only
-    // watch.
+    // The folder that holds the run folders is missing or belongs to another user. We report no runs, so an attaching
+    // dashboard gets no control token and can only watch.
   }
 }
 
@@ -185,15 +186,15 @@ function isAbandonedFolder(path: string): boolean {
   return Date.now() - Math.max(...changedMs) > abandonedFolderAgeMs;
 }
 
-/** Empties a node's disk, so that the node creates a new one at its next start. */
+/** Simulates the loss of a node's disk by emptying its folder. The node creates a fresh disk at its next start. */
 export function wipeDisk(folder: string): void {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { mode: 0o700 });
 }
 
 /**
- * Checks that the runtime folder belongs to this user. In a shared temporary folder, another user may have created the
- * runtime folder. Then nothing may be written into it.
+ * Throws unless the runtime folder belongs to this user. In a shared /tmp, another user could have created the folder
+ * first, and we must not write into such a folder.
  */
 function assertOwnedByUser(runtimeFolder: string): void {
   const stat = lstatSync(runtimeFolder);
@@ -218,24 +219,27 @@ function isControlFile(value: unknown): value is ControlFile {
   return typeof url === 'string' && typeof controlToken === 'string' && typeof pid === 'number';
 }
 
-// A lock that shows whether its owner still runs. The owner listens on a socket file. The kernel releases the lock no
-// matter how the process ends. This also works between containers, where process ids mean nothing.
+// A lock that shows whether its owner is still alive. The owner holds the lock by listening on a Unix socket, which the
+// kernel closes however the process ends. Unlike a pid file, this works across containers.
 
 type Lock = { release(): void };
 
 /** 'free': the lock's socket file exists, but its owner is gone. 'none': there is no file, or the check failed. */
 type LockState = 'held' | 'free' | 'none';
 
-/** Maximum length of a socket address that every system accepts. Some systems cut longer ones without an error. */
+/** The longest Unix socket path that works on every system. Some systems silently truncate longer paths. */
 const socketPathBytesMax = 103;
 
-/** Temporary name of a lock's socket file. It is short, so its path fits wherever the final path fits. */
+/**
+ * The name of the lock's socket file until we are listening. It is shorter than the final name, to stay within the
+ * length limit for socket paths.
+ */
 const temporarySocketName = 'new';
 
 /** Takes the lock. Returns null if the file system has no sockets or the path is too long. */
 function takeLock(path: string): Lock | null {
-  // A socket file exists for a moment before its process listens. During this moment, other processes would consider
-  // the lock abandoned. So the file gets its final name only after the process listens.
+  // Between bind and listen, the socket file exists but refuses connections, so the lock would look abandoned. We
+  // therefore listen under a temporary name, and then rename the file.
   const place = socketAddressFor(join(dirname(path), temporarySocketName));
   if (place === null) return null;
   const server = createServer((visitor) => visitor.destroy());
@@ -287,12 +291,12 @@ function socketAddressFor(path: string): { readonly address: string; close(): vo
     const folder = openSync(dirname(path), 'r');
     return { address: `/proc/self/fd/${folder}/${basename(path)}`, close: () => closeSync(folder) };
   } catch {
-    return null; // Without the folder there is no lock.
+    return null; // We cannot open the lock's folder, so we can neither take nor check the lock.
   }
 }
 
-// Starts the guard, the process that cleans up after a run. It starts before the run folder exists, and is the last
-// process to exit.
+// Starts the guard, the process that cleans up if paxos-tui is killed. The guard starts before the run folder is
+// created, and exits last.
 
 export function startRunFolderGuard(options: {
   readonly guardPath: string;
@@ -301,8 +305,8 @@ export function startRunFolderGuard(options: {
   /** Returns the journal, which gets a warning if the clean-up process exits unexpectedly. */
   readonly journal: () => Journal;
   /**
-   * Completes the warning "the helper process ... has exited; if this program is killed, ...". For example: "the nodes
-   * may keep running".
+   * If the clean-up process dies, the user is warned: "If paxos-tui is killed now, <leftoverWarning>". An example value
+   * is "the nodes may keep running".
    */
   readonly leftoverWarning: string;
 }): OrphanGuard {

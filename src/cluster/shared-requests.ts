@@ -1,6 +1,6 @@
 /**
- * Handles requests about the operations of clients, network faults, held messages and the pace. Two kinds of clusters
- * use this code: clusters whose workers this program has started, and clusters whose nodes users start by hand.
+ * Handles the user's requests that concern client operations, network faults, held messages and slow motion. The code
+ * serves two kinds of cluster: those started by paxos-tui, and those whose nodes the user starts by hand.
  */
 import type { NodeId } from '../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../paxos/configuration.js';
@@ -20,7 +20,7 @@ import type { RuntimeSettings } from './conditions.js';
 /** A cluster whose nodes receive the requests. */
 export type RequestReceivers = {
   readonly configuration: ClusterLayout;
-  /** Says how the user starts a client. The error "no client is up" ends with this text. */
+  /** Tells the user how to start a client. Appended to the error "no client is up". */
   readonly startClientHint: string;
   isReachable(node: NodeId): boolean;
   /** Returns the reason why the node cannot release a held message; null if it can. */

@@ -26,7 +26,10 @@ export class Teardown {
   }
 }
 
-/** Returns the result of `open`. If `open` throws, closes everything that it had opened. */
+/**
+ * Calls `open`, which registers its clean-up steps with a new `Teardown`, and returns the result. If `open` throws,
+ * runs the steps registered so far.
+ */
 export async function openOrTearDown<Opened>(open: (teardown: Teardown) => Opened): Promise<Opened> {
   const teardown = new Teardown();
   try {

@@ -1,4 +1,4 @@
-/** The two secrets of a run. The control token allows requests. The view token allows only watching. */
+/** The two secret tokens of a run. The view token lets you watch the cluster. The control token lets you change it. */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 
@@ -15,7 +15,7 @@ function isSameToken(given: string, expected: string): boolean {
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
-// The hub decides whether it accepts a connection, and in which role, before it reads any frame.
+// Admission to the hub. Whether a connection is accepted, and in which role, is decided before any frame is read.
 
 export type AdmissionDecision =
   | { readonly admittedAs: 'worker' }
@@ -28,16 +28,18 @@ export const viewTokenParameter = 'view';
 export const recordStreamParameter = 'stream';
 
 /**
- * Decides in which role the hub accepts a connection. Without a view parameter in the URL, the connection is a worker,
- * and needs the control token in its header. With a view parameter, it is a viewer, such as a dashboard. A viewer that
- * also sends the control token may control the run.
+ * Decides whether the hub accepts a connection, and in which role:
  *
- * `hasKey` means that the other side has proven that it knows the shared key of a multi-host cluster, so it needs no
+ * - A URL without the view parameter means a worker. A worker must send the control token in a header.
+ * - A URL with the view parameter means a viewer, such as a dashboard. A viewer that also sends the control token may
+ *   control the run.
+ *
+ * `hasKey` means that the peer has authenticated with the shared key of a multi-host cluster. Such a peer needs no
  * token.
  */
 export function authorizeConnection(request: IncomingMessage, tokens: Tokens, hasKey = false): AdmissionDecision {
   if (request.headers.origin !== undefined) {
-    // Browsers add the Origin header to every WebSocket connection that a web page opens.
+    // Refuse web pages. We recognize them by the Origin header, which browsers add to every WebSocket connection.
     return { admittedAs: 'nobody', status: '403 Forbidden', reason: 'a connection from a web page' };
   }
   const control = /^Bearer (.+)$/.exec(request.headers.authorization ?? '')?.[1];

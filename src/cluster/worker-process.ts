@@ -1,4 +1,6 @@
-/** A worker process: its control link, and how it exits. */
+/**
+ * The supervisor's handle on one worker (a node's process). It tracks the worker's connection to the hub and its exit.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { NodeId } from '../paxos/ballot.js';
 import type { Crash } from '../paxos/node-runner.js';
@@ -11,13 +13,16 @@ import type { NodeFaults } from '../schema/node-faults.js';
 
 export type WorkerExit = { readonly code: number | null; readonly signal: string | null; readonly stderrTail: string };
 
-/** How many bytes of a worker's stderr are kept. We keep the last ones, since they contain the reason for a failure. */
+/** We keep this many bytes from the end of a worker's stderr, where the reason for a failure is. */
 const stderrTailBytesMax = 2_000;
-/** Time for a worker to send its reports and exit. It then gets SIGTERM, and after the same time again, SIGKILL. */
+/**
+ * How long a worker has to send its last records and exit after we ask it to stop. After that we send SIGTERM, wait as
+ * long again, and send SIGKILL.
+ */
 const stopGraceMs = 1_000;
 /**
- * When a worker has exited, the kernel normally closes its link. If the link stays open without a frame for this time,
- * the supervisor closes it.
+ * The kernel normally closes the connection of a worker that has exited. If the connection stays open, we close it
+ * after this long without a frame.
  */
 const idleLinkTimeoutMs = 1_000;
 
@@ -28,12 +33,12 @@ export class WorkerProcess {
   /** Resolves when the process has exited and everything that it sent has been read. */
   readonly exited: Promise<WorkerExit>;
   isPaused = false;
-  /** The way in which the supervisor is ending the process; null while the process should run. */
+  /** How the supervisor has asked the process to end; null if it has not asked. */
   requestedEnd: 'stop' | 'kill' | null = null;
-  /** The planned crashes, whether from the preset or added later. */
+  /** The points at which the worker will crash on purpose. They come from the preset or from a later request. */
   plannedCrashes: readonly Crash[];
   readonly #subprocess: ChildProcess;
-  /** The latest link. It is open while `#isLinked` is true. */
+  /** The worker's latest connection to the hub. It is open while `#isLinked` is true. */
   #link: WorkerLink | null = null;
   #isLinked = false;
   #hasExited = false;
@@ -65,8 +70,8 @@ export class WorkerProcess {
   }
 
   /**
-   * Attaches the link of the worker. A worker that lost its link gets a new one. Returns false if there is already a
-   * link, or if the process has exited.
+   * Stores the worker's connection to the hub, on first connect or on reconnect. Returns false if the previous
+   * connection is still open, or if the process has exited.
    */
   attachLink(link: WorkerLink): boolean {
     if (this.#isLinked || this.#hasExited) return false;
@@ -127,20 +132,19 @@ export class WorkerProcess {
 }
 
 /**
- * Uses plain `spawn`, since the execa library would add 2 ms per worker. We do not need its help: the supervisor
- * handles output and exit itself.
+ * Uses plain `spawn` rather than execa, which would add 2 ms per worker. The supervisor handles output and exit itself
+ * anyway.
  */
 function startWorker(workerPath: string): ChildProcess {
-  // These certificates are for connections to other hosts. A worker connects only to this machine, so it need not load
-  // them.
+  // Keeps the worker from loading extra CA certificates. A worker connects only to this machine, so it needs none.
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
   // If the start fails, the process has no id, and the caller reports that.
   return spawn(process.execPath, [workerPath], { env, stdio: ['pipe', 'ignore', 'pipe'] }).on('error', () => {});
 }
 
 /**
- * Waits until no more frames arrive from an exited worker, and then closes its link. On a busy machine, reading the
- * last frames may take long.
+ * Reads the remaining frames of an exited worker, then closes the connection. We wait for silence rather than for a
+ * fixed time, since reading can be slow on a busy machine.
  */
 async function drainLink(link: WorkerLink): Promise<void> {
   let framesBefore = link.receivedFrameCount();
@@ -171,13 +175,18 @@ export type WorkerSlot = {
   /** Resolves when the exit of the last worker is recorded. */
   exitRecorded: Promise<void>;
   /**
-   * Port and disk of the latest worker that connected. They are kept after the worker has exited, since messages from
-   * the worker may still be in flight.
+   * The port and disk id of the node's most recently connected process. We keep both after the process exits, since its
+   * messages may still be in flight.
    */
   portAndDisk: { readonly port: number; readonly disk: string } | null;
-  /** The id of this node's original disk. If the node loses that disk, it must not vote any more. */
+  /**
+   * The id of this node's original disk. The node may vote only with this disk, since a replacement disk lacks the
+   * node's earlier promises and votes.
+   */
   votingDiskId: string | null;
-  /** The latest state of the faults that survive a restart. Each new process receives them. */
+  /**
+   * The injected faults that outlast a restart, with their latest state. Each new process of the node receives them.
+   */
   persistentFaults: NodeFaults;
 };
 

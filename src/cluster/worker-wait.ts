@@ -1,6 +1,6 @@
 /**
- * Waits for workers to start. This normally takes a moment, but on a busy machine it may take a minute. A worker that
- * uses the processor, or waits for the processor, is still starting. A worker that does neither has failed.
+ * Waits for workers to start, which can take a minute on a busy machine. We use CPU time to distinguish slow workers
+ * from stuck ones: a worker that is running or waiting for a CPU is still starting, and an idle worker has failed.
  */
 import { readFileSync } from 'node:fs';
 
@@ -9,7 +9,7 @@ export type WorkerWaitOptions = {
   readonly startingWorkerPids: () => readonly number[];
   /** Called once if starting takes longer than usual. */
   readonly onBusy: () => void;
-  /** Called when no worker makes progress any longer. */
+  /** Called when all workers that are still starting have stalled. */
   readonly onTimeout: (waitedMs: number) => void;
   readonly processorTicksOf?: (pid: number) => number | null;
 };
@@ -17,8 +17,8 @@ export type WorkerWaitOptions = {
 const checkIntervalMs = 5_000;
 const startTimeoutMs = 15_000;
 /**
- * A process is making progress if it uses at least this many processor ticks between two checks. One tick would prove
- * nothing, since even an idle process uses a tick now and then.
+ * A process counts as making progress if it uses at least this many CPU ticks (10 ms each) between two checks. One tick
+ * would prove nothing, since even an idle process uses a tick now and then.
  */
 const progressTicksMin = 5;
 /** Time limit if progress cannot be measured. */
@@ -51,10 +51,7 @@ export function waitForBusyWorkers({
   return () => clearInterval(timer);
 }
 
-/**
- * Returns the time that a process has used the processor or waited for it, in hundredths of a second. The result is
- * null if the time is unknown.
- */
+/** Returns how long a process has been running or waiting for a CPU, in hundredths of a second; null if unknown. */
 export function processorTicks(pid: number, read = readText): number | null {
   try {
     const fields = processStatFields(pid, read);
@@ -65,9 +62,13 @@ export function processorTicks(pid: number, read = readText): number | null {
 }
 
 /**
- * Returns the fields of /proc/PID/stat that follow the program's name. The name is in parentheses and may contain
- * anything. By index, field 1 is the parent process and field 3 the session. Fields 11 and 12 are the user and system
- * time in ticks, and fields 13 and 14 are the same times of exited children. Throws if the process does not exist.
+ * Returns the fields of /proc/PID/stat after the program name, which is in parentheses and may contain any character.
+ * Throws if the process does not exist. Indexes into the result:
+ *
+ * - 1: the parent's pid
+ * - 3: the session id
+ * - 11, 12: user and system time, in ticks
+ * - 13, 14: user and system time of exited children
  */
 export function processStatFields(pid: number | string, read = readText): readonly string[] {
   const stat = read(`/proc/${pid}/stat`);

@@ -1,7 +1,7 @@
 /**
- * The conventions of each edition of the course: how its programs are started, and how they receive their
- * configuration. Most editions have a script for each role. In the edition of 2025, programs read a configuration file
- * at a fixed path, and are started with `python3 src/main.py -r ROLE -p ID`.
+ * How to start and configure the Paxos programs that students write for a university course. This differs between
+ * editions of the course. Most editions have one shell script per role. In the 2025 edition, programs are started with
+ * `python3 src/main.py -r ROLE -p ID` and read their configuration from a fixed path.
  */
 import { type GroupName, groupNames } from '../paxos/groups.js';
 import type { ProgramAddress } from './frames.js';
@@ -17,7 +17,7 @@ export const defaultConf = [
 
 const roleLinePattern = /^(\s*(client|proposer|acceptor|learner)s?[\s=]+)\d+\.\d+\.\d+\.\d+([\s:]+)\d+/gim;
 
-/** Returns the roles for which the text has no line with address and port. */
+/** Returns the roles that lack an address line in the paxos.conf `text`. */
 export function missingRoles(text: string): readonly GroupName[] {
   const found = [...text.matchAll(roleLinePattern)].map(([, , role]) => `${role?.toLowerCase()}s`);
   return groupNames.filter((name) => !found.includes(name));
@@ -36,19 +36,22 @@ export const confWithAddresses = (text: string, { group, ports }: Pick<ProgramAd
 type GroupAddress = Pick<ProgramAddress, 'group' | 'ports'>;
 
 export type ProgramConventions = {
-  /** Returns the command with which the harness starts a program. `conf` is the path of the program's configuration. */
+  /**
+   * Returns the command that the course's test harness uses to start a program. `conf` is the path of the program's
+   * configuration file.
+   */
   readonly startCommand: (role: GroupName, id: number, conf: string) => readonly string[];
   /** Returns a program's name, as shown to the user. */
   readonly programNameOf: (role: GroupName) => string;
   /**
-   * The path at which a program expects its configuration, within the program's folder. Null if the command contains
-   * the path.
+   * Where a program expects its configuration file, relative to the program's folder. Null if the path is passed as an
+   * argument instead.
    */
   readonly fixedConfPath: string | null;
   readonly confTextFor: (address: GroupAddress, acceptorsMax: number) => string;
   /**
-   * Returns a text that occurs in the command line of every process of a program. The harness uses this text to find
-   * and stop these processes.
+   * Returns the pattern by which the course's test harness finds and stops a program's processes. Each process must
+   * have this text in its command line.
    */
   readonly pkillPattern: (conf: string) => string;
   readonly clientListenGroup: GroupName;
@@ -73,8 +76,8 @@ export const pythonMainPath = 'src/main.py';
 export const fixedConfPath = 'logs/config.json';
 
 /**
- * Returns the conventions of the course's 2025 edition. `conf` is the text of the JSON configuration file, or null if
- * the submission has no such file. The course's harness writes that file.
+ * Returns the conventions of the course's 2025 edition. `conf` is the text of the submission's JSON configuration file.
+ * It is null if the file is missing, which is normal, since the course's test harness generates the file.
  */
 export function pythonConventions(conf: string | null): ProgramConventions {
   const started = (role: GroupName): string => `${pythonMainPath} -r ${role.slice(0, -1)}`;
@@ -84,15 +87,15 @@ export function pythonConventions(conf: string | null): ProgramConventions {
     fixedConfPath,
     confTextFor: (address, acceptorsMax) => jsonConfWithAddresses(conf, address, acceptorsMax),
     pkillPattern: () => `python3 ${pythonMainPath}`,
-    // In this edition of the course, clients also listen, so that they can measure how soon a value is learned.
+    // In this edition, clients listen to the learners' group, to measure how soon a value is learned.
     clientListenGroup: 'learners',
     scripts: [],
   };
 }
 
 /**
- * Replaces only the addresses in a JSON configuration. All other fields stay, since some programs need the field `n`
- * (the number of acceptors), and others fail if it is present.
+ * Puts our addresses into a JSON configuration. The set of fields stays as the author wrote it: some programs need the
+ * field `n` (the number of acceptors), and other programs fail if `n` is present.
  */
 function jsonConfWithAddresses(conf: string | null, { group, ports }: GroupAddress, acceptorsMax: number): string {
   const known = conf === null ? { n: '' } : (JSON.parse(conf) as { readonly [name: string]: unknown });

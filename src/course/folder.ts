@@ -1,4 +1,7 @@
-/** Reads a folder with programs of the course. It finds the programs to start, or says what is missing. */
+/**
+ * Reads the folder of a course submission (a student's Paxos implementation). Finds the programs to start, or reports
+ * what is missing.
+ */
 import {
   copyFileSync,
   cpSync,
@@ -39,8 +42,8 @@ const scriptNamesByGroup: { readonly [Name in GroupName]: readonly string[] } = 
 };
 
 /**
- * Reads the folder. `config` is the path of the author's paxos.conf. If `config` is null, this function looks for the
- * file in the folder and beside it.
+ * Reads a submission's folder. `config` is the path of the submission's paxos.conf; pass null to search the folder and
+ * its parent.
  */
 export function readCourseFolder(folder: string, config: string | null): CourseFolderResult {
   const stats = statSync(folder, { throwIfNoEntry: false });
@@ -93,8 +96,8 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
 const failureResult = (reason: string) => ({ ok: false, reason }) as const;
 
 /**
- * Describes the missing scripts. If they are in a subfolder, the text names it, since many archives contain a single
- * folder with the programs.
+ * Returns the error text for missing scripts. If the scripts are in a subfolder, as in many unpacked archives, the text
+ * suggests that subfolder.
  */
 function missingScriptsText(folder: string, missing: readonly string[]): string {
   const whole = `cannot find ${formatList(missing)}`;
@@ -113,8 +116,8 @@ const windowsLineEndsText =
   'Windows line endings (a shell reads the \\r as part of the last word): save the file with Unix line endings';
 
 /**
- * Finds configuration files that are not named paxos.conf, such as config.txt. A file counts if it has a line for each
- * role.
+ * Finds configuration files under other names than paxos.conf, such as config.txt. A file qualifies if it has an
+ * address line for each role.
  */
 const findConfFiles = (folder: string): readonly string[] =>
   readdirSync(folder)
@@ -140,9 +143,11 @@ function readConf(folder: string, config: string | null): ConfResult {
 }
 
 /**
- * Copies a submission, so that its programs cannot change the original. A symbolic link within the submission is
- * redirected into the copy. A link to an outside file is replaced by a copy of that file. A link to an outside folder
- * keeps its target.
+ * Copies a submission, so that its programs cannot change the original. Symbolic links are handled by their target:
+ *
+ * - Inside the submission: the new link points into the copy.
+ * - A file outside: the file is copied.
+ * - A folder outside: the new link points to the same folder.
  */
 export function copyFolder(folder: string, destination: string): void {
   const root = realpathSync(folder);
@@ -160,7 +165,7 @@ export function copyFolder(folder: string, destination: string): void {
   cpSync(root, destination, { recursive: true, filter });
 }
 
-/** Returns the target of a link, or null if it does not exist. */
+/** Returns the target of a symbolic link, or null if the link is broken. */
 function linkTargetOf(link: string): string | null {
   try {
     return realpathSync(link);

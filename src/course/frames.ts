@@ -1,6 +1,6 @@
 /**
- * The frames between a session and its relay. A frame consists of its length (4 bytes, little-endian), its kind and its
- * content. Roles are represented by their index in `groupNames`.
+ * The wire format between paxos-tui and the relay process, which forwards the datagrams of a course submission. A frame
+ * is a length (4 bytes, little-endian), a kind byte and the content. A role is encoded as its index in `groupNames`.
  */
 import type { Readable } from 'node:stream';
 import type { NodeId } from '../paxos/ballot.js';
@@ -11,11 +11,14 @@ export type ProgramAddress = {
   readonly node: NodeId;
   readonly group: string;
   readonly ports: { readonly [Name in GroupName]: number };
-  /** The role of the program. It listens on the port of this role. */
+  /** The role on whose port the program listens, normally the program's own role. */
   readonly own: GroupName;
 };
 
-/** Returns the address to which a program sends datagrams for programs of the same role. The relay listens there. */
+/**
+ * Returns the address that a program uses to reach its own role, such as a proposer writing to the proposers. The relay
+ * listens on this address.
+ */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
 export type RelayCommand =
@@ -40,8 +43,8 @@ export type RelayEvent =
 
 const frameKinds = { text: 0, datagram: 1 } as const;
 /**
- * The `roleIndex` of a datagram that is addressed to one process, not to a role. The relay sends such a datagram to the
- * source address of that process's latest datagram.
+ * Special `roleIndex` for a unicast datagram, which goes to one process instead of a whole role. The relay delivers
+ * such a datagram to the address from which the receiver last sent.
  */
 export const directDatagramRoleIndex = 255;
 
@@ -49,7 +52,7 @@ export type RelayedDatagram = {
   readonly from: number;
   /** Index of the receiving role, or `directDatagramRoleIndex`. */
   readonly roleIndex: number;
-  /** The receiver. In frames from the relay it is 0 if the datagram is for the whole role. */
+  /** The receiver's node id. The relay reports 0 here for a datagram that was multicast to a whole role. */
   readonly to: number;
   readonly bytes: Buffer;
 };
@@ -68,7 +71,7 @@ function encodeFrame(kind: number, ...parts: readonly Buffer[]): Buffer {
   return Buffer.concat([head, ...parts]);
 }
 
-/** Reads frames from a stream. They are not checked, since both ends are the same program. */
+/** Reads frames from a stream. The frames are not validated, since paxos-tui is at both ends. */
 export function readFrames(
   stream: Readable,
   handlers: {

@@ -1,4 +1,7 @@
-/** The settings for running a course submission, and the preset that describes them in the recording. */
+/**
+ * The settings for running a course submission (a student's Paxos implementation). This file also converts the settings
+ * to a preset, which is stored in the recording.
+ */
 import type { FaultRule } from '../faults/settings.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { type GroupName, nodeInGroup } from '../paxos/groups.js';
@@ -7,7 +10,7 @@ import type { NemesisName } from '../hosted/nemesis.js';
 import type { ProgramConventions } from './conf.js';
 
 export type PlannedKill = {
-  /** Share of all values that must be learned before the kill. */
+  /** The kill happens once this fraction of all values has been learned. */
   readonly learnedValueRatio: number;
   readonly action: 'kill an acceptor' | 'kill the leading proposer';
 };
@@ -19,14 +22,14 @@ export type CoursePlan = {
   readonly folder: string;
   readonly conventions: ProgramConventions;
   /**
-   * Warnings about the submission, such as a script that is not executable. The programs run in a copy of the
-   * submission's folder, where we fix these problems.
+   * Warnings about the submission, such as a script that is not executable. Such a script still runs, since we make it
+   * executable in our copy of the folder.
    */
   readonly remarks: readonly string[];
   readonly acceptors: { readonly running: number; readonly max: number };
   readonly proposers: number;
   readonly learners: number;
-  /** Whether the last learner starts after the first client. */
+  /** Whether the last learner joins late, after the first client has started. */
   readonly hasLateLearner: boolean;
   /** For each client, the values that it receives on standard input. */
   readonly values: readonly (readonly string[])[];
@@ -36,10 +39,10 @@ export type CoursePlan = {
   readonly clientStartDelayMs: number;
   /** Time limit, counted from the start of the clients. If it is null, the run continues until the user ends it. */
   readonly timeLimitMs: number | null;
-  /** Whether each learned value extends the time limit. */
+  /** Whether the time limit starts over each time a value is learned. */
   readonly extendsTimeLimit: boolean;
   readonly plannedKills: readonly PlannedKill[];
-  /** Whether the user may type more values during the run. An extra client is started for each. */
+  /** Whether the user may type more values during the run. Each typed value is submitted by a new client process. */
   readonly acceptsMoreValues: boolean;
   readonly rules: readonly FaultRule[];
   /** Probability that a multicast datagram is lost for all its receivers at once, as in the course's harness. */
@@ -47,8 +50,8 @@ export type CoursePlan = {
   readonly nemesis: readonly NemesisName[];
   readonly nemesisIntervalMs: number;
   /**
-   * Whether the programs may run even if their datagrams would leave this machine (--may-leave). This matters only if
-   * no separate network namespace can be created.
+   * Whether to run the programs even if their datagrams would leave this machine (--may-leave). This matters only when
+   * we cannot isolate the programs in a network namespace.
    */
   readonly allowsExternalTraffic: boolean;
   /** The seed, an unsigned 32-bit number. */
@@ -72,11 +75,17 @@ export const harnessClusterPlan = {
   allowsExternalTraffic: false,
 } satisfies Partial<CoursePlan>;
 
-/** Returns the extra client for values that the user types, or null if the run accepts none. */
+/**
+ * Returns the id of the extra client that submits the values typed by the user. Returns null if the run accepts no
+ * typed values.
+ */
 export const manualClientId = ({ values, acceptsMoreValues }: CoursePlan): NodeId | null =>
   acceptsMoreValues ? nodeInGroup('clients', values.length + 1) : null;
 
-/** Returns the learner that is started only after the first client has been started, or null. */
+/**
+ * Returns the id of the learner that joins late, after the first client has started. Returns null if there is no late
+ * learner.
+ */
 export const lateLearnerId = ({ learners, hasLateLearner }: CoursePlan): NodeId | null =>
   hasLateLearner ? nodeInGroup('learners', learners) : null;
 

@@ -1,7 +1,8 @@
 /**
- * The relay between the course's programs. Each program has its own multicast address, so its datagrams reach only the
- * relay. The relay passes the datagrams to the session. When the session delivers a datagram, the relay sends it to the
- * receiver. The relay is a separate process, since it may have to run in another network namespace than the session.
+ * The relay intercepts the datagrams between the programs of a course submission. Each program is given a private
+ * multicast address, so what it sends reaches only the relay. The relay hands each datagram to paxos-tui, which injects
+ * faults and returns the datagrams to deliver. The relay is a separate process, since it may have to run in the
+ * programs' network namespace.
  */
 import { createSocket, type Socket, type SocketOptions } from 'node:dgram';
 import { raiseSocketBuffers } from '../node/udp.js';
@@ -23,24 +24,24 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 type RelayedProgram = ProgramAddress & {
   /**
-   * The socket that represents the relayed program to the other programs. The relay forwards the program's datagrams
-   * through it, so the others see this socket as the sender, and their replies arrive here.
+   * The socket from which the relay forwards this program's datagrams. Other programs see this socket as the sender, so
+   * their replies arrive here.
    */
   readonly proxySocket: Socket;
   /**
-   * Receives what the program sends to its own role, such as from proposer to proposers. This socket shares the
-   * program's port. The relay opens the socket only once the program is listening, since a program without port sharing
-   * cannot bind a port that is in use.
+   * Receives what the program sends to its own role, such as from proposer to proposers. This socket must share the
+   * program's port. We let the program bind first, since a program without port sharing would fail on a port that is in
+   * use.
    */
   ownRoleSocket: Socket | null;
-  /** The address from which the program sent last. */
+  /** The source address of the program's latest datagram. Unicast replies to the program go there. */
   lastSenderAddress: { readonly address: string; readonly port: number } | null;
   state: 'away' | 'awaited' | 'listening';
   stateSinceMs: number;
   droppedDatagramCount: number;
   /** Datagrams that wait for the program, the oldest first. */
   queue: RelayedDatagram[];
-  /** Estimated number of small datagrams for which the program's socket has room. */
+  /** An estimate of how many more small datagrams fit in the program's receive buffer. */
   socketCapacity: number;
 };
 
@@ -48,18 +49,21 @@ const pollIntervalMs = 40;
 /** If the system does not list open sockets, we assume that a program is listening this long after its start. */
 const assumedStartDurationMs = 1_500;
 /**
- * The relay sends in bursts, which could overflow a program's socket (about 200 small datagrams). So the relay limits
- * the unread data in the socket, both in datagrams and in bytes. A program then loses datagrams only if it stops
- * reading.
+ * Flow control: limits on the unread datagrams and bytes in a program's receive buffer. The buffer holds only about 200
+ * small datagrams, so a burst from the relay could overflow it. With these limits, a program loses datagrams only if it
+ * stops reading.
  */
 const socketCapacityMax = 60;
 const socketBufferBytesMax = 100_000;
-/** The kernel charges at least this many bytes of a socket's buffer for each datagram. */
+/** Even a tiny datagram takes up this many bytes of a socket's receive buffer. */
 const datagramBytesMin = 768;
 const queuedDatagramsMax = 20_000;
 
 const programs = new Map<NodeId, RelayedProgram>();
-/** For each port, the program that sent from it last. Some programs use a new port for each message. */
+/**
+ * Maps a source port to the program that last sent from that port. A program can have many entries, since some programs
+ * use a new port for each message.
+ */
 const lastSenderByPort = new Map<number, NodeId>();
 const proxyPorts = new Set<number>();
 let isCapacityCheckScheduled = false;
@@ -103,14 +107,13 @@ async function openSockets(addresses: readonly ProgramAddress[]): Promise<void> 
 async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise<Socket> {
   const fd = name === program.own ? inheritedSockets.get(relayAddressOf(program)) : undefined;
   const socket = await bindSocket(fd === undefined ? { address: program.group, port: program.ports[name] } : { fd });
-  // Joins the multicast group on the default network interface. Most programs do the same, so they and the relay end up
-  // on the same interface.
+  // Joins the multicast group on the default network interface, because that is where most of the programs join.
   socket.addMembership(program.group);
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
-    if (proxyPorts.has(port)) return; // The relay itself has sent this datagram.
-    // Each program is configured to send to its own multicast group, so the sender is usually `program`. But another
-    // program may have seen this address in a message and used it. So we first try to identify the sender by its port.
+    // The sender is usually `program`, the only one configured with this multicast address. But another program may
+    // have taken the address from a message. So we first try to identify the sender by the source port.
+    if (proxyPorts.has(port)) return;
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
     const sender = programs.get(from);
@@ -123,7 +126,10 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
 const nodeListeningOn = (port: number): NodeId | undefined =>
   [...programs.values()].find(({ ports, own }) => ports[own] === port)?.node;
 
-/** Passes on a reply that a program sent directly to another program's port. */
+/**
+ * Passes on a unicast reply. The reply arrived at the proxy socket that stands in for `node`, so `node` is the
+ * receiver.
+ */
 function forwardReply({ node }: RelayedProgram, bytes: Buffer, port: number): void {
   const from = nodeListeningOn(port) ?? lastSenderByPort.get(port);
   if (from !== undefined)
@@ -141,7 +147,7 @@ function queueDatagram(datagram: RelayedDatagram): void {
   sendQueued(receiver);
 }
 
-/** Sends as many datagrams as the receiver has room for. If some are left, it tries again later. */
+/** Sends as many queued datagrams as fit in the receiver's buffer, and schedules a retry for the rest. */
 function sendQueued(receiver: RelayedProgram): void {
   let count = 0;
   for (const { from, roleIndex, bytes } of receiver.queue) {
@@ -192,7 +198,10 @@ function handleCommand(command: RelayCommand): void {
   for (const [port, owner] of lastSenderByPort) if (owner === program.node) lastSenderByPort.delete(port);
 }
 
-/** Finds programs that have begun to listen, and those for which the system dropped datagrams. */
+/**
+ * Polls the programs' sockets. Reports when a program starts listening, and when the kernel has dropped datagrams for a
+ * program.
+ */
 function checkProgramSockets(): void {
   const found = readUdpListeners();
   const own = found === null ? new Set<string>() : ownSocketInodes();
@@ -249,8 +258,8 @@ function bindSocket(
 }
 
 /**
- * Whether multicast stays on this machine by default. To find out, we connect a UDP socket to a multicast address and
- * see whether its local address is loopback. Connecting sends no packet.
+ * Whether the default route for multicast stays on this machine. We connect a UDP socket to a multicast address, and
+ * check whether the socket gets a loopback source address. Connecting sends no packet.
  */
 function isMulticastLocal(): Promise<boolean> {
   const socket = createSocket('udp4');
@@ -270,7 +279,7 @@ readFrames(process.stdin, {
 });
 process.stdin.on('end', () => process.exit(0));
 process.stdout.on('error', () => process.exit(0));
-// Signals such as ctrl-c reach every process of the terminal, but the relay ignores them. It exits when the session
+// Signals such as ctrl-c reach every process of the terminal, but the relay ignores them. It exits when paxos-tui
 // closes the relay's standard input.
 for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM'] as const) process.on(signal, () => {});
 const pollProgramSockets = (): void => {
@@ -281,7 +290,7 @@ const pollProgramSockets = (): void => {
 pollProgramSockets();
 void isMulticastLocal().then((answer) => sendEvent({ type: 'ready', isLocal: answer }));
 
-// Reads the UDP sockets from /proc: the process and port of each, its unread bytes, and its dropped datagrams.
+// Reads the table of UDP sockets from /proc: each socket's port, inode, unread bytes and count of dropped datagrams.
 
 type UdpListener = {
   readonly port: number;
@@ -336,7 +345,7 @@ function ownSocketInodes(): ReadonlySet<string> {
       const inode = /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/self/fd/${name}`))?.[1];
       if (inode !== undefined) inodes.add(inode);
     } catch {
-      // This descriptor was only used to list the folder, and is closed by now.
+      // The descriptor was the one that `readdirSync` itself used, and is already closed.
     }
   }
   return inodes;

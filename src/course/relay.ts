@@ -1,6 +1,6 @@
 /**
- * Starts the relay process. It runs in a separate network namespace if the user is allowed to create namespaces.
- * Otherwise it uses this machine's network.
+ * Starts the relay, the process that forwards datagrams between the programs of a course submission. The relay gets its
+ * own network namespace if the user may create one, and otherwise uses this machine's network.
  */
 import { execa } from 'execa';
 import { localAddresses } from '../hosts/host-addresses.js';
@@ -18,7 +18,9 @@ import {
 
 export type Relay = {
   readonly pid: number;
-  /** Words to put before a command, so that it runs in the relay's network. */
+  /**
+   * Prefix that makes a command run in the relay's network namespace (`nsenter ...`). Empty if there is no namespace.
+   */
   readonly commandPrefix: readonly string[];
   /** Whether the programs' multicast traffic stays on this machine. */
   readonly isMulticastLocal: boolean;
@@ -35,8 +37,8 @@ export type RelayHandlers = {
 };
 
 /**
- * Creates a network whose loopback interface carries multicast. The interface also has this machine's addresses, since
- * some programs look up the address of the host name.
+ * Shell script that sets up a new network namespace, with multicast routed over loopback. It also assigns this
+ * machine's IP addresses to loopback, since some programs use the address that the host name resolves to.
  */
 const networkSetupScript =
   'addresses=$1; shift; { ip link set lo up && ip link set lo multicast on && ' +
@@ -44,9 +46,9 @@ const networkSetupScript =
   'for each in $addresses; do ip address add "$each/32" dev lo 2>/dev/null; done; exec "$@"';
 
 /**
- * Opens the sockets that share a port with the programs, and passes them to the relay. These sockets need both
- * SO_REUSEADDR and SO_REUSEPORT, since a program may use either. The script is in Perl because Node.js cannot set
- * SO_REUSEPORT before version 22.12.
+ * Perl script that opens the relay's sockets on the ports where the programs also listen, and then execs the relay.
+ * Sharing a port needs both SO_REUSEADDR and SO_REUSEPORT, since a program may set either option. We use Perl because
+ * Node.js cannot set SO_REUSEPORT before version 22.12.
  */
 const perlSocketScript = `
 use Socket; $^F = 255;
@@ -61,8 +63,8 @@ for (@addresses) {
 exec $node, $relay, @words;`;
 
 /**
- * Starts the relay through `perlSocketScript`. If Perl is not installed, the relay is started directly and opens the
- * sockets itself. It may then be unable to share a port with a program that uses only SO_REUSEPORT.
+ * Starts the relay through `perlSocketScript`, or directly if Perl is missing. Without Perl, the relay opens the
+ * sockets itself, and may fail to share a port with a program that sets only SO_REUSEPORT.
  */
 const relayStartScript = 'if command -v perl >/dev/null 2>&1; then exec perl -e "$0" "$@"; else exec "$1" "$2"; fi';
 

@@ -1,10 +1,10 @@
 /**
- * Runs a course submission (`host --course`), starting its programs as the course's test harness does. A relay between
- * the programs loses, delays and holds their datagrams. Clients receive their values on standard input, and learners
- * print the values that they learn.
+ * Runs a student's Paxos implementation (`host --course`), starting the programs as the course's test harness does. All
+ * datagrams pass through a relay, so that we can drop, delay or hold them. Clients read their values from standard
+ * input, and learners print the values that they learn.
  *
- * The submission's folder (folder.ts, conf.ts) and the relay (relay.ts starts relay-main.ts) are specific to the
- * course. Everything else is shared with other hosted programs, and is listed in src/hosted/hosted-session.ts.
+ * Only the handling of the submission's folder (folder.ts, conf.ts) and the relay (relay.ts, relay-main.ts) are
+ * specific to the course. For the parts shared with other hosted programs, see src/hosted/hosted-session.ts.
  */
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -56,7 +56,7 @@ type HostedDatagram = {
   readonly from: CourseNode;
   readonly to: CourseNode;
   readonly text: string;
-  /** Index of the receiving role, as in frames.ts. */
+  /** Index of the receiving role in `groupNames`, or `directDatagramRoleIndex` for a unicast datagram. */
   readonly roleIndex: number;
   readonly bytes: Buffer;
 };
@@ -84,7 +84,7 @@ class CourseSession {
   readonly #network: HostedNetwork<HostedDatagram>;
   readonly #programs: HostedPrograms<CourseNode>;
   readonly #random: Random;
-  /** The view of the run. It says which values are learned. */
+  /** The cluster's state, built from the trace records. It tells us which values have been learned. */
   readonly #view = createClusterView();
   readonly #relayPath: string;
   #relay: Relay | null = null;
@@ -92,9 +92,12 @@ class CourseSession {
   #plannedKills: readonly PlannedKill[];
   /** Number of clients whose standard input we are still feeding with values to submit. */
   #clientsWithInput = 0;
-  /** Roles whose members send datagrams to their own role. */
+  /** The roles seen to multicast to themselves, such as proposers to proposers. The user gets one note per role. */
   readonly #rolesWithOwnTraffic = new Set<GroupName>();
-  /** The warning that a learner has received messages and printed nothing; null if no warning was given. */
+  /**
+   * The warning we gave about a learner that receives messages but prints nothing, or null. We keep the warning so that
+   * we can withdraw it if the learner does print.
+   */
   #silence: { readonly learner: CourseNode; readonly warning: string } | null = null;
   #isFinished = false;
 
@@ -168,8 +171,8 @@ class CourseSession {
   }
 
   /**
-   * Ends the programs. If the run has finished, sends SIGTERM as the course's harness does. We can then report any
-   * child process that survives the signal. If the run has not finished, kills the programs.
+   * Ends the programs. After a completed run, we send SIGTERM as the course's test harness does, so that we can report
+   * child processes that survive. After an aborted run, we just kill the programs.
    */
   async #close(): Promise<void> {
     const { pkillPattern } = this.plan.conventions;
@@ -180,7 +183,7 @@ class CourseSession {
     } else await this.#programs.close('kill', (program) => program.kill());
   }
 
-  /** Starts the relay, and copies the submission's folder, since the programs write into it. */
+  /** Starts the relay and copies the submission's folder. The programs run in the copy, since they may write files. */
   async #openRelay(): Promise<StartFailure | null> {
     const failed = (reason: string): StartFailure => ({ reason, problem: 'ended' });
     const isOpen = new Promise<string | null>((resolve) => {
@@ -213,8 +216,8 @@ class CourseSession {
   }
 
   /**
-   * Returns the folder for a program. Programs that read their configuration from their folder need separate folders.
-   * All other programs share one folder.
+   * Returns a program's working folder. Normally all programs share one folder. But if the configuration file has a
+   * fixed path, each program needs its own folder, since the configurations differ.
    */
   #folderOf(name: string): string {
     const shared = join(this.#run.folder.path, 'programs');
@@ -259,8 +262,9 @@ class CourseSession {
       commandArguments,
       folder: this.#folderOf(name),
       encoding: 'latin1',
-      // Only paxos-tui's own implementation reads PAXOS_RUN, to derive its cluster id. Normally it derives the id from
-      // the multicast groups. That would fail here, since each program gets different groups.
+      // Only paxos-tui's own Paxos implementation reads PAXOS_RUN, when it runs as the submission. Its nodes normally
+      // derive their cluster id from the multicast groups, but here each program has different groups. So the nodes
+      // derive the id from PAXOS_RUN.
       environment: { PAXOS_RUN: this.#run.runId },
       onOutput: (lines) => this.#handleOutput(node, lines),
     });
@@ -342,8 +346,8 @@ class CourseSession {
   }
 
   /**
-   * Waits one second, starts the learner, and waits another second. So the learner starts between the first and the
-   * second client, as in the course's own test harness.
+   * Starts the late learner between the first and the second client, with a one-second pause before and after, as the
+   * course's test harness does.
    */
   async #startLateLearner(): Promise<void> {
     await this.#run.sleepLoadAdjusted(1_000);
@@ -352,12 +356,12 @@ class CourseSession {
     await this.#run.sleepLoadAdjusted(1_000);
   }
 
-  /** Writes the values to a client's standard input, then closes it, as the course's own test scripts do. */
+  /** Writes the values to a client's standard input and then closes the input, as the course's test harness does. */
   async #writeValues(client: CourseNode, program: Program, values: readonly string[]): Promise<void> {
     const { valuesPerSecond } = this.plan;
     const sinceMs = this.#run.nowMs();
     for (let at = 0; at < values.length && !program.hasExited && !this.#run.isClosed; ) {
-      // A timer may be late by a millisecond or more, so all values that are due are written.
+      // The timer may have fired late, so we catch up by writing all values that are due by now.
       const due =
         valuesPerSecond === null
           ? valueBatchMax
@@ -367,7 +371,7 @@ class CourseSession {
       const effects = batch.map(
         (operation): Effect => ({ type: 'invoke', session: 0, sequence: client.submittedValueCount++, operation }),
       );
-      // Records the submission before writing the values, so that it comes first in the trace, ahead of its effects.
+      // Record the submission before the client gets the values, so that the trace shows the cause before its effects.
       this.#run.traceReporter.reportStep(client, { type: 'act' }, effects, null);
       program.write(batch.map((value) => `${textOfBytes(value)}\n`).join(''));
       if (valuesPerSecond !== null) await this.#run.sleep(1_000 / Math.min(valuesPerSecond, 100));
@@ -387,7 +391,10 @@ class CourseSession {
     return this.#programs.restart(client, () => this.#start(client, [value]));
   }
 
-  /** Handles printed lines. Lines of learners are values. Lines of all other programs are log lines. */
+  /**
+   * Handles lines that a program printed. A learner's lines are learned values. Any other program's lines are log
+   * output.
+   */
   #handleOutput(node: CourseNode, lines: readonly string[]): void {
     if (node.role !== 'learners') {
       node.program?.output.addLines(lines.map(textOfBytes));
@@ -410,7 +417,7 @@ class CourseSession {
     }
   }
 
-  /** Warns if no learner prints anything. The usual reason is that the programs do not flush their output. */
+  /** Warns if no learner has printed anything, usually because the programs do not flush their output. */
   #warnAboutSilence(): void {
     // A single silent learner may just have missed the messages. So we warn only if all learners are silent.
     const isSilent = this.#nodesOf('learners').every(({ printedLineCount, isUp }) => printedLineCount === 0 && isUp);
@@ -434,7 +441,8 @@ class CourseSession {
   /** Waits until everything is learned or the time is over. Returns the reason why the run ends. */
   async #waitForEnd(limitMs: number): Promise<string> {
     const { extendsTimeLimit } = this.plan;
-    // A time limit from the user counts real time. The default limit uses a clock that runs slower on a busy machine.
+    // The idle timeout used for grading (`extendsTimeLimit`) runs on a clock that slows down on a busy machine. Any
+    // other time limit is in real time.
     const clock = (): number => (extendsTimeLimit ? this.#run.loadAdjustedTimeMs() : this.#run.nowMs());
     let untilMs = clock() + limitMs;
     let learned = 0;
@@ -455,12 +463,15 @@ class CourseSession {
     }
   }
 
-  /** Returns the reason why no learner is expected to print more lines, or null if more lines are expected. */
+  /**
+   * Returns the reason why the learners are done, such as 'every learner has every value'. Returns null while we expect
+   * more output.
+   */
   #endOfLearning(): string | null {
     if (this.#clientsWithInput > 0) return null;
     if (this.#isDecidable && notLearnedReason(this.#view) === null) return 'every learner has every value';
-    // Stops waiting once every learner has printed as many lines as there are submitted values. If a value is still
-    // missing then, the learner has printed a wrong line, and more time would not help.
+    // Also stop once every learner has printed one line per submitted value. If a value is still missing then, one of
+    // the lines is wrong, and waiting longer would not help.
     const submitted = this.#view.learnedValues?.submittedCount ?? 0;
     const learners = this.#nodesOf('learners').filter(({ program }) => program !== null);
     const isFull =
@@ -477,7 +488,7 @@ class CourseSession {
     const sentBy = ({ node }: CourseNode): number => this.#view.nodes.get(node)?.sentMessages ?? 0;
     for (const { action } of due) {
       const nodes = this.#nodesOf(action === 'kill an acceptor' ? 'acceptors' : 'proposers').filter(({ isUp }) => isUp);
-      // The proposer that sends most is probably the leader.
+      // Kill the node that has sent the most messages. Among proposers, that is probably the leader.
       const [busiest] = nodes.sort((one, other) => sentBy(other) - sentBy(one));
       if (busiest !== undefined) void this.cluster.request({ type: 'kill', node: busiest.node });
     }
@@ -503,7 +514,10 @@ class CourseSession {
     }
   }
 
-  /** Passes on a datagram that a program sent: to all members of a role, or to the one program that it answers. */
+  /**
+   * Routes a datagram from a program: a multicast goes to the members of a role, and a unicast reply to a single
+   * program.
+   */
   #handleDatagram({ from, roleIndex, to, bytes }: RelayedDatagram): void {
     const sender = this.#programs.find(from as NodeId);
     if (sender === undefined || this.#run.isClosed) return;
@@ -541,14 +555,11 @@ class CourseSession {
   }
 }
 
-/**
- * Hosted programs run with a low priority, since some of them poll without a pause and could keep the relay from
- * running.
- */
+/** Runs a program at low priority. Some programs busy-wait, and could starve the relay of CPU time. */
 const lowPriorityCommand = ['nice', '-n', '10'];
 /**
- * The command that runs a script. It uses a shell, as the course's own test harness does, so that scripts without a #!
- * line work. A script's standard input is a socket, which would make bash read ~/.bashrc; --norc prevents that.
+ * Runs a script through a shell, as the course's test harness does, so that scripts without a #! line work. We pass
+ * --norc because bash reads ~/.bashrc when its standard input is a socket, as it is here.
  */
 const shellCommand = [...(existsSync('/bin/bash') ? ['/bin/bash', '--norc'] : ['/bin/sh']), '-c', 'exec "$0" "$@"'];
 /** Number of values written to a client at once when there is no rate limit. Each batch is one trace record. */
@@ -561,11 +572,11 @@ const externalTrafficText =
   'Or add --may-leave to allow the messages to leave this machine';
 
 /**
- * Returns a multicast address and ports that only this program uses. The ports must differ too, since some programs
- * receive every datagram to their port, whatever its multicast address.
+ * Returns a multicast address and ports for this program alone. A unique address would not be enough: some programs
+ * receive every datagram sent to their port, whatever the address.
  */
 function programAddressOf(node: NodeId, own: GroupName, seed: number): ProgramAddress {
-  // The ports depend on the seed, so that two runs in this machine's network rarely use the same ones.
+  // Derive the ports from the seed, so that concurrent runs without network namespaces rarely collide.
   const run = seed % 50;
   const first = 10_000 + run * 400 + node * 4;
   const ports = { clients: first, proposers: first + 1, acceptors: first + 2, learners: first + 3 };

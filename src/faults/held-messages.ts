@@ -1,5 +1,6 @@
 /**
- * Messages that wait at a receiver until a user releases them, in the order of their arrival. Their number is limited.
+ * A bounded list of held messages, in order of arrival. A held message waits at its receiver until the user delivers,
+ * drops or duplicates it.
  */
 import type { MessageKey } from '../paxos/node-runner.js';
 

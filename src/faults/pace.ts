@@ -1,22 +1,22 @@
 /**
- * The pace of a run. It stretches message delays and timers together, so that the user can follow a protocol that
- * otherwise takes milliseconds.
+ * The pace is the slow-motion setting of a run. It stretches message delays and timers together, so that the user can
+ * follow a protocol that normally takes milliseconds.
  */
 
 export const paceNames = ['slow', 'normal', 'fast', 'full'] as const;
 export type PaceName = (typeof paceNames)[number];
 
 /**
- * A pace. Each message is delayed by `baseDelayMinMs` to `baseDelayMaxMs`. `timeScale` multiplies timers and the delays
- * of fault rules.
+ * A slow-motion setting. Each message gets a random delay between `baseDelayMinMs` and `baseDelayMaxMs`. Timers and the
+ * delays from fault rules are multiplied by `timeScale`.
  */
 export type Pace = {
   readonly baseDelayMinMs: number;
   readonly baseDelayMaxMs: number;
   readonly timeScale: number;
   /**
-   * Factor that shortens the delay of ring election messages. A token passes a dozen nodes before anything is proposed.
-   * At the normal delay, the user would wait too long.
+   * Factor that shortens the base delay for the messages of the ring election. The election token makes a dozen hops
+   * before anything is proposed, which would be a long wait at the normal delay.
    */
   readonly electionDelayRatio?: number;
 };

@@ -5,8 +5,8 @@
 
 export type Random = {
   /**
-   * Returns an integer from `min` to `max`. This always uses exactly one random number of the generator. The result is
-   * slightly biased, but far too little to matter for simulated faults.
+   * Returns an integer from `min` to `max`, inclusive. Always consumes exactly one random number. The modulo bias is
+   * far too small to matter for simulated faults.
    */
   between(min: number, max: number): number;
   /** Returns an unsigned 32-bit integer. */
@@ -16,7 +16,9 @@ export type Random = {
 /** Creates the generator sfc32 (small fast counting). Only the low 32 bits of the seed matter. */
 export const seededRandom = (seed: number): Random => new Sfc32(seed);
 
-/** The generator sfc32. It can be seeded again, for callers that need a few random numbers for each of many seeds. */
+/**
+ * The sfc32 random number generator. With `reseed`, one instance can serve many seeds, such as one seed per message.
+ */
 export class Sfc32 implements Random {
   #a = 0;
   #b = 0;
@@ -28,8 +30,8 @@ export class Sfc32 implements Random {
   }
 
   reseed(seed: number): void {
-    // Each of the three state words is a hash of the seed and the word's number (1 to 3). This code runs for every
-    // message, so the three hashes share the step that mixes in the seed.
+    // State word i (1 to 3) is `hashNumbers(seed, i)`. We inline the hash and mix in the seed only once, since this
+    // code runs for every message.
     const first = murmurMix(0, seed);
     this.#a = murmurFinalize(murmurMix(first, 1), 2) | 0;
     this.#b = murmurFinalize(murmurMix(first, 2), 2) | 0;
@@ -42,7 +44,7 @@ export class Sfc32 implements Random {
       throw new RangeError(`no integer to draw from ${min} to ${max}`);
     }
     const span = max - min + 1;
-    // Integer arithmetic is used, since the remainder of floating-point numbers takes ten times as long.
+    // `>>> 0` keeps the `%` in integer arithmetic, which is ten times as fast as floating point.
     return min + (span < 2 ** 32 ? this.next() % (span >>> 0) : this.next());
   }
 

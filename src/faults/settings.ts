@@ -3,8 +3,8 @@ import type { NodeId } from '../paxos/ballot.js';
 import type { PaxosMessageType } from '../paxos/message.js';
 
 /**
- * Burst loss (Gilbert-Elliott model). Each link is in a good or a bad state, and every message may change the state. In
- * the bad state, `lossRatio` of this object applies instead of the rule's own.
+ * Burst loss (Gilbert-Elliott model). Each link is in a good or a bad state, and may switch with each message. The good
+ * state uses `FaultRule.lossRatio`, and the bad state uses `BurstLoss.lossRatio`.
  */
 export type BurstLoss = {
   /** Probabilities of changing from the good to the bad state, and back. */
@@ -13,7 +13,10 @@ export type BurstLoss = {
   readonly lossRatio: number;
 };
 
-/** A message type of Paxos, or the name that a hosted program gives to its messages. */
+/**
+ * A message type that a fault rule can match: a Paxos message type, or a type defined by a hosted program (the user's
+ * own program).
+ */
 export type RuleMessageType = PaxosMessageType | HostedMessageType;
 export type HostedMessageType = `json:${string}`;
 
@@ -23,21 +26,21 @@ export type FaultRule = {
   readonly to: NodeId | null;
   readonly types: readonly RuleMessageType[] | null;
   /**
-   * Probability of loss from 0 to 1. If several rules match a message, each of them may lose it, independently of the
-   * others.
+   * Probability of loss, from 0 to 1. If several rules match a message, each rule gets an independent chance to drop
+   * the message.
    */
   readonly lossRatio: number;
   /** Probability of duplication from 0 to 1. */
   readonly duplicateRatio: number;
-  /** Minimum delay at full pace. A slower pace stretches this delay. The delays of all matching rules are added. */
+  /** Minimum delay at full speed; slow motion stretches it. If several rules match a message, their delays add up. */
   readonly delayMinMs: number;
   readonly delayMaxMs: number;
   /**
-   * Whether delays follow an exponential distribution: most are short, and few are long. Their mean is the mean of the
-   * two bounds. If false, all delays between the bounds are equally likely.
+   * If true, delays are exponentially distributed, with mean `(delayMinMs + delayMaxMs) / 2`. If false, they are
+   * uniform between the two bounds.
    */
   readonly isExponential?: boolean;
-  /** Probability from 0 to 1 that a message waits until later ones have overtaken it. */
+  /** Probability, from 0 to 1, that a message is delayed so that later messages overtake it. */
   readonly reorderRatio: number;
   /** Burst loss. If it is null, messages are lost independently of each other. */
   readonly burst: BurstLoss | null;
@@ -50,8 +53,8 @@ export type FaultSettings = {
   readonly seed: number;
   readonly rules: readonly FaultRule[];
   /**
-   * The groups of a partition. No message passes between two groups. A node in no group reaches all others. An empty
-   * list means no partition.
+   * The sides of a network partition; empty if there is no partition. Messages between different groups are lost. A
+   * node that is in no group can reach everyone.
    */
   readonly groups: readonly (readonly NodeId[])[];
 };

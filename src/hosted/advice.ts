@@ -1,5 +1,5 @@
 /**
- * Finds likely reasons why hosted programs do not answer: the current faults, and programs that flood the others with
+ * Finds likely reasons why the user's programs do not answer: injected faults, or a program that floods its peers with
  * messages.
  */
 import type { FaultSettings } from '../faults/settings.js';
@@ -7,9 +7,8 @@ import { truncateText } from './program-output.js';
 import { formatList, formatQuantity, formatThousands } from '../views/words/words.js';
 
 /**
- * Whether the current faults can explain an unanswered request. Delays and partial loss that affect all links equally
- * are no explanation, since a program must cope with them. All other faults count, such as a partition or a paused
- * node.
+ * Whether the injected faults can explain an unanswered request. Most faults can, such as a partition or a paused node.
+ * Delays and partial loss do not count if they affect all links equally, since a program must cope with them.
  */
 export function mayFaultsBlockRequests(
   { rules, groups }: Pick<FaultSettings, 'rules' | 'groups'>,
@@ -25,18 +24,18 @@ export function mayFaultsBlockRequests(
 type SentMessageCounts = { count: number; readonly countByType: Map<string, number> };
 
 /**
- * A program counts as flooding if it exceeds an allowance per second and peer. The allowance has two parts.
- * `heartbeatsPerSecondMax` is high, since some programs send many heartbeats. `messagesPerRequestMax` is added for each
- * client request, since a leader sends each peer several messages per request.
+ * A program counts as flooding if it sends more messages per second and peer than `heartbeatsPerSecondMax +
+ * messagesPerRequestMax * client requests per second`. The first term is generous, since some programs send many
+ * heartbeats. The second term allows for a leader, which sends each peer several messages per request.
  */
 const heartbeatsPerSecondMax = 500;
 const messagesPerRequestMax = 10;
-/** Maximum number of message types that are counted, since some programs give each message a type of its own. */
+/** We count at most this many message types per program, since some programs use a new type for every message. */
 const messageTypesMax = 50;
 const messageTypeLengthMax = 40;
 const listedSendersMax = 5;
 
-/** Counts the messages that hosted programs send. It finds programs that send in a loop without a pause. */
+/** Counts the messages that the user's programs send, to detect a program that sends in a tight loop. */
 export class TrafficMonitor {
   readonly #others: number;
   #sent = new Map<string, SentMessageCounts>();
@@ -101,7 +100,7 @@ function sendersText(senders: readonly (readonly [string, SentMessageCounts])[])
   return `${formatList(senders.map(([name]) => name))} ${senders.length === 1 ? 'sends' : 'send'}`;
 }
 
-/** Names the type that most of the messages have, if there is one. */
+/** Returns a text such as `, mostly "gossip"` if more than half of the messages have the same type, otherwise ''. */
 function mainMessageTypeText(senders: readonly (readonly [string, SentMessageCounts])[]): string {
   const types = new Map<string, number>();
   let all = 0;

@@ -1,4 +1,7 @@
-/** Drives all clients: they send requests at random times, and read the final state once the faults have ended. */
+/**
+ * Generates the client load for the user's programs. The clients send requests at random times, and read the final
+ * state once the faults have ended.
+ */
 import type { Random } from '../faults/random.js';
 import type { MessageBody } from '../paxos/hosted.js';
 import { formatList } from '../views/words/words.js';
@@ -17,16 +20,19 @@ type ClientLoadOptions = {
   readonly onRequest: () => void;
 };
 
-/** Time without a change after which the final reads end, even if the answers of the nodes still differ. */
+/**
+ * At the end of a run, we read from all nodes until they agree. We give up on agreement once the answers have stayed
+ * unchanged for this long.
+ */
 const stableReadsDurationMs = 10_000;
 /** Once the faults have ended, the clients wait this long for the nodes to answer again. */
 const recoveryTimeoutMs = 30_000;
-/** Time limit for nodes whose answers keep changing. */
+/** Overall time limit for the reads at the end of a run, in case the nodes' answers keep changing. */
 const unstableReadsTimeoutMs = 60_000;
 const finalReadIntervalMs = 500;
 
 export class ClientLoad {
-  /** Whether any program has fulfilled a request so far. */
+  /** Whether any request has succeeded so far (got an answer other than an error). */
   hasFulfilledRequest = false;
   readonly #options: ClientLoadOptions;
   #isRunning = false;
@@ -49,7 +55,7 @@ export class ClientLoad {
     while (clients.some(({ isFree }) => !isFree) && !run.isClosed) await run.sleep(20);
   }
 
-  /** Returns a random time until the next request. Its mean follows from `requestsPerSecond`. */
+  /** Returns a random time until the next request, such that the average rate is `requestsPerSecond`. */
   #drawIntervalMs(): number {
     const { random, requestsPerSecond } = this.#options;
     return random.between(0, Math.round(2_000_000 / requestsPerSecond)) / 1_000;
@@ -69,7 +75,8 @@ export class ClientLoad {
         const free = clients.filter(({ isFree }) => isFree);
         const client = free[random.between(0, Math.max(0, free.length - 1))];
         if (client === undefined) {
-          // Every client is waiting for an answer, so the request rate drops to what the programs can serve.
+          // All clients are busy, so we skip the overdue requests. The request rate thus drops to what the programs can
+          // serve.
           nextMs = now + 1;
           break;
         }
@@ -104,7 +111,7 @@ export class ClientLoad {
     return answers;
   }
 
-  /** Reads all acknowledged values at the end of the run. The checker judges these reads. */
+  /** Reads the nodes' state at the end of the run, so that the checker can detect lost writes. */
   async readFinalState(): Promise<void> {
     const { finalRead } = this.#options.workload;
     if (finalRead === null) await this.#readOnce(await this.#waitForRecovery());
@@ -112,12 +119,12 @@ export class ClientLoad {
   }
 
   /**
-   * Waits until the nodes answer again. Nodes that were killed or cut off may need a while. Returns the nodes that
-   * answer without an error.
+   * Waits for the nodes to answer again after the faults, since a killed or partitioned node may need a while. Returns
+   * the nodes that answer without an error.
    */
   async #waitForRecovery(): Promise<readonly NetworkParticipant[]> {
     const { run, programs, workload } = this.#options;
-    // If no request has succeeded, the run proves nothing, and a final read would not change that.
+    // Skip the wait if no request has ever succeeded. Such a run is inconclusive, whatever the final reads return.
     if (!this.hasFulfilledRequest) return [];
     const beganMs = run.loadAdjustedTimeMs();
     for (let round = 0; ; round++) {
@@ -136,8 +143,8 @@ export class ClientLoad {
   }
 
   /**
-   * Sends `lastRequests`, for workloads that have no `finalRead`. `able` lists the nodes that currently serve requests.
-   * Only they are asked, since a follower would just refuse, which proves nothing.
+   * Sends the workload's `lastRequests`, which reveal lost data in workloads without a `finalRead`. We ask only the
+   * nodes in `able`, which currently serve requests. A follower would just refuse, and that would tell us nothing.
    */
   async #readOnce(able: readonly NetworkParticipant[]): Promise<void> {
     const { run, clients, workload } = this.#options;
@@ -148,8 +155,8 @@ export class ClientLoad {
   }
 
   /**
-   * Repeats the final read on all nodes until they agree and give the same answer twice in a row. Gives up if the nodes
-   * still disagree and their answers have not changed for a while.
+   * Repeats the final read until all nodes give the same answer in two consecutive rounds. Gives up if the answers
+   * settle without agreeing, or keep changing for too long.
    */
   async #readUntilStable(request: MessageBody): Promise<void> {
     const { run } = this.#options;
@@ -166,8 +173,8 @@ export class ClientLoad {
       if (hasChanged) changedMs = nowMs;
       const limitMs = answers.some(({ type }) => type === 'error') ? recoveryTimeoutMs : stableReadsDurationMs;
       if (nowMs - changedMs > limitMs || nowMs - beganMs > unstableReadsTimeoutMs) return;
-      // Tells the user once that the answers differ. This waits for the second round of reads, since answers in the
-      // first round often differ only for a moment.
+      // Tell the user once that the answers differ. We do so in the second round, since differences in the first round
+      // are often brief.
       if (round === 1 && !isAgreed) {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(
@@ -182,8 +189,7 @@ export class ClientLoad {
 }
 
 /**
- * Returns a text that is the same for equal answers. The text leaves out message ids, and sorts sets, since their
- * elements may come in any order.
+ * Returns a canonical text for comparing answers. It omits message ids, and sorts arrays, since they represent sets.
  */
 export const comparableText = ({ in_reply_to: _, msg_id: __, ...answer }: MessageBody): string =>
   JSON.stringify(

@@ -1,6 +1,6 @@
 /**
- * A client of hosted programs. It sends one request at a time, to one program. The checker judges the programs only by
- * the observations of their clients.
+ * A client that tests the user's programs. It sends one request at a time, to one program. The checker judges the
+ * programs only by what these clients observe.
  */
 import { stringifyExactJson } from '../schema/exact-json.js';
 import type { NodeId } from '../paxos/ballot.js';
@@ -24,7 +24,7 @@ type PendingRequest = {
   readonly onAnswer: (answer: MessageBody) => void;
   /** Number of messages that the program had sent and received before this request. */
   readonly messageCountAtSend: number;
-  /** Whether the program answered the previous request only after it had received this one. */
+  /** Whether the answer to the previous request arrived only after we sent this request. */
   isOneRequestBehind: boolean;
 };
 
@@ -40,7 +40,7 @@ const notRunningAnswer: MessageBody = {
   text: 'the program is not running, or has not answered the "init" message yet',
 };
 
-/** Whether the client made this answer up, because the program gave none. */
+/** Whether this is an error that the client generated itself because the program did not answer. */
 export const isSyntheticAnswer = (answer: MessageBody): boolean =>
   [timeoutAnswer, programExitedAnswer, notRunningAnswer].includes(answer);
 
@@ -48,8 +48,8 @@ type HostedClientOptions = {
   readonly traceReporter: Pick<TraceReporter, 'reportStep'>;
   readonly send: (hostedEnvelope: HostedEnvelope) => void;
   /**
-   * Called when a request times out. `isBehind` is true if the program seems to answer one request late: its answer to
-   * the previous request came only after we had sent this request.
+   * Called when a request times out. `isBehind` means that the program seems to lag by one request: it answered request
+   * n only after we sent request n + 1.
    */
   readonly onTimeout: (target: NetworkParticipant, isBehind: boolean) => void;
   /** Returns the number of messages that the program has sent and received. */
@@ -68,8 +68,8 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * The id of the last request that timed out, or 0 (see `#handleTimeout`). If the answer to that request arrives
-   * during the next request, the program is probably one request behind.
+   * The id of the last request that timed out, or 0 if the program had other traffic meanwhile. If the answer arrives
+   * during the next request, the program probably holds each answer back until it gets more input.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -140,8 +140,8 @@ export class HostedClient {
   }
 
   /**
-   * Handles a message to this client. Any program may answer, since programs may forward requests. Late and duplicate
-   * answers are only recorded.
+   * Handles a message to this client. The answer may come from any program, since programs may forward requests. A late
+   * or duplicate answer is recorded in the trace, but otherwise ignored.
    */
   handleMessage({ key, from, body, text }: HostedEnvelope): void {
     if (this.#pending !== null && body.in_reply_to === this.#pending.messageId) {
@@ -153,21 +153,24 @@ export class HostedClient {
     this.#reports.reportStep(this.participant, input, [], key);
   }
 
-  /** Ends the pending request if it was sent to this program. The program may have processed it before its exit. */
+  /**
+   * Fails the pending request if it was sent to the program that exited. The outcome is unknown, since the program may
+   * have processed the request first.
+   */
   handleProgramExit(node: NodeId): void {
     if (node === this.#pending?.target.node) this.#finishRequest(programExitedAnswer, null);
   }
 
   /**
-   * Handles a request that reached a program that is not running. A late copy of an earlier request is ignored.
-   * `wasDelivered` means that another copy has reached the program, so the outcome is unknown.
+   * Fails the pending request because its target program is not running. Does nothing if `request` is a late copy of an
+   * earlier request. `wasDelivered` means that a duplicate did reach the program, so the outcome is unknown.
    */
   handleUndeliverable(request: MessageBody, wasDelivered: boolean): void {
     if (this.#pending !== null && request.msg_id === this.#pending.messageId)
       this.#finishRequest(wasDelivered ? programExitedAnswer : notRunningAnswer, null);
   }
 
-  /** Closes the client. Its pending request is recorded as never answered. */
+  /** Closes the client. A pending request stays unanswered in the trace. */
   close(): void {
     if (this.#pending !== null) clearTimeout(this.#pending.timer);
     this.#pending = null;
@@ -177,8 +180,8 @@ export class HostedClient {
   #handleTimeout(): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // Some programs print an answer only when the next message arrives, so they are always one request behind. A late
-    // answer suggests this only if the program had no other traffic, since any message would have released the answer.
+    // Some programs hold each answer back until their next message arrives. We suspect this bug only if the request was
+    // the program's only traffic: any further message would have triggered the answer before the timeout.
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

@@ -1,6 +1,6 @@
 /**
- * The `Session` of a hosted run. It starts the programs and handles the requests of the user, in the same way for all
- * kinds of hosted programs.
+ * The `Session` for a run of hosted programs (the user's programs under test). It starts the programs and handles the
+ * user's requests, such as kill or partition. All kinds of hosted programs share this code.
  */
 import type { NodeId } from '../paxos/ballot.js';
 import { allNodes, type ClusterLayout, labelOf } from '../paxos/configuration.js';
@@ -24,7 +24,7 @@ export type HostedStartResult = { readonly ok: true } | ({ readonly ok: false } 
 export type HostedCluster = Session & {
   /** Resolves when all programs run, or when the run has failed to start. */
   readonly ready: Promise<HostedStartResult>;
-  /** The time at which the run was finished, as in `HostedRun`. */
+  /** Resolves with the time at which the test ended. The checker ignores later events. */
   readonly finishedAtMs: Promise<number>;
   busyTime(): BusyTime | null;
   keepTrace(path: string | null): string;
@@ -42,7 +42,9 @@ type HostedClusterOptions<Node extends ProgramNode> = {
   start(): Promise<StartFailure | null>;
   restart(node: Node, wipe: boolean): Promise<SessionAnswer> | SessionAnswer;
   propose(value: string, client: NodeId | null): Promise<SessionAnswer> | SessionAnswer;
-  /** Says why the load of the clients cannot be changed, and which option sets it. */
+  /**
+   * The error for a request to change the client load during the run. It names the command-line option to use instead.
+   */
   readonly loadRefusalReason: string;
 };
 

@@ -16,7 +16,10 @@ export type ProgramNode = NetworkParticipant & {
   program: Program | null;
   /** Resolves when the exit of the latest process is recorded. */
   exited: Promise<void>;
-  /** Whether the program has answered `init`, or listens to its multicast group. */
+  /**
+   * Whether the program is ready: it has answered `init` or, in a course submission, is listening to its multicast
+   * group.
+   */
   isUp: boolean;
 };
 
@@ -37,8 +40,8 @@ export const createProgramNode = (node: NodeId, name: string): ProgramNode => ({
 export type StartFailure = { readonly reason: string; readonly problem: 'no such program' | 'ended' | 'late' };
 
 /**
- * Combines the failures of several programs into one, since they often have the same reason. Returns null if all have
- * started.
+ * Reports the first start failure, plus a count of the others, which often have the same cause. Returns null if all
+ * programs have started.
  */
 export function summarizeFailures(results: readonly (StartFailure | null)[]): StartFailure | null {
   const [first, ...others] = results.filter((failure) => failure !== null);
@@ -69,7 +72,7 @@ export class HostedPrograms<Node extends ProgramNode> {
     return this.#byId.get(id);
   }
 
-  /** Starts the next process of the node. The caller sets `isUp` once the program takes part in the run. */
+  /** Starts a new process for the node. The caller sets `isUp` once the program is ready. */
   launch(node: Node, options: Omit<ProgramOptions, 'environmentMarker' | 'output'>): Program {
     const { run } = this.#options;
     node.incarnation++;

@@ -1,6 +1,7 @@
 /**
- * The common parts of all hosted runs: the recording, notes for the user, timers that end with the run, and time limits
- * that grow while other software keeps the machine busy.
+ * What every run of hosted programs (the user's programs under test) needs: the recording, notes for the user, timers
+ * and time limits. The timers are cancelled when the run ends. The time limits are extended while other software keeps
+ * the machine busy.
  */
 import { randomBytes } from 'node:crypto';
 import type { OrphanGuard } from '../cluster/guard.js';
@@ -17,7 +18,7 @@ import { type NetworkParticipant, TraceReporter } from './trace-reports.js';
 export type HostedRunOptions = {
   readonly guardPath: string;
   readonly programVersion: string;
-  /** Reads how the processors have spent their time. Tests replace this function. */
+  /** Reads the machine's CPU time counters. Tests replace this function. */
   readonly readProcessorTimes?: () => ProcessorTimes | null;
 };
 
@@ -25,14 +26,15 @@ export type HostedRunOptions = {
 const slowStartPollIntervalMs = 1_000;
 const slowStartPollsMax = 60;
 /**
- * A program that uses at least this number of processor ticks in an interval is working. A program that waits for input
- * uses fewer.
+ * A slow program counts as still starting if it uses at least this many CPU ticks (10 ms each) between two polls. A
+ * program that is blocked on input uses fewer.
  */
 const progressTicksMin = 5;
 
 /**
- * Waits for the first answer of a program. On a machine without idle processors the time limit is extended as long as
- * the program is working. `processorTicks` returns the processor time that the program used or waited for.
+ * Waits up to `limitMs` for a program's first answer. If all CPUs are busy, keeps waiting while the program makes
+ * progress. We measure progress with `processorTicks`: the time that the program has spent running or waiting for a
+ * CPU.
  */
 export async function waitForStart<Answer>(
   limitMs: number,
@@ -77,7 +79,7 @@ export class HostedRun {
   readonly runId = randomBytes(8).toString('hex');
   readonly traceReporter: TraceReporter;
   /**
-   * Resolves with the time at which the run was finished. The verdict covers only events before this time. Without a
+   * Resolves with the time at which the test ended (see `finish`). The checker ignores later events. In a run without a
    * time limit, this promise never resolves.
    */
   readonly finishedAtMs: Promise<number>;
@@ -127,8 +129,8 @@ export class HostedRun {
   }
 
   /**
-   * Warns that a busy machine may be the reason for an unanswered request. Only the first warning is shown. `advice` is
-   * added if the hosted programs themselves use all processors.
+   * If all CPUs are busy, warns that this may be why a request got no answer. Warns at most once per run. Appends
+   * `advice` if the hosted programs themselves cause the load.
    */
   noteProcessorShortage(advice: string): void {
     const { shortage } = this.#load;
@@ -137,14 +139,14 @@ export class HostedRun {
     this.note('warning', `${processorShortageTexts[shortage]}${shortage === 'ours' ? advice : ''}`);
   }
 
-  /** Returns how long other software has kept the machine busy. The result is null if the system does not report it. */
+  /** Returns how long other software has kept the machine busy, or null if the system does not report CPU times. */
   busyTime(): BusyTime | null {
     return this.#load.busyTime();
   }
 
   /**
-   * Extends the time limit if no request was answered yet and other software kept the machine busy, since such a run
-   * would prove nothing. Returns whether the run continues.
+   * Called when time is up and the run has no result yet. If other software has kept the machine busy, grants more
+   * time, up to `timeLimitExtensionsMax` times. Returns true if the run should continue.
    */
   extendTimeLimit(limitMs: number): boolean {
     if ((this.busyTime()?.busyMs ?? 0) === 0 || this.#extensions === timeLimitExtensionsMax) return false;
@@ -183,8 +185,7 @@ export class HostedRun {
   }
 
   /**
-   * Records that a program is ready. The record has a placeholder as the disk id, since the disks of hosted programs
-   * cannot be identified.
+   * Records that a program is ready. The disk id is a placeholder, since we cannot identify a hosted program's disk.
    */
   recordReady(participant: NetworkParticipant, port = 0): void {
     this.recordProcessEvent(participant, { type: 'ready', port, disk: '0'.repeat(16), canVote: true });
@@ -200,8 +201,8 @@ export class HostedRun {
   }
 
   /**
-   * Finishes the part of the run that the checker judges. From then on, it is no error if a program exits. `how` says
-   * why the run is finished, and is used to begin a sentence.
+   * Ends the test. The checker ignores later events, so programs may now exit without causing an error. `how` is the
+   * reason shown to the user, such as 'the time limit is reached'.
    */
   finish(how: string): void {
     const atMs = this.nowMs();
@@ -210,7 +211,7 @@ export class HostedRun {
     this.#resolveFinished(atMs);
   }
 
-  /** Calls `act` after a delay, unless the run ends before. */
+  /** Calls `act` after `ms`. The timer is cancelled when the run ends. */
   schedule(ms: number, act: () => void): void {
     const timer = setTimeout(() => {
       this.#timers.delete(timer);
@@ -229,10 +230,7 @@ export class HostedRun {
       await this.sleep(Math.min(leftMs, pollIntervalMs));
   }
 
-  /**
-   * Waits for the first answer of a program. On a busy machine it waits longer than `limitMs`, as `waitForStart`
-   * describes.
-   */
+  /** Waits up to `limitMs` for a program's first answer, or longer on a busy machine (see `waitForStart`). */
   waitForFirstAnswer<Answer>(limitMs: number, program: Program, answer: Promise<Answer>): Promise<Answer | 'late'> {
     return waitForStart(limitMs, {
       waitForAnswer: (ms) => this.#withLoadAdjustedTimeout(ms, answer),

@@ -1,10 +1,10 @@
 /**
- * Runs hosted programs that exchange JSON lines over standard input and output (`host --bin`). The session delivers
- * each message to the addressed node, client or service, and warns of common mistakes in the programs.
+ * Runs the user's own programs (`host --bin`), which exchange JSON lines over standard input and output. The session
+ * routes each message to a node, client or service, and warns of common mistakes in the programs.
  *
- * Its parts: the processes (hosted-programs.ts), the network between them (network.ts), the clients and their requests
- * (clients.ts, client-load.ts, workloads.ts), services for the programs (services.ts), injected faults (nemesis.ts),
- * and the recording with its clock (hosted-run.ts). Requests of the user arrive in hosted-cluster.ts.
+ * The parts are: processes (hosted-programs.ts), network (network.ts), clients (clients.ts, client-load.ts,
+ * workloads.ts), services such as key-value stores (services.ts), fault injection (nemesis.ts), recording and clock
+ * (hosted-run.ts), and the user's requests (hosted-cluster.ts).
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -43,12 +43,12 @@ import { createService, type Service, serviceNames } from './services.js';
 import type { NetworkParticipant } from './trace-reports.js';
 import { createWorkload } from './workloads.js';
 
-/** The output of a node's latest process so far. */
+/** What we have observed about the output of a node's latest process. */
 type PrintedOutput = {
   hasPrinted: boolean;
   /** Describes the first invalid line: names the mistake, and then quotes the line. */
   firstInvalidLine: string | null;
-  /** Number of lines in the current time window that are not valid messages. */
+  /** Number of invalid lines (lines that are not messages) in the current window of `invalidLineWindowMs`. */
   invalidLineCount: number;
   /** Number of messages that the process has sent and received. */
   messageCount: number;
@@ -68,7 +68,10 @@ const emptyPrintedOutput: PrintedOutput = {
 const initTimeoutMs = 10_000;
 const trafficCheckIntervalMs = 1_000;
 const invalidLineLengthMax = 200;
-/** Number of invalid lines that are shown in each time window. The others are only counted. */
+/**
+ * We show at most this many invalid output lines per program in each `invalidLineWindowMs`. Further lines are only
+ * counted.
+ */
 const invalidLinesMax = 5;
 const invalidLineWindowMs = 100;
 
@@ -249,7 +252,8 @@ class HostedSession {
     const answer = Promise.race([initialized, program.exited]);
     const first = await this.#run.waitForFirstAnswer(initTimeoutMs, program, answer);
     if (first !== undefined) return this.#startFailure(node, program, first);
-    // At the start of the run, a client sends the topology to all programs. A restarted program receives it here.
+    // A restarted program needs the `topology` message (the list of neighbours) again. At the start of the run, the
+    // clients send that message instead.
     if (this.#phase !== 'starting' && this.#plan.workload === 'broadcast')
       sendFromHost(node, program, { ...this.#topology(), msg_id: 2 });
     node.isUp = true;
@@ -292,7 +296,7 @@ class HostedSession {
     return { type: 'topology', topology: topologyOf(this.#plan.topology, names) };
   }
 
-  /** Handles lines that a program printed at the same time. They are recorded as one step. */
+  /** Handles a batch of lines that a program printed. The trace records the whole batch as one step. */
   #handleOutput(node: HostedNode, lines: readonly string[]): void {
     const effects: Effect[] = [];
     const envelopes: Omit<HostedEnvelope, 'key'>[] = [];
@@ -351,24 +355,24 @@ class HostedSession {
     const { program, isUp } = to;
     const client = this.#clients.get(from.node);
     const isRunning = program !== null && !program.hasExited && program.requestedEnd !== 'kill';
-    // A program receives requests of clients only after it has answered `init`. This also applies after a restart.
+    // Client requests are undeliverable until the program has answered `init`, also after a restart.
     if (!isRunning || (client !== undefined && !isUp)) {
       // The network may have duplicated this request. If the program already received the other copy, the outcome of
       // the request is unknown.
       const wasDelivered = this.#deliveredRequests.has(envelope);
-      // The client is informed only in the next turn of the event loop, since it is still in `sendRequest`.
+      // Tell the client asynchronously, since we may still be inside the client's `sendRequest` call.
       setImmediate(() => client?.handleUndeliverable(envelope.body, wasDelivered));
       return;
     }
     if (client !== undefined) this.#deliveredRequests.add(envelope);
     to.messageCount++;
-    // Names need no escapes, since the command line allows only letters, digits, "_", "." and "-" in them.
+    // The names need no JSON escaping, since the command line restricts them to letters, digits, "_", "." and "-".
     if (program.write(`{"src":"${src}","dest":"${to.name}","body":${text}}\n`))
       this.#run.traceReporter.reportStep(to, messageStepInput(from, text), [], key);
     else this.#run.traceReporter.reportMessageFate(to, key, 'lost', 0);
   }
 
-  /** Sends a request that the user typed. The text is its body as JSON, such as {"type": "read", "key": 1}. */
+  /** Sends a request that the user typed. `text` is the request body in JSON, such as {"type": "read", "key": 1}. */
   #sendTypedRequest(text: string, wished: NodeId | null): SessionAnswer {
     let body: unknown;
     try {
@@ -455,7 +459,7 @@ class HostedSession {
     await this.cluster.request({ type: 'faults', rules: [], groups: [] });
     for (const node of this.#programs.nodes) {
       if (node.program?.isPaused === true) await this.cluster.request({ type: 'resume', node: node.node });
-      // A program that is being killed right now is restarted, too.
+      // Also restart a program that was told to end but has not exited yet.
       if (node.program === null || node.program.requestedEnd !== null) await this.#restart(node, false);
     }
     await this.#load.waitForAnswers();
@@ -468,7 +472,7 @@ class HostedSession {
   }
 }
 
-/** The name that paxos-tui uses as the sender of `init` and `topology`. No client has this name. */
+/** The sender name on messages from paxos-tui itself, such as `init`. No real client has this name. */
 const hostClientName = 'c0';
 
 /** Sends a message from paxos-tui itself, not from a client. No client receives the answer. */
@@ -481,7 +485,7 @@ const messageStepInput = (from: NetworkParticipant, text: string) =>
 const missingShebangText =
   'The file ran as a shell script, because it does not begin with a line like #!/usr/bin/env python3';
 
-/** Describes the output of a program that did not answer `init`, and the probable mistake. */
+/** Guesses from a program's output why the program did not answer `init`. Returns a hint for the user. */
 function initFailureHint({ hasPrinted, firstInvalidLine }: HostedNode, program: Program): string {
   if (firstInvalidLine !== null) return `it printed an invalid line: ${firstInvalidLine}`;
   if (hasPrinted) return 'it printed messages, but not the expected reply (init_ok)';

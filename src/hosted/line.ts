@@ -12,12 +12,12 @@ export type ParsedLine =
       readonly src: string;
       readonly dest: string;
       readonly body: MessageBody;
-      /** The text of the body exactly as the program wrote it. */
+      /** The body as JSON text, in the program's own formatting where possible (see `bodyTextOf`). */
       readonly text: string;
     }
   | { readonly ok: false; readonly problem: string };
 
-/** Describes an invalid line. The text is meant to follow "prints". */
+/** Describes an invalid line. The result completes a sentence that begins like "n1 prints ...". */
 export const invalidLineText = (text: string, problem: string): string =>
   `the line "${text}", which is not a message (${problem})`;
 
@@ -27,8 +27,8 @@ export function parseProgramLine(text: string, isParticipant: (name: string) => 
     value = parseExactJson(text);
   } catch {
     const [first, second] = text.split(/(?<=\})(?=\{")/);
-    // `}{"` may also be part of a string, so the line counts as two messages only if its first part is valid JSON by
-    // itself.
+    // `}{"` suggests two messages on one line, but could also occur inside a string. So we also check that the first
+    // part is valid JSON.
     if (second !== undefined && isJson(first)) {
       return invalidLine('two messages in one line, perhaps from threads that print without a lock');
     }
@@ -44,8 +44,8 @@ export function parseProgramLine(text: string, isParticipant: (name: string) => 
 }
 
 /**
- * Returns the text of the body. If the body is the last field, as in most programs, its text is cut out of the line.
- * Otherwise the body is serialized again.
+ * Returns the message body as JSON text. Most programs put the body last, so we can slice it out of the line. Otherwise
+ * we serialize the parsed body.
  */
 function bodyTextOf(text: string, message: MessageBody): string {
   const at = text.indexOf('"body"');

@@ -1,12 +1,12 @@
 /**
- * Measures how much processor time other software takes from hosted programs. The timeouts of these programs use the
- * load-adjusted clock in this file, which slows down while other software keeps the processors busy.
+ * Measures how much CPU time other software takes away from the user's programs. This file also provides the
+ * load-adjusted clock, which slows down by that share. Timeouts for the programs use this clock.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { processStatFields } from '../cluster/worker-wait.js';
 
-/** Times since the machine started, summed over all processors. */
+/** CPU times since boot, summed over all processors. */
 export type ProcessorTimes = {
   readonly totalMs: number;
   readonly idleMs: number;
@@ -16,9 +16,9 @@ export type ProcessorTimes = {
 
 /** The machine counts as busy if other software takes more than this share of the processor time. */
 const busyProcessorShareMin = 0.5;
-/** Minimum speed of the clock, so that no timeout takes more than twice as long. */
+/** The load-adjusted clock runs at half speed or faster, so that load can at most double a timeout. */
 const clockSpeedMin = 0.5;
-/** Share of idle processor time below which the machine counts as fully used. */
+/** The machine counts as fully loaded if its processors are idle for less than this share of the time. */
 const idleProcessorShareMin = 0.05;
 
 export type BusyTime = { readonly busyMs: number; readonly passedMs: number };
@@ -29,8 +29,8 @@ export class MachineLoad {
   #last: ProcessorTimes | null;
   #lastMs: number;
   /**
-   * How fast the load-adjusted clock runs, compared with real time. For example, 0.7 if other software took 30% of the
-   * processor time away from the programs between the last two readings.
+   * The speed of the load-adjusted clock relative to real time. For example, 0.7 if other software took 30% of the CPU
+   * time away from the programs in the last interval.
    */
   #clockSpeed = 1;
   #loadAdjustedMs = 0;
@@ -45,7 +45,7 @@ export class MachineLoad {
     this.#lastMs = nowMs();
   }
 
-  /** Reads the processor times. Call it about once a second. */
+  /** Samples the CPU times and adjusts the clock's speed. Call it about once a second. */
   update(): void {
     const [before, now, nowMs] = [this.#last, this.#read(), this.#nowMs()];
     const passedMs = nowMs - this.#lastMs;
@@ -66,14 +66,14 @@ export class MachineLoad {
   }
 
   /**
-   * The cause of a fully loaded machine: 'ours' if the hosted programs use most of the processor time, 'theirs' if
-   * other software does. Null if the machine has idle time left, or if the times are unknown.
+   * Who is keeping all CPUs busy: 'ours' for the hosted programs, 'theirs' for other software. Null if the machine has
+   * idle time left, or if the CPU times are unknown.
    */
   get shortage(): 'ours' | 'theirs' | null {
     return this.#shortage;
   }
 
-  /** Returns how long other software has kept the machine busy. The result is null if the system does not report it. */
+  /** Returns how long other software has kept the machine busy, or null if the system does not report CPU times. */
   busyTime(): BusyTime | null {
     return this.#last === null ? null : this.#busy;
   }
@@ -83,16 +83,16 @@ const idleShare = (before: ProcessorTimes, now: ProcessorTimes): number =>
   (now.idleMs - before.idleMs) / Math.max(1, now.totalMs - before.totalMs);
 
 /**
- * Returns the share of processor time, from 0 to 1, that other software took away from the hosted programs. Idle time
- * is subtracted, since the programs could have used it. For example, if other software used 60% of the time and the
- * processors were idle for 10%, the result is 0.5.
+ * Returns the share of CPU time, from 0 to 1, that other software took away from the hosted programs. This is the other
+ * software's share minus the idle share, since the programs could have used the idle time. For example, 60% other
+ * software and 10% idle give 0.5.
  */
 function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): number {
   const passedMs = now.totalMs - before.totalMs;
   if (passedMs <= 0) return 0;
   const idleMs = Math.max(0, now.idleMs - before.idleMs);
-  // `ownProcessesMs` can decrease. If a process exits and its parent does not wait for it, its processor time drops out
-  // of the sum.
+  // Clamp at 0, since `ownProcessesMs` can decrease: an exited process's CPU time drops out of the sum if the parent
+  // does not call wait().
   const ownMs = Math.max(0, now.ownProcessesMs - before.ownProcessesMs);
   return Math.min(1, Math.max(0, (passedMs - 2 * idleMs - ownMs) / passedMs));
 }
@@ -108,7 +108,10 @@ type ProcessEntry = {
 
 /** Returns a function that reads the times from /proc. On systems other than Linux that function returns null. */
 export function createProcessorReader(): () => ProcessorTimes | null {
-  /** Unix session ids of our descendants. With these ids we still find a descendant whose parent has exited. */
+  /**
+   * The Unix session ids of our descendant processes. They let us recognize a descendant even after its parent has
+   * exited.
+   */
   const sessions = new Set<number>();
   return () => {
     if (process.platform !== 'linux') return null;
@@ -128,8 +131,8 @@ export function createProcessorReader(): () => ProcessorTimes | null {
 }
 
 /**
- * Reads the processor times on any system. It cannot tell the processes of paxos-tui from others, so use it only while
- * no programs are hosted.
+ * Reads the CPU times on any operating system. The result counts paxos-tui's own processes as other software, so use
+ * this function only while no hosted programs are running.
  */
 export function readSystemProcessorTimes(): ProcessorTimes {
   const all = cpus().map(({ times }) => ({ ...times, passed: Object.values(times).reduce((sum, each) => sum + each) }));
@@ -156,7 +159,7 @@ function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>)
     }
   }
   sessions.clear();
-  // Skips our own Unix session, since other software started from the same terminal shares it.
+  // Leave out paxos-tui's own Unix session, which also contains unrelated software started from the same terminal.
   for (const { sessionId } of own) if (sessionId !== self?.sessionId) sessions.add(sessionId);
   return [...own];
 }

@@ -7,15 +7,17 @@ export const nemesisNames = ['partition', 'kill', 'pause'] as const;
 export type NemesisName = (typeof nemesisNames)[number];
 
 export type Nemesis = {
-  /** Returns requests that inject a fault, or that end the active fault. */
+  /**
+   * Returns the requests that end the active fault. If no fault is active, returns the requests that inject a new one.
+   */
   nextFault(): readonly SessionRequest[];
   /** Returns requests that end the active fault. */
   heal(): readonly SessionRequest[];
 };
 
 /**
- * Requests the next fault at random times, on average every `intervalMs`. It continues as long as `isActive` returns
- * true.
+ * Injects and ends faults in alternation. The pause before each change is random, `intervalMs` on average. Stops once
+ * `isActive` returns false.
  */
 export function runNemesis(options: {
   readonly nemesis: Nemesis;
@@ -29,7 +31,8 @@ export function runNemesis(options: {
   const delayMs = random.between(Math.round(intervalMs / 2), Math.round(intervalMs * 1.5));
   schedule(delayMs, () => {
     if (!isActive()) return;
-    // Refused requests are ignored. For example, the user may already have killed the node that we want to kill.
+    // A request may be refused, for example if the user has already killed the node that we want to kill. We just carry
+    // on.
     void Promise.all(nemesis.nextFault().map(request)).then(() => runNemesis(options));
   });
 }

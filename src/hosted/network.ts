@@ -1,9 +1,9 @@
 /**
- * The simulated network between hosted programs. It decides at random whether each copy of a message is lost or
- * delayed, by the same rules as between the nodes of a simulation. The random numbers come from the seed.
+ * The simulated network between hosted programs (the user's programs under test). It loses and delays messages at
+ * random, by the same rules as a simulation. The random numbers come from the seed.
  *
- * Network-wide faults do not affect messages from or to clients. A client message is lost or delayed only if a fault
- * names its sender or its receiver. Without such a fault, the programs alone are responsible for what clients observe.
+ * Client messages are exempt from network-wide fault rules, so that a wrong or missing answer can be blamed on the
+ * programs. Only a rule that names a sender or a receiver can affect a client message.
  */
 import { createBurstLossTracker, deliveryFaultOf, drawDeliveryDelays } from '../faults/fate.js';
 import { createHeldMessages, type HeldMessages, type ReleaseAction } from '../faults/held-messages.js';
@@ -19,8 +19,8 @@ export type HostedEnvelope = {
   readonly key: MessageKey;
   readonly from: NetworkParticipant;
   /**
-   * The sender's name as written in the message. It usually names `from`. But a node that forwards a client's request
-   * may write the client's name here.
+   * The `src` field of the message. Usually this is the name of the participant `from`. A node that forwards a client's
+   * request may put the client's name here instead.
    */
   readonly src: string;
   readonly to: NetworkParticipant;
@@ -72,8 +72,8 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // Client messages get no loss bursts: `bursts` refers to rules by their index in the full list of rules, but client
-    // messages use a shorter list (`#clientFaults`).
+    // Burst loss (several messages lost in a row) is off for client messages. `bursts` identifies each fault rule by
+    // its index in the full list of rules, and these indexes would be wrong for the filtered list in `#clientFaults`.
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,
@@ -86,7 +86,10 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     for (const delayMs of delaysMs) this.#schedule(delayMs, () => this.#arrive(envelope, isHeld));
   }
 
-  /** Delivers or drops a held message. Returns false if no such message is held for the node. */
+  /**
+   * Delivers or drops a message that a fault rule is holding back. Returns false if no such message is held for the
+   * node.
+   */
   release(node: NodeId, key: MessageKey, how: ReleaseAction): boolean {
     return this.#held.get(node)?.release(key, how) ?? false;
   }

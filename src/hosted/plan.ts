@@ -1,4 +1,7 @@
-/** The plan of a hosted run, as given on the command line. Also builds the preset that begins the run's recording. */
+/**
+ * The settings for a run of the user's programs (a hosted run), as given on the command line. Also converts these
+ * settings to a preset, which is stored at the start of the run's recording.
+ */
 import type { FaultRule } from '../faults/settings.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { ConsistencyModel, HostedWorkloadName } from '../paxos/hosted.js';
@@ -9,12 +12,12 @@ import { serviceNames } from './services.js';
 import type { WorkloadSizes } from './workloads.js';
 
 export type HostedRunPlan = {
-  /** The program as the user typed it. Used in texts for the user. */
+  /** The program to run, exactly as the user typed it. Messages to the user call the program by this name. */
   readonly bin: string;
   /** The program as a path, or as a name that is looked up in PATH. */
   readonly command: string;
   readonly commandArguments: readonly string[];
-  /** Warnings about problems that did not prevent the program from starting. */
+  /** Warnings for the user about harmless problems: the program can start despite them. */
   readonly remarks: readonly string[];
   /** The working directory of all programs. If it is null, each program gets a folder of its own. */
   readonly folder: string | null;
@@ -88,7 +91,10 @@ export type LatencyDistribution = (typeof latencyDistributions)[number];
 export const topologyNames = ['grid', 'line', 'total', 'tree', 'tree2', 'tree3', 'tree4'] as const;
 export type TopologyName = (typeof topologyNames)[number];
 
-/** Returns the neighbours of each node. Programs receive them before a broadcast, and may ignore them. */
+/**
+ * Returns the neighbours of each node. In the `broadcast` workload, programs get this map in a `topology` message, and
+ * are free to ignore it.
+ */
 export function topologyOf(
   name: TopologyName,
   nodes: readonly string[],

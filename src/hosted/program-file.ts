@@ -1,4 +1,4 @@
-/** Checks whether the system can start a file as a program. If it cannot, the result says what to do. */
+/** Checks whether the operating system can execute a file. If not, tells the user how to fix the problem. */
 import { accessSync, closeSync, constants, openSync, readSync, statSync } from 'node:fs';
 import { formatList, shellQuoted } from '../views/words/words.js';
 
@@ -22,8 +22,8 @@ export function isExecutable(file: string): boolean {
 }
 
 /**
- * Warns about files without execute permission, which is often lost in archives. The run works anyway, but the user
- * should know.
+ * The warning about files that lack execute permission, as often happens after unpacking an archive. paxos-tui runs
+ * these files anyway, but the user should know.
  */
 export const notExecutableWarning = (names: readonly string[], files = names): string =>
   `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} not executable, but this run works anyway. ` +
@@ -40,12 +40,12 @@ type ScriptFirstLine = {
   readonly hasWindowsLineEnd: boolean;
 };
 
-/** Number of bytes read to find a script's `#!` line. Operating systems allow only shorter lines. */
+/** Number of bytes that we read to find a script's `#!` line. Operating systems limit that line to less than this. */
 const fileHeadBytes = 512;
 
 /**
- * Reads the first line of a script, such as #!/usr/bin/env python3, which names its interpreter. 'no line' stands for a
- * text file without such a line. The result is null if the file is binary or cannot be read.
+ * Parses the shebang line of a script, such as `#!/usr/bin/env python3`. Returns 'no line' for a text file without a
+ * shebang, and null for a binary or unreadable file.
  */
 export function readFirstLine(file: string): ScriptFirstLine | 'no line' | null {
   const head = readFileHead(file);
@@ -63,8 +63,8 @@ const windowsLineEndsText =
   'the file has Windows line endings, so the system cannot find its interpreter: save it with \\n line endings';
 
 /**
- * Returns the reason why the system cannot run the script, or null. The reason is a clause that follows the name of the
- * file.
+ * Checks a script's `#!` line for Windows line endings and for a missing interpreter. Returns the problem, worded to
+ * follow the file name in an error message, or null if there is no problem.
  */
 export function firstLineProblem(file: string): string | null {
   const line = readFirstLine(file);

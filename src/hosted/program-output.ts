@@ -1,11 +1,14 @@
 /**
- * The log lines of one hosted program. They are shown up to a limit. The last error is kept, so that messages to the
- * user can quote it.
+ * Handles the log output (stderr) of one hosted program. Shows the lines, with a rate limit, and remembers the last
+ * error so that our own error messages can quote it.
  */
 
 export type ProgramOutput = {
   addLines(lines: readonly string[]): void;
-  /** Returns the last line that reports an error. If there is none, it returns the last line of all. */
+  /**
+   * Returns the log line that best explains a crash: the last line that looks like an error. If no recent line does,
+   * returns the last line, skipping stack frames.
+   */
   lastErrorLine(): string;
 };
 
@@ -14,13 +17,16 @@ const lineLengthMax = 2_000;
 const linesPerWindowMax = 200;
 const lineWindowMs = 100;
 const lastErrorLengthMax = 500;
-/** Number of lines after an error that may still belong to this error, such as hints. */
+/**
+ * An error line counts as the program's last error until about this many lines have followed. Those lines may be mere
+ * hints about the error.
+ */
 const errorHintLinesMax = 20;
 const errorPattern = /\b(?:\w*error|\w*exception|panic\w*|fatal|not found|no such file)\b/i;
 
 /**
- * Patterns for lines that are not the error message of a crash: stack frames, and the text that a runtime prints after
- * the stack trace. The error message is above these lines.
+ * Lines to skip when we search a program's output for the error message of a crash: stack frames, and the footer that a
+ * runtime prints below them.
  */
 const stackFramePatterns: readonly RegExp[] = [
   /^\s+at\s/, // Java, Node, Rust
@@ -36,12 +42,14 @@ const isStackFrame = (line: string): boolean => stackFramePatterns.some((frame) 
 export const truncateText = (text: string, length: number): string =>
   text.length <= length ? text : `${text.slice(0, length)}...`;
 
-/** Matches the errors with which common languages report missing input. */
+/**
+ * Matches the errors that a program prints when it prompts for input and gets end-of-file, such as Python's EOFError.
+ */
 const missingInputPattern = /\bEOFError\b|\bNo line found\b|\bEOF when reading\b/;
 
 /**
- * Returns text to add to a sentence about a program that did not start: its last error. The text is empty if the
- * program printed none.
+ * Returns a suffix such as "; its last output: ..." for an error message about a failed program. Returns '' if `line`
+ * is empty.
  */
 export function lastErrorText(line: string): string {
   if (line === '') return '';

@@ -1,6 +1,6 @@
 /**
- * The process of one hosted program, in its own process group. We start only programs given on the command line. Their
- * output is untrusted, so its length is limited.
+ * Runs one hosted program (a user's program under test) in its own process group. We start only programs given on the
+ * command line. We do not trust a program's output, so we limit its length.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
@@ -20,8 +20,8 @@ export type ProgramOptions = {
   readonly commandArguments: readonly string[];
   readonly folder: string;
   /**
-   * A variable of the environment, as `NAME=VALUE`. Child processes inherit it, so they can be found even if they have
-   * left the process group.
+   * An environment variable, as `NAME=VALUE`, that marks the program's processes. Child processes inherit the variable,
+   * so we can find even those that have left the process group.
    */
   readonly environmentMarker: string;
   /** Variables in addition to the environment of paxos-tui. */
@@ -38,24 +38,24 @@ export type ProgramOptions = {
 const lineMebibytesMax = 8;
 const lineBytesMax = lineMebibytesMax * 2 ** 20;
 export const lineTooLongText = `printed a line of more than ${lineMebibytesMax} MiB, which is dropped`;
-/** Maximum number of input bytes that wait while the program does not read. Further lines are dropped. */
+/**
+ * Maximum number of bytes that we buffer for a program that is not reading its standard input. Further lines are
+ * dropped.
+ */
 const unreadInputBytesMax = 64 * 2 ** 20;
-/** How long we keep reading a program's output after it has exited. */
+/** After a program has exited, we keep reading its output for at most this long. */
 const outputDrainMs = 500;
 /** Time between SIGTERM and SIGKILL. */
 const stopGraceMs = 1_000;
 /** How long we wait for child processes to exit after the program itself has exited. */
 const childExitGraceMs = 300;
-/**
- * Maximum number of attempts to kill a process. If the process still runs after them, the system probably cannot end
- * it.
- */
+/** Maximum number of attempts to kill a process. A process that survives this many is probably unkillable. */
 const killAttemptsMax = 200;
 const killRetryMs = 10;
 
 /**
- * This variable makes Python flush all output, and many containers set it. Hosted programs do not inherit it, because
- * it would hide a common bug: a program that forgets to flush.
+ * PYTHONUNBUFFERED makes Python flush all output, and many containers set it. We remove the variable from a hosted
+ * program's environment, since automatic flushing would hide a common bug: forgetting to flush.
  */
 const flushVariable = 'PYTHONUNBUFFERED';
 
@@ -75,7 +75,7 @@ export class Program {
    */
   startFailure: string | null = null;
   isPaused = false;
-  /** The way in which the program was asked to end; null if it was not. */
+  /** How we asked the program to end: with SIGTERM ('stop') or SIGKILL ('kill'). Null until we ask. */
   requestedEnd: 'stop' | 'kill' | null = null;
   hasExited = false;
   /** Command lines of the child processes that `stopProcessesMatching` did not end. */
@@ -87,7 +87,10 @@ export class Program {
   readonly #environmentMarker: string;
   #isStoppedByPattern = false;
   #stopTimer: NodeJS.Timeout | null = null;
-  /** Lines that are written at the end of this turn of the event loop. */
+  /**
+   * Lines for the program's standard input. They are collected during one event loop iteration, and then written
+   * together.
+   */
   #unsent = '';
 
   /**
@@ -110,12 +113,15 @@ export class Program {
     this.exited = this.#waitForExit();
   }
 
-  /** Number of bytes that wait because the program is not reading its standard input. */
+  /** Number of bytes that we have buffered because the program is not reading its standard input. */
   get unreadBytes(): number {
     return this.#child.stdin?.writableLength ?? 0;
   }
 
-  /** Writes a line to standard input. Returns false if the line is dropped, because too many bytes already wait. */
+  /**
+   * Writes a line to the program's standard input. If the buffer of unread input is full, drops the line and returns
+   * false.
+   */
   write(line: string): boolean {
     const { stdin } = this.#child;
     if (stdin === null || !stdin.writable) return true; // The program is exiting, so the line is lost.
@@ -125,14 +131,17 @@ export class Program {
     return true;
   }
 
-  /** Writes all lines of one event loop turn at once, since a system call is the costliest part of a message. */
+  /**
+   * Writes the collected lines with a single system call, since that call is the most expensive part of sending a
+   * message.
+   */
   #send(): void {
     const lines = this.#unsent;
     this.#unsent = '';
     if (lines !== '' && this.#child.stdin?.writable === true) this.#child.stdin.write(lines);
   }
 
-  /** Closes standard input after everything was written. */
+  /** Writes the remaining lines, and then closes the program's standard input. */
   closeStdin(): void {
     this.#send();
     this.#child.stdin?.end();
@@ -155,8 +164,8 @@ export class Program {
   }
 
   /**
-   * Sends SIGTERM to those processes of the program whose command line contains `text`, as `pkill -f` does. Only Linux
-   * lists command lines. On other systems the whole group gets the signal.
+   * Like `pkill -f text`, but limited to this program's processes: sends SIGTERM to each one whose command line
+   * contains `text`. We can read command lines only on Linux, so elsewhere the whole process group gets the signal.
    */
   stopProcessesMatching(text: string): void {
     if (process.platform !== 'linux') {
@@ -188,9 +197,9 @@ export class Program {
   }
 
   /**
-   * Returns a hint about Python's output buffering, for the warning that a program prints nothing. The hint is for
-   * users who have set PYTHONUNBUFFERED, which hosted programs do not inherit. Returns '' if that variable is not set,
-   * or if the program does not run Python.
+   * Returns a hint about flushing, to append to the warning that a program prints nothing. The hint is for a user who
+   * runs a Python program and relies on PYTHONUNBUFFERED, a variable that we do not pass on. In all other cases,
+   * returns ''.
    */
   bufferedOutputHint(): string {
     if ((process.env[flushVariable] ?? '') === '' || !this.#runsPython()) return '';
@@ -219,8 +228,8 @@ export class Program {
   }
 
   async #waitForExit(): Promise<ProgramExit> {
-    // Listens for the 'exit' event as well as for execa's promise. That promise also waits until the output is closed,
-    // and a child of the program may keep the output open.
+    // execa's promise alone is not enough to detect the exit. The promise also waits for the output pipes to close, and
+    // a child of the program may keep them open. So we listen for the 'exit' event too.
     const exit = await new Promise<ProgramExit>((resolve) => {
       void this.#child.then(({ code, cause }) => {
         if (this.pid === 0) this.startFailure = code === 'ENOENT' ? 'there is no such program' : errorReason(cause);
@@ -233,7 +242,8 @@ export class Program {
       await new Promise((resolve) => setTimeout(resolve, childExitGraceMs));
       this.leftoverCommandLines = processesWithMarker(this.#environmentMarker).map(({ commandLine }) => commandLine);
     }
-    // Child processes that outlive the program could still answer in its name, so they are killed.
+    // Kills any child processes that have outlived the program. Otherwise they could keep answering in the dead
+    // program's name.
     this.#signal('SIGKILL');
     await killProcessesWithMarker(this.#environmentMarker);
     await Promise.race([this.#child, new Promise((resolve) => setTimeout(resolve, outputDrainMs))]);
@@ -246,8 +256,8 @@ export class Program {
 }
 
 /**
- * Finds processes with this marker in their environment, even if they have left the process group. This works only on
- * Linux.
+ * Finds the processes whose environment contains `mark` (`NAME=VALUE`), including those that have left the program's
+ * process group. Works only on Linux.
  */
 function processesWithMarker(mark: string): readonly { readonly pid: number; readonly commandLine: string }[] {
   if (process.platform !== 'linux') return [];
@@ -275,8 +285,8 @@ function processTreeOf(pid: number): readonly number[] {
 }
 
 /**
- * Kills all processes with this marker. It repeats until none is left, since a process may start another one just
- * before its own end.
+ * Kills all processes whose environment contains `mark`. Repeats until none is left, since a process may fork just
+ * before it is killed.
  */
 async function killProcessesWithMarker(mark: string): Promise<void> {
   for (let round = 0; round < killAttemptsMax; round++) {

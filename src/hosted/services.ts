@@ -1,6 +1,6 @@
 /**
- * Services for hosted programs: key-value stores with a known consistency, and a source of timestamps. Each service has
- * a name in the network, as nodes have, and handles one request after the other.
+ * Services that hosted programs can call, as in Maelstrom: key-value stores, each with a known consistency model, and a
+ * source of timestamps. A service is addressed by name, like a node, and handles one request at a time.
  */
 import { stringifyExactJson } from '../schema/exact-json.js';
 import type { Random } from '../faults/random.js';
@@ -33,7 +33,10 @@ function createTimestampService(): Service {
 type KeyValueStore = {
   read(key: string, from: string): unknown;
   write(key: string, value: unknown, from: string): void;
-  /** Returns the value that a compare-and-set (`cas`) compares with the expected value. */
+  /**
+   * Returns the newest value of a key. A compare-and-set (`cas`) uses this method, since `read` may return a stale
+   * value.
+   */
   readLatest(key: string, from: string): unknown;
 };
 
@@ -98,8 +101,9 @@ function createSequentialStore(random: Random): KeyValueStore {
   return {
     read(key, from) {
       const all = writes.get(key) ?? [];
-      // Only the newest values of a key are kept. If the reader's view is older than all of them, the view moves
-      // forward to the oldest value that is kept.
+      // A read sees the store as of a random write (`moment`), no earlier than the last write that this reader has
+      // seen. Old values of a key are discarded, so `moment` must also be no earlier than the oldest value still
+      // stored.
       const knownFrom = all.length < oldValuesPerKeyMax ? 0 : (all[0]?.writeNumber ?? 0);
       const moment = Math.max(knownFrom, random.between(seen.get(from) ?? 0, now));
       seen.set(from, moment);

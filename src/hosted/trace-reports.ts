@@ -33,7 +33,8 @@ export class TraceReporter {
   }
 
   /**
-   * Reports a step and returns its sequence number. The keys of all messages that the step sends contain this number.
+   * Reports a step (one input and its effects) and returns the step's sequence number. That number is part of the id
+   * (`MessageKey`) of each message sent in the step.
    */
   reportStep(
     participant: NetworkParticipant,
@@ -55,7 +56,10 @@ export class TraceReporter {
     this.#add({ kind: 'fate', ...this.#envelope(participant), message, fate, delayMs });
   }
 
-  /** Writes the collected records to the journal. Call it before any other record is written there. */
+  /**
+   * Writes the batched records to the journal. To keep the journal in order, call `flush` before writing to the journal
+   * directly.
+   */
   flush(): void {
     const batch = this.#batch;
     this.#batch = [];

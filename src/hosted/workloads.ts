@@ -3,18 +3,21 @@ import type { Random } from '../faults/random.js';
 import type { HostedWorkloadName, MessageBody } from '../paxos/hosted.js';
 
 /**
- * A workload. `client` is the number of a client. Some workloads need it, since each of their clients continues from
- * its own last answer.
+ * Generates the requests of the clients. The parameter `client` says which client is asking. That matters in the
+ * `kafka` workload, where each client polls from its own offsets.
  */
 export type HostedWorkload = {
   nextRequest(client?: number): MessageBody;
-  /** The read that all nodes should answer alike once the faults are over. It is null if the workload has none. */
+  /**
+   * A read request for the end of the run. Once the faults are over, all nodes should give the same answer to it. Null
+   * if the workload has no such request.
+   */
   readonly finalRead: MessageBody | null;
   /** Returns a request that shows whether a node works again. Only workloads without `finalRead` use it. */
   probeRequest(): MessageBody;
   /**
-   * Returns requests for the end of the run, which reveal nodes that have lost data. Only workloads without `finalRead`
-   * use them.
+   * Returns requests to send at the end of the run, to detect nodes that have lost data. Used only if `finalRead` is
+   * null.
    */
   lastRequests(): readonly MessageBody[];
   /** Reads an answer, so that later requests can build on it. */
@@ -26,7 +29,7 @@ export type WorkloadSizes = {
   /** Number of keys that are in use at the same time. */
   readonly keyCount: number;
   readonly operationsPerTransactionMax: number;
-  /** Number of writes after which a new key replaces the old one. */
+  /** After this many writes, a key is retired and a fresh key takes its place. */
   readonly writesPerKeyMax: number;
 };
 
@@ -89,7 +92,7 @@ const activeKeyCount = 3;
 const operationsPerKey = 60;
 /** At the end of the run, this many of the newest keys are read again. */
 const finalReadKeysMax = 10;
-/** Average number of operations between two reads of an old key. These reads find nodes that have lost the key. */
+/** About one operation in this many reads an old key, to detect nodes that have lost old data. */
 const operationsPerOldKeyRead = 12;
 
 function createRegisterWorkload(random: Random): HostedWorkload {
@@ -125,8 +128,8 @@ function createRegisterWorkload(random: Random): HostedWorkload {
 }
 
 /**
- * The state of a reading client in the workload `kafka`. The state contains the next offset of each key, and the
- * offsets that were polled but not committed.
+ * The state of a consumer in the `kafka` workload. For each key, `positions` has the next offset to poll, and
+ * `uncommitted` has the last offset that was polled but not yet committed.
  */
 type LogReader = { positions: Map<string, number>; readonly uncommitted: Map<string, number> };
 

@@ -1,7 +1,7 @@
 /**
- * Resolves the replicas' host names to addresses. Our own name needs special care: many systems map it to a loopback
- * address (`127.0.1.1 alice` in /etc/hosts), which other hosts cannot reach. In that case we use the source address of
- * our outgoing datagrams instead.
+ * Resolves the replicas' host names to addresses. This host's own name needs special care: many systems map it to a
+ * loopback address (`127.0.1.1 alice` in /etc/hosts), which other hosts cannot reach. We replace such an address with
+ * the source address of our outgoing datagrams.
  */
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
@@ -24,7 +24,7 @@ export type HostAddresses = {
 const anyAddress = '0.0.0.0';
 const isLoopback = (address: string | null): boolean => address?.startsWith('127.') === true;
 
-/** Resolves the names of the hosts. `note` receives one sentence about those that cannot be resolved. */
+/** Resolves the host names. If some names cannot be resolved, calls `note` once with a warning that lists them. */
 export async function resolveHosts(
   named: readonly HostPort[],
   note: (sentence: string) => void,
@@ -81,8 +81,8 @@ function interfaceMtu(address: string): number {
 }
 
 /**
- * Describes the names that cannot be resolved. Some names become known later, such as those of containers that have not
- * started yet.
+ * The warning about host names that cannot be resolved. This is no error, since a name may resolve later, for example
+ * once its container has started.
  */
 function unknownHostsText(names: readonly string[]): string {
   return (
@@ -110,6 +110,6 @@ export const localAddresses = (): readonly string[] =>
     .flatMap((all = []) => all)
     .flatMap(({ family, internal, address }) => (family === 'IPv4' && !internal ? [address] : []));
 
-/** Whether datagrams to `address` reach this host directly, not through a forwarded port. */
+/** Whether `address` belongs to this host itself, as opposed to, say, a router that forwards a port to this host. */
 export const isLocalAddress = (address: string): boolean =>
   address === anyAddress || isLoopback(address) || localAddresses().includes(address);

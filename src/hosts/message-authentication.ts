@@ -31,12 +31,18 @@ const recipientOffset = sequenceNumberOffset + sequenceNumberBytes;
 const partIndexOffset = recipientOffset + incarnationIdBytes;
 export const headerBytes = partIndexOffset + 2;
 
-/** Senders are looked up by this many leading bytes of their incarnation id. Two ids hardly ever share a prefix. */
+/**
+ * The map of known senders is keyed by this many leading bytes of the sender's incarnation id (the random id that a
+ * process picks at startup). Collisions are very unlikely.
+ */
 const incarnationPrefixBytes = 6;
 
 /** A placeholder for an incarnation id that is not known yet. */
 export const unknownIncarnationId = Buffer.alloc(incarnationIdBytes);
-/** The answer to a datagram of another protocol version. No node replies to this answer. */
+/**
+ * Our reply to a datagram with a different protocol version: just the magic bytes and our version. Nodes never answer
+ * this reply, so two versions cannot reply to each other forever.
+ */
 export const versionHeader = Buffer.from([...magic, protocolVersion]);
 
 const rememberedSendersMax = 2_048;
@@ -45,7 +51,7 @@ const rememberedSendersMax = 2_048;
  * many later ones may be mistaken for a replay. In practice, datagrams are not reordered that much.
  */
 const replayWindow = 512;
-/** The nonce. Its first bytes are always zero. */
+/** The nonce for a datagram's authentication tag: six zero bytes, followed by the datagram's sequence number. */
 const nonceBuffer = Buffer.alloc(12);
 
 type SenderState = {
@@ -57,16 +63,16 @@ type SenderState = {
    */
   readonly receivedSequenceNumbers: Float64Array;
   /**
-   * Logical time of this sender's latest datagram. The time advances with each datagram from any sender. If there are
-   * too many senders, the least recently heard sender is forgotten.
+   * When we last heard from this sender, as a count of all authentic datagrams received. Used for LRU eviction when we
+   * know too many senders.
    */
   lastUsed: number;
 };
 
 type VerifiedDatagram = {
   /**
-   * The sender's incarnation id. Ids can be compared with `===`: while we remember a sender, all its datagrams get the
-   * same Buffer object here.
+   * The random id that the sending process picked at startup. These ids can be compared with `===`, since we reuse one
+   * Buffer object for as long as we remember the sender.
    */
   readonly incarnationId: Buffer;
   /**
@@ -92,7 +98,10 @@ type OutgoingDatagramPart = {
 type MessageAuthentication = {
   /** The random id that this process picked when it started. */
   readonly incarnationId: Buffer;
-  /** Authenticates a datagram. Returns a list of buffers, which must be sent together as a single datagram. */
+  /**
+   * Adds the header with the authentication tag to a payload. The returned buffers must be sent together, as a single
+   * datagram.
+   */
   authenticate(said: OutgoingDatagramPart): readonly Uint8Array[];
   /** Checks a datagram. Returns its content, or the reason to refuse it. */
   verify(bytes: Buffer): VerifiedDatagram | 'other key' | 'repeated';
@@ -115,7 +124,7 @@ export function createMessageAuthentication(clusterKey: Uint8Array): MessageAuth
     return other;
   };
   let [number, turn] = [0, 0];
-  /** The header fields that are equal in all datagrams of this process. */
+  /** A template for the header, filled with the fields that are the same in every datagram that this process sends. */
   const front = Buffer.alloc(headerBytes);
   front.set(versionHeader);
   front.set(incarnationId, authenticatedDataOffset);
@@ -163,13 +172,19 @@ export function createMessageAuthentication(clusterKey: Uint8Array): MessageAuth
   };
 }
 
-/** Whether this incarnation id is at offset `at`. Ids are not secret, so no constant-time comparison is needed. */
+/**
+ * Whether `bytes` contains the incarnation id `start` at offset `at`. Ids are not secret, so the comparison need not
+ * take constant time.
+ */
 function hasIncarnationIdAt(bytes: Buffer, at: number, start: Buffer): boolean {
   for (let index = 0; index < incarnationIdBytes; index++) if (bytes[at + index] !== start[index]) return false;
   return true;
 }
 
-/** Whether the datagram has our format but comes from another program version, so that we cannot check its tag. */
+/**
+ * Whether the datagram has our magic bytes but a different protocol version. We cannot check the authentication tag of
+ * such a datagram.
+ */
 export const hasOtherProtocolVersion = (bytes: Uint8Array): boolean =>
   hasMagic(bytes) && bytes[magic.length] !== protocolVersion;
 

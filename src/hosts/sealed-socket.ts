@@ -47,23 +47,32 @@ export type SealedSocketOptions = {
   readonly onDatagram: (arrival: ReceivedDatagram) => void;
   /** Returns the maximum length of a datagram that reaches an address unfragmented. */
   readonly pathMtuTo?: (address: string | null) => number;
-  /** Receives notices between dashboards and nodes (schema/dashboard-notice.ts). */
+  /**
+   * Receives notices: the datagrams by which nodes on other hosts find the cluster's dashboard
+   * (schema/dashboard-notice.ts).
+   */
   readonly onNotice?: (bytes: Uint8Array, sender: ReceivedDatagram['sender'], place: number) => void;
 };
 
 export type SealedSocket = UdpSocket & {
   readonly address: string;
   /**
-   * Sends a notice, or drops it if the receiver's incarnation id is unknown. Dropping does no harm, since callers
-   * repeat their notices.
+   * Sends a notice, by which nodes and dashboards find each other. If we do not know the receiver's incarnation id yet,
+   * we ask for the id and drop the notice. That does no harm, since callers repeat their notices.
    */
   notify(bytes: Uint8Array, place: number): void;
-  /** Returns the indexes of senders that are not replicas. */
+  /**
+   * Returns the peer indexes of all remembered senders other than the replicas, such as clients. `send` and `notify`
+   * accept these indexes.
+   */
   unknownSenders(): readonly number[];
 };
 
 const payloadBytesOf = (datagramBytes: number): number => datagramBytes - headerBytes;
-/** A datagram with this value as its part count is a notice (see `onNotice`), not a protocol message. */
+/**
+ * This value in a header's `partCount` field marks the datagram as a dashboard notice (see `onNotice`) rather than a
+ * protocol message.
+ */
 const noticePartCount = 255;
 
 /**
@@ -76,8 +85,7 @@ const partialDatagramsMax = 64;
 /** Maximum number of remembered senders other than replicas. A limit is needed, since clients come and go. */
 const unknownSendersMax = 1_024;
 /**
- * Interval between lookups of a host's name. The lookups are repeated, since some names become known only when their
- * host starts.
+ * How often we retry the host names that are still unresolved. Some names resolve only after their host has started.
  */
 const hostLookupIntervalMs = 2_000;
 
@@ -98,7 +106,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
-  // When `peers` is full, its entries are reused round-robin, with `turn` as the counter. `received` counts datagrams.
+  // `turn` picks the entry of `peers` to reuse, round-robin, when that list is full. `received` counts incoming
+  // datagrams.
   let [turn, received] = [0, 0];
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
   const socket = await bindHostPort(
@@ -159,8 +168,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     socket.send(datagram, peer.port, peer.address);
   };
   /**
-   * Sends a datagram without content, which tells the peer this node's incarnation id. If the peer's incarnation id is
-   * unknown, the datagram also asks for it.
+   * Sends an empty datagram, whose header tells the peer our incarnation id. If we do not know the peer's id yet, the
+   * same datagram asks the peer to send that id.
    */
   const greet = (peer: Peer): void => post(peer, 0, 0, new Uint8Array());
   const send = (bytes: Uint8Array, peer: Peer): void => {
@@ -191,8 +200,9 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     }
     if (sealed === 'other key') {
       refuse(sealed);
-      // The sender uses a different key. If it asks for our incarnation id, we answer anyway. Our answer fails its key
-      // check, so the sender can warn its user too. Answering is safe for two reasons:
+      // The sender uses a different cluster key. We still answer a request for our incarnation id: our answer will fail
+      // authentication at the sender, which can then warn its own user about the key. Answering is safe for two
+      // reasons:
       // - The answer is no longer than the request, so it cannot amplify an attack.
       // - The answer asks for nothing, so the two nodes cannot keep answering each other.
       const asker = requesterIncarnationId(bytes);
@@ -203,8 +213,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const peer = peers[peerIndex] as Peer;
     const { incarnationId: theirs, recipientIncarnation, sequenceNumber, partIndex, partCount, payload } = sealed;
     if (recipientIncarnation !== 'this') {
-      // The sender does not know our current incarnation id, so we send it. If the datagram names an incarnation id
-      // from before our restart, we also report the datagram as refused.
+      // The sender does not know our current incarnation id, so we drop the datagram and reply with the id. If the
+      // datagram was addressed to our process from before a restart, we also report a refusal.
       greet({ ...peer, incarnationId: theirs });
       if (recipientIncarnation === 'earlier') refuse('earlier start');
       return;
@@ -261,8 +271,8 @@ const newPeer = (address: string | null, port: number): Peer => ({
 });
 
 /**
- * Collects the parts of a split datagram, in any order. Returns the whole datagram once it is complete, else null.
- * `number` is the sequence number of its first part.
+ * Reassembles a split datagram from parts that arrive in any order. Returns the whole datagram, or null while parts are
+ * missing. `number` identifies the datagram: it is the sequence number of part 0.
  */
 function joinParts(
   { partialDatagrams }: Peer,
@@ -286,8 +296,8 @@ function joinParts(
 }
 
 /**
- * Binds to the address in the file. Falls back to all addresses if this host does not have that address, for example
- * because it is behind port forwarding.
+ * Binds to the node's address from the config file. If this host does not have that address (behind port forwarding,
+ * for example), binds to 0.0.0.0 instead.
  */
 async function bindHostPort({ host, port }: HostPort): Promise<Socket> {
   const named = host === '0.0.0.0' ? null : await lookup(host, 4).catch(() => null);

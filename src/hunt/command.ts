@@ -7,12 +7,18 @@ import type { MessageBody } from '../paxos/hosted.js';
 export type HuntCommand =
   /** A client sends a request, which arrives immediately. */
   | { readonly type: 'ask'; readonly client: string; readonly node: string; readonly body: MessageBody }
-  /** A message is delivered or lost. `words` describe its content, as in `HuntedCluster.perform`. */
+  /**
+   * Delivers or drops a message in flight. `words` identifies the message by its type and fields, such as "write key 3,
+   * value 4".
+   */
   | { readonly type: 'deliver' | 'lose'; readonly from: string; readonly to: string; readonly words: string }
   | { readonly type: 'kill' | 'restart'; readonly node: string }
   /** Waits until a program sends a message on its own, for example on a timer. */
   | { readonly type: 'wait' }
-  /** Ends all faults: every node runs and every message arrives. Then a client reads from each node. */
+  /**
+   * The final check: restarts all killed nodes, delivers all messages in flight, and then has a client read from each
+   * node.
+   */
   | { readonly type: 'read-all' };
 
 export type PlayedCommand = { readonly command: HuntCommand; readonly answer: readonly string[] };

@@ -1,7 +1,7 @@
 /**
- * Chooses the next schedule. Half of the schedules are completely random. The other half build on an earlier schedule
- * in which a node showed a new behaviour. They repeat the beginning of that schedule, and then continue at random. The
- * repeated part has a random length, and ends at the new behaviour at the latest.
+ * Chooses the next schedule (sequence of commands) to test, as a coverage-guided fuzzer does. Half of the schedules are
+ * completely random. The others replay a prefix of an earlier schedule that made a node behave in a new way, and then
+ * continue at random. The prefix has a random length, but never extends past the last new behaviour.
  */
 import { hashNumbers, seededRandom } from '../faults/random.js';
 import type { HostedRunPlan } from '../hosted/plan.js';
@@ -17,8 +17,9 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * Number of schedules that can run in parallel. A schedule never reuses commands of the 15 schedules just before it,
- * since they may still be running. So a seed gives the same search on every machine, whichever schedule finishes first.
+ * Number of schedules that can run in parallel. A schedule reuses commands only from schedules at least this many
+ * places earlier, since more recent ones may still be running. So a seed gives the same search on every machine,
+ * whichever schedule finishes first.
  */
 export const scheduleDistance = 16;
 
@@ -30,7 +31,10 @@ const requestsMaxOf = (workload: HostedWorkloadName): number => (workload === 'c
 
 export class Explorer {
   readonly #options: ExplorerOptions;
-  /** The behaviours seen so far. A behaviour is a pair of successive reactions of one node. */
+  /**
+   * The search's measure of coverage: all behaviours seen so far. A behaviour consists of two successive commands at
+   * one node and the reactions to both. Numbers and string values are ignored.
+   */
   readonly #behaviours = new Set<string>();
   readonly #beginnings: KnownBeginning[] = [];
 
@@ -43,8 +47,8 @@ export class Explorer {
   }
 
   /**
-   * Returns the plan for the schedule with this number. The plan may build on the schedules up to number
-   * `schedule - scheduleDistance`, so `learn` must already have been called for all of them.
+   * Returns the plan for schedule number `schedule`. The plan may reuse commands from any schedule up to number
+   * `schedule - scheduleDistance`, so call `learn` for all of those first.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;
@@ -61,8 +65,8 @@ export class Explorer {
   }
 
   /**
-   * Learns from a finished schedule. If it revealed new behaviours, saves its commands up to the last one that revealed
-   * something new. Later schedules may begin with the saved commands.
+   * Records the node behaviours that a finished schedule showed. If any are new, saves the schedule up to the last new
+   * behaviour, as a prefix for later schedules.
    */
   learn(schedule: number, played: readonly PlayedCommand[]): void {
     const before = new Map<string, string>();
@@ -83,8 +87,8 @@ export class Explorer {
 }
 
 /**
- * Returns a command and the programs' reactions with all names, numbers and strings blanked out. Only the types and
- * shapes of the messages remain.
+ * Reduces a command and the programs' reactions to their shape, by blanking out numbers and string values. For example,
+ * "prepare ballot 3" and "prepare ballot 7" then count as the same behaviour.
  */
 const behaviourOf = (command: string, answer: readonly string[]): string =>
   [command, ...answer]

@@ -1,5 +1,6 @@
 /**
- * Searches for a schedule under which hosted programs violate a property, and reduces it to the fewest commands.
+ * The bug hunt. Searches for a schedule (a sequence of commands such as "deliver" or "kill") that makes the user's
+ * programs violate a property. Then shrinks that schedule by removing commands.
  *
  * Its parts: a cluster that performs one command at a time (hunted-cluster.ts, silence.ts), random schedules
  * (random-schedule.ts), the choice of the next schedule (explorer.ts), and schedules as text (command.ts).
@@ -33,18 +34,21 @@ export type HuntOptions = {
   readonly faults: readonly HuntFault[];
 };
 
-/** The behaviour of the programs in two runs of one schedule without faults. */
+/** What we learn about the programs before the search, by playing a schedule without faults. */
 export type Habits = {
   readonly fulfilledRequests: number;
-  /** Whether both runs were equal. If not, the programs have timers or draw random numbers. */
+  /**
+   * Whether the programs react identically when the same schedule is played again. If not, they use timers or random
+   * numbers.
+   */
   readonly isRepeatable: boolean;
 };
 
-/** Time without output after which a program counts as permanently silent. */
+/** How long we wait at most for an idle program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
 /**
- * Once we have measured a program's longest pause (`longestPauseMs`), we wait at most this many times as long for its
- * next message. That is often much shorter than `patienceMs`.
+ * Shortens the wait for programs with timers. Once we know the longest pause before a timer message (`longestPauseMs`),
+ * we wait at most this many times that pause. That is often much less than `patienceMs`.
  */
 const patiencePauses = 4;
 /**
@@ -58,8 +62,8 @@ const furtherSchedules = 16;
 
 export class Hunt {
   /**
-   * The shortest schedule so far that also failed with freshly started programs. It is the result if the hunt is cut
-   * short.
+   * The shortest failing schedule so far, confirmed on freshly started programs. If the search is interrupted, this
+   * schedule is reported.
    */
   shortest: FailedSchedule | null = null;
   readonly #program: HuntedProgram;
@@ -112,7 +116,7 @@ export class Hunt {
         observeAnswer(request, answer, client);
       };
       const played: PlayedCommand[] = [];
-      // In each round all free clients send another request.
+      // Each round plays a short random schedule, and continues on the same cluster.
       for (let round = 0; round < habitRounds; round++) played.push(...(await playRandomSchedule(cluster, plan, true)));
       return resultOf(cluster, played);
     });
@@ -132,9 +136,9 @@ export class Hunt {
   }
 
   /**
-   * Searches for failing schedules, and resolves with them sorted by length. The search ends when `isOver` returns
-   * true, or `furtherSchedules` schedules after the first failure. The extra schedules may find a failure that is
-   * easier to shrink.
+   * Searches for failing schedules, and resolves with them, shortest first. After the first failure, the search tries
+   * `furtherSchedules` more schedules, in the hope of a failure that is easier to shrink. The search also ends as soon
+   * as `isOver` returns true.
    */
   async search(isOver: () => boolean, onSchedule: (count: number) => void): Promise<readonly FailedSchedule[]> {
     const results: (PlayedSchedule | null)[] = [];
@@ -172,8 +176,8 @@ export class Hunt {
   }
 
   /**
-   * Plays the commands, and skips those that are impossible. Then delivers the messages still in flight, oldest first,
-   * until the schedule has `stepsMax` steps.
+   * Plays the commands, skipping any that are impossible, such as delivering a message that was never sent. If nothing
+   * has failed by then, delivers the messages still in flight, oldest first, up to a total of `stepsMax` commands.
    */
   async replay(commands: readonly HuntCommand[], isFresh = true, stepsMax = 0): Promise<PlayedSchedule> {
     const result = await this.#withCluster(isFresh, async (cluster) => {
@@ -228,7 +232,7 @@ export class Hunt {
   }
 
   #keepIfShortest(failed: FailedSchedule): void {
-    // `close` kills the programs, so a failure after that is not their fault.
+    // `close` kills the programs, so any later failure is our own doing and must not be reported.
     if (!this.#isClosed && failed.played.length < (this.shortest?.played.length ?? Number.POSITIVE_INFINITY))
       this.shortest = failed;
   }
@@ -243,8 +247,8 @@ export class Hunt {
   }
 
   /**
-   * Replays a failing schedule on new processes. If it no longer fails, the reused processes must have kept state from
-   * an earlier schedule. In that case, every later schedule gets new processes.
+   * If a schedule failed on reused processes, replays it on new processes to confirm the failure. If the replay passes,
+   * we conclude that the reused processes had kept state from an earlier schedule, and we stop reusing processes.
    */
   async #confirm(result: PlayedSchedule): Promise<PlayedSchedule> {
     if (result.failure === null || result.isFresh) return result;

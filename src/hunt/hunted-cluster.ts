@@ -1,6 +1,7 @@
 /**
- * A cluster of hosted programs in which nothing happens by itself. It performs one command after the other, and waits
- * after each until the programs are silent. As in every hosted run, the checker judges what the clients observed.
+ * A cluster of the user's programs that the bug hunt drives step by step: no message is delivered without a command.
+ * After each command, the cluster waits until the programs have finished reacting. The checker judges what the clients
+ * observed.
  */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -44,7 +45,7 @@ export type InFlight = {
   readonly to: string;
   readonly words: string;
   readonly type: string;
-  /** The line that the receiver reads. */
+  /** The message as a line of JSON, ready to be written to the receiver's standard input. */
   readonly line: string;
   readonly body: MessageBody;
   readonly text: string;
@@ -71,7 +72,10 @@ type PendingRequest = {
 type Client = NetworkParticipant & { pending: PendingRequest | null; requestCount: number };
 
 const initTimeoutMs = 10_000;
-/** Maximum number of messages that `read-all` delivers, since some programs send without end. */
+/**
+ * Maximum number of messages that the `read-all` command delivers in one go. The limit is needed because some programs
+ * never stop sending.
+ */
 const finalDeliveriesMax = 5_000;
 const hostName = 'c0';
 
@@ -82,7 +86,10 @@ export class HuntedCluster {
   trace: TraceRecord[] = [];
   failure: Failure | null = null;
   runCount = 0;
-  /** Requests with their answers. The request generator consumes this list when it chooses new requests. */
+  /**
+   * Requests that were answered recently. `playRandomSchedule` moves them from this list to the workload, so that later
+   * requests can build on the answers.
+   */
   answered: { readonly client: number; readonly request: MessageBody; readonly answer: MessageBody }[] = [];
   readonly #program: HuntedProgram;
   /** The folder of this cluster. Its name is unique among the clusters of a hunt. */
@@ -94,8 +101,9 @@ export class HuntedCluster {
   #happened: (InFlight | string)[] = [];
   #commandCount = 0;
   /**
-   * Total time spent waiting for messages that the schedule names but that no program has sent yet. Without a limit on
-   * this total, we could wait forever, since programs with heartbeats never go quiet.
+   * Total time that this schedule has waited for programs to send the messages that its commands name. We give up once
+   * the total exceeds `patienceMs`. A timeout on silence would not be enough, since programs with heartbeats never go
+   * quiet.
    */
   #searchedMs = 0;
   #isClosed = false;
@@ -124,8 +132,8 @@ export class HuntedCluster {
   }
 
   /**
-   * Begins a new run. A program that is still running is reused, with another `init` and an empty folder, since
-   * starting a process takes longer than most schedules. Returns null, or the reason why a program did not start.
+   * Prepares the cluster for a new schedule. Starting a process takes longer than most schedules, so a running program
+   * is reused: we empty its folder and send another `init`. Returns null, or the reason why a program did not start.
    */
   async start(): Promise<string | null> {
     this.runCount++;
@@ -158,10 +166,12 @@ export class HuntedCluster {
   }
 
   /**
-   * Performs a command of the schedule. Returns it with the programs' reactions, or null if it is impossible. A command
-   * names a message by sender, receiver and `words`, such as "write key 3, value 4". If no message has these words, the
-   * oldest message of the same type is taken. The words can differ if the programs draw random numbers, or if earlier
-   * commands were removed from the schedule.
+   * Performs one command of a schedule. Returns the command with the programs' reactions, or null if the command is
+   * impossible.
+   *
+   * A command names a message by sender, receiver and content (`words`), such as "write key 3, value 4". In a replay
+   * the content may differ, because the programs draw random numbers or because earlier commands were removed. So if no
+   * message matches exactly, we take the oldest one with the same sender, receiver and type.
    */
   async perform(command: HuntCommand): Promise<PlayedCommand | null> {
     this.#commandCount++;
@@ -190,9 +200,9 @@ export class HuntedCluster {
   }
 
   /**
-   * Performs a command of the schedule and returns it. Returns null if the command is impossible. If `deliver` or
-   * `lose` does not find the exact message, it takes another one of the same type (see `perform`). The returned command
-   * then has the `words` of that other message.
+   * Performs a command of the schedule. Returns the command as it was actually performed, or null if it is impossible.
+   * The two can differ: if the named message does not exist, `deliver` and `lose` take another message of the same
+   * type.
    */
   async #carryOut(command: HuntCommand): Promise<HuntCommand | null> {
     switch (command.type) {
@@ -245,7 +255,7 @@ export class HuntedCluster {
     return null;
   }
 
-  /** Starts the process of a node. Resolves with the reason for its exit. */
+  /** Starts the process of a node. The promise resolves when the process exits, with a text that says why. */
   #launch(node: HuntedNode): Promise<string> {
     const { plan, guard, environmentMarker } = this.#program;
     const program = new Program({
@@ -516,7 +526,7 @@ function createMessage(
 ): InFlight {
   const words = hostedMessageWords(text);
   const { type } = hostedMessageParts(text);
-  // The names of nodes and clients come from this program and need no escapes.
+  // `src` and `to` need no JSON escaping, since paxos-tui itself chooses the names of nodes and clients.
   return { from, to, words, type, line: `{"src":"${src}","dest":"${to}","body":${text}}\n`, body, text, key };
 }
 

@@ -9,7 +9,7 @@ import type { HostedWorkload } from '../hosted/workloads.js';
 import type { HuntCommand, PlayedCommand } from './command.js';
 import type { HuntedCluster, InFlight } from './hunted-cluster.js';
 
-/** Faults that a schedule may contain besides changing the order of messages. */
+/** The optional faults of a random schedule. Messages are reordered in any case. */
 export const huntFaults = ['loss', 'kill'] as const;
 export type HuntFault = (typeof huntFaults)[number];
 
@@ -19,33 +19,39 @@ export type SchedulePlan = {
   readonly faults: readonly HuntFault[];
   /** Commands of an earlier schedule. This schedule begins with them. */
   readonly beginning: readonly HuntCommand[];
-  /** The seed for the requests. Schedules with the same `beginning` share it. */
+  /**
+   * The seed from which client requests are generated. A schedule that replays the beginning of an earlier one inherits
+   * this seed, so that the replayed requests are the same.
+   */
   readonly requestSeed: number;
   readonly requestsMax: number;
 };
 
 /**
- * A planned request or kill. `command` creates the command when it is due. It returns null if the command is no longer
- * possible, for example because the node is already down.
+ * A client request or a node restart, planned for the time `due`. The function `command` builds the command at that
+ * time, or returns null if no client is free to send the request.
  */
 type PlannedCommand = { readonly due: number; readonly command: () => HuntCommand | null };
 
 const spreadMax = 7;
 const commandsMax = 1_000;
-/** Delay before a new request is sent in place of a refused one, counted in commands of the schedule. */
+/**
+ * If a program with timers refuses a client request, we send a new request this much later. Time is counted in commands
+ * of the schedule.
+ */
 const retryAfterCommands = 8;
 /** Maximum number of times that a schedule waits for the timers of programs. */
 const waitsMax = 10;
 /**
- * Limits the real time of one schedule if the programs have timers. Such programs send heartbeats without end, and each
- * step takes real time.
+ * Wall-clock limit for one schedule, used only for programs with timers. Such programs send heartbeats forever, and
+ * waiting for each one takes real time.
  */
 const timedScheduleMsMax = 5_000;
 
 /**
- * Plays a random schedule. `isTimed` means that the programs have timers: they sometimes send messages without any
- * input, so waiting may help. The schedule is cut short once `isOver` returns true, since a schedule with many kills
- * could exceed the time limit of the whole search.
+ * Plays a random schedule. Set `isTimed` if the programs have timers: the schedule may then wait for them to send
+ * something. Returns early once `isOver` returns true, since a single schedule with many kills could exceed the time
+ * limit of the whole search.
  */
 export async function playRandomSchedule(
   cluster: HuntedCluster,
@@ -75,8 +81,8 @@ export async function playRandomSchedule(
   const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
   const isLucky = (one: number): boolean => random.between(1, one) === 1;
   /**
-   * The delay exponent of each link. It is drawn once, so that some links are always slow. For example, with exponent
-   * 4, each message on the link is delayed by 8 to 16 commands of the schedule.
+   * How slow each link is. The value n means that each message on the link is delayed by 2^(n-1) to 2^n commands of the
+   * schedule. Each link draws its n once, so a slow link stays slow for the whole schedule.
    */
   const spreads = new Map<string, number>();
   const drawDelay = ({ from, to }: InFlight): number => {
@@ -99,18 +105,22 @@ export async function playRandomSchedule(
   // hide these bugs.
   const requestCount = 2 + random.between(0, 1) * random.between(0, requestsMax - 2);
   for (let count = 0, due = 0; count < requestCount; count++) {
-    // The first requests come at about the same time. Later ones follow each other after random gaps.
+    // The first requests, one per client, come at about the same time. Each later request follows after a random gap.
     due = count < cluster.clients.length ? random.between(0, horizon) : due + random.between(0, horizon);
     planRequest(due);
   }
   // The commands taken over from an earlier schedule (`beginning`) may have killed a node without restarting it.
   for (const node of names.filter((name) => !cluster.isUp(name))) await play({ type: 'restart', node });
   const hasKill = faults.includes('kill') && isLucky(2);
-  /** If true, nodes with a pending request are not killed. Usually true, or few clients would get an answer. */
+  /**
+   * Whether to avoid killing a node for which a client is waiting. True in three of four schedules, since otherwise few
+   * clients would get an answer.
+   */
   const sparesBusyNodes = !isLucky(4);
   /**
-   * May kill a node right after it has sent something. This exposes a node that forgets what it has just promised or
-   * accepted. Requests that were pending at the node are lost, so new ones are planned.
+   * Called right after a node has sent a message. Sometimes kills the node, to expose a program that forgets what it
+   * has just promised or accepted. Also plans the node's restart, and new client requests to replace those lost in the
+   * kill.
    */
   const killAfterSending = async (node: string, now: number): Promise<void> => {
     const lostRequests = cluster.clients.filter(({ pending }) => pending?.node === node).length;
@@ -138,7 +148,8 @@ export async function playRandomSchedule(
     // refused requests are sent again later.
     const isRefused = isTimed && refusedRequests > 0 && waits < waitsMax;
     for (; isRefused && refusedRequests > 0; refusedRequests--) planRequest(now + retryAfterCommands);
-    // No client would observe anything that happens from here on.
+    // Ends the schedule if no client is waiting and nothing more is planned. Further deliveries could not change what
+    // the clients have observed.
     if (!isWaiting && planned.length === 0) break;
     if (message === undefined && isTimed && (isWaiting || isRefused) && waits < waitsMax) {
       waits = (await play({ type: 'wait' })) ? waits + 1 : waitsMax;

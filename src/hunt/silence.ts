@@ -1,25 +1,33 @@
 /**
- * Detects when a program is silent, meaning that it has finished processing the message that it received.
+ * Detects when a program is silent, meaning that it has finished processing the message that we sent.
  *
- * On Linux the state of the program's threads shows this. When paxos-tui writes to a program's standard input, the
- * thread that reads this input wakes up before the write returns. So once all threads of the program and of its
- * children sleep, the message is processed and the answers are printed, unless the program waits for a timer of its
- * own. This is exact, and takes only as long as the program does.
+ * On Linux we look at the states of the program's threads. A write to standard input wakes the reading thread before
+ * the write returns. So when we next find all threads asleep, including those of child processes, the program has
+ * handled the message and printed its answers. This test adds no fixed wait, and misses only answers that the program
+ * sends later, on a timer.
  *
  * A program that polls for input hardly ever sleeps, so it gets a fixed time for each message.
  *
- * Other systems do not show threads. There, a program counts as silent once it has printed nothing for twice as long as
- * its slowest answer took.
+ * On other systems we cannot see thread states. There, we wait until the program has printed nothing for twice its
+ * slowest response time.
  */
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 
-/** Number of quick checks for silence, one per turn of the event loop. After these, we check once per millisecond. */
+/**
+ * After sending a message, we poll until the program is idle. The first few polls (this many) come once per event loop
+ * iteration, and later polls once per millisecond.
+ */
 const quickLooksMax = 3;
 const slowestAnswerMsMin = 2;
-/** If a program's threads are still running this long after a message, we assume that they never sleep. */
+/**
+ * If a program is still busy this long after a message, we assume that it busy-polls for input and will never sleep.
+ */
 const awakeMsMax = 500;
-/** If a program's threads never sleep, we assume that it has processed a message after this long. */
+/**
+ * The time that we allow per message for a program that busy-polls. Its threads never sleep, so we cannot see when it
+ * has finished.
+ */
 const awakeAnswerMs = 20;
 
 export class SilenceDetector {
@@ -45,8 +53,9 @@ export class SilenceDetector {
     for (let looks = 0; !hasExited(); looks++) {
       await (looks < quickLooksMax ? nextTurn() : delay(1));
       if (!this.#isSilent(sinceMs)) continue;
-      // The program sleeps, but its output may still be in the pipe, or it may be blocked on a full pipe. So we let the
-      // event loop read the pipe for two more turns. If that brings more output, the wait continues.
+      // The program is asleep, but may not be done: we may not have read all its output yet, or a full pipe may be
+      // blocking its write. So we read the pipe for two more event loop iterations, and keep waiting if more output
+      // arrives.
       const readUntilMs = this.#lastOutputMs;
       await nextTurn();
       await nextTurn();
@@ -68,7 +77,10 @@ export class SilenceDetector {
     return this.#areThreadsAsleep() && childrenOf(this.#pid).every(isTreeAsleep);
   }
 
-  /** Whether all threads sleep. Their /proc files stay open, since rereading is ten times as fast as opening. */
+  /**
+   * Whether all threads of the program are asleep. We keep their /proc stat files open, since rereading a file is ten
+   * times as fast as opening it again.
+   */
   #areThreadsAsleep(): boolean {
     try {
       const [first] = this.#threadFiles ?? [];
@@ -91,8 +103,8 @@ const buffer = Buffer.alloc(1_024);
 const readThread = (file: number) => parseThread(buffer.toString('latin1', 0, readSync(file, buffer, 0, 1_024, 0)));
 
 /**
- * Parses a line such as "17 (node) S 1 ...", whose format proc(5) describes. The name in parentheses may contain
- * anything.
+ * Parses a thread's /proc stat line, such as "17 (node) S 1 ..." (see proc(5)). The name in parentheses may itself
+ * contain spaces and parentheses, so we start after the last ")".
  */
 function parseThread(line: string) {
   const fields = line.slice(line.lastIndexOf(')') + 2).split(' ');
@@ -115,6 +127,6 @@ function isTreeAsleep(pid: number): boolean {
       childrenOf(pid).every(isTreeAsleep)
     );
   } catch {
-    return false; // The process has just exited. That wakes its parent, so the program is not asleep.
+    return false; // The process has just exited. An exit wakes the parent process, so the program counts as awake.
   }
 }

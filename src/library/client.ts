@@ -12,7 +12,10 @@ import { PaxosError } from './paxos-error.js';
 import type { Effect } from '../paxos/effect.js';
 
 const defaultTimeoutMs = 30_000;
-/** Maximum time of a timer in Node.js: 24 days. A longer timer, such as Infinity, would fire at once. */
+/**
+ * The longest delay that `setTimeout` supports, about 24 days. With a longer delay, such as Infinity, the timer would
+ * fire at once.
+ */
 const timeoutMaxMs = 2 ** 31 - 1;
 /** Maximum time to wait until the replicas have removed this client's session. */
 const sessionEndTimeoutMs = 500;
@@ -126,7 +129,10 @@ class PendingRequests {
     onClientLost: (id) => this.#reject(id, 'the client that sent this request has exited', true),
   });
 
-  /** Whether the session can be ended: this client has sent a request, none is pending, and it can still send. */
+  /**
+   * Whether `close` should ask the replicas to end this client's session. That requires a session (at least one request
+   * was sent), no pending request, and a working connection.
+   */
   get canEndSession(): boolean {
     return this.#count > 0 && this.#pending.size === 0 && this.#lostReason === null;
   }
@@ -184,14 +190,14 @@ class PendingRequests {
   }
 }
 
-// Finds the answers to this program's requests. A client node sends each request to the cluster, so the answer appears
-// in that node's trace records.
+// Finds the answers to the library user's requests. Each request is handed to a client node, which sends it to the
+// cluster. We then read the answer from that node's trace records.
 
 type AnswerListener = {
   /** `result` is the command's result in a replicated log, and the decided value in single-decree Paxos. */
   onAnswered(requestId: string, result: string): void;
   onRefused(requestId: string, reason: string): void;
-  /** Called if the client ended before it received the answer. */
+  /** Called if the client node that handles the request exits before the answer arrives. */
   onClientLost(requestId: string): void;
 };
 
@@ -199,7 +205,7 @@ type AnswerListener = {
 type Request = { readonly client: NodeId; readonly operation: string; readonly requestId: string | null };
 
 class AnswerFinder {
-  /** Requests that a client has received but not started yet, the oldest first. */
+  /** Requests that are queued at a client node and not yet started, oldest first. */
   #waiting: readonly Request[] = [];
   /** This program's requests that are in progress at a client node. The key is "client session sequence". */
   readonly #started = new Map<string, Request & { readonly requestId: string }>();
@@ -252,13 +258,13 @@ class AnswerFinder {
   }
 
   /**
-   * When a client node starts an operation, finds the request that caused it. The operation may be worded differently:
-   * the client node may put "say" before a chat message, or turn "add r3" into "add 3" in a membership change.
+   * Matches an operation that a client node has just started to the queued request that caused it. The match is by
+   * text, allowing for the client node's rewording: "hello" may become "say hello", and "add r3" may become "add 3".
    */
   #start(client: NodeId, { session, sequence, operation }: Effect & { type: 'invoke' }): void {
     const wasTypedAs = (text: string): boolean => [text, `say ${text}`, withNodeNumbers(text)].includes(operation);
     const request = this.#waiting.find((each) => each.client === client && wasTypedAs(each.operation));
-    if (request === undefined) return; // The operation belongs to the client's own workload.
+    if (request === undefined) return; // No request matches: the client node generated this operation itself.
     this.#waiting = this.#waiting.filter((each) => each !== request);
     const { requestId } = request;
     if (requestId !== null) this.#started.set(`${client} ${session} ${sequence}`, { ...request, requestId });

@@ -1,6 +1,6 @@
 /**
- * Connects a program to a cluster. If paxos-tui started the cluster, requests go through its clients. If the nodes were
- * started by hand, the program itself becomes a client.
+ * Connects the library user's program to a cluster. If paxos-tui started the cluster, requests go through the cluster's
+ * existing client nodes. If the nodes were started by hand, the program runs a client node of its own.
  */
 import { randomBytes } from 'node:crypto';
 import { loadClusterWithKey } from '../by-hand/cluster-key.js';
@@ -27,14 +27,14 @@ import { readPreset } from './preset.js';
 export type Connection = {
   readonly configuration: ClusterLayout;
   /**
-   * Sends a request. The answer arrives later, in the records of the run. If the connection is lost, calls `onLost` and
-   * resolves to null.
+   * Sends a request. The promise says only whether the request was accepted; the result arrives later, in the trace
+   * records. If the connection is lost, calls `onLost` and resolves to null.
    */
   send(text: string, requestId: string, proposer: NodeId | null): Promise<SessionAnswer | null>;
   openNextDecree(): Promise<SessionAnswer>;
   /**
-   * The command that ends the client's session, so that replicas can forget the session. Null if the client is shared
-   * with other programs.
+   * The command to send before closing, so that the replicas can forget this client's session. Null if this connection
+   * has no session of its own, for example because other programs share its client node.
    */
   readonly lastCommand: string | null;
   close(): Promise<void>;
@@ -77,8 +77,8 @@ function describeCluster(config: string, presetsFolder: string): Preset {
   }
 }
 
-// Connections to a cluster that paxos-tui started. Requests go to the hub of that cluster, like the requests of a
-// second dashboard.
+// Connections to a cluster that paxos-tui started. We attach to the cluster's hub (its control server) as a second
+// dashboard would, and send our requests there.
 
 type RunningCluster = { readonly url: string; readonly preset: Preset };
 
@@ -121,7 +121,8 @@ async function attachToOnly(
   const attached = await attachSession(only.url);
   if (!attached.ok) throw new PaxosError(attached.reason, false);
   const { session } = attached;
-  // Waits for the first step of any node, which shows that all nodes are ready. Earlier requests would be refused.
+  // Requests are refused until all nodes are ready. No node takes a step before then, so we wait for the first step
+  // record.
   const started = new Promise<void>((resolve) => {
     session.subscribe((records) => {
       for (const record of records) onRecord(record);
@@ -179,7 +180,10 @@ async function openLogClient(
   };
 }
 
-/** The node id of this program. It is the highest client id, since the scripts of the course use the lowest ones. */
+/**
+ * The node id under which this program joins an atomic broadcast as a client. We take the highest client id, to avoid
+ * the low ids that the university course's test scripts use.
+ */
 const clientNode = nodeInGroup('clients', idsPerGroup - 1);
 
 async function openBroadcastClient(config: string, { onRecord }: ConnectionListener): Promise<Connection> {

@@ -10,8 +10,9 @@
 export function simulate<State>(options: SimulateOptions<State>): Run;
 
 /**
- * Connects to a running cluster as a client. Rejects with a `PaxosError` if no cluster is running. Exception: if you
- * start the replicas by hand, you may connect first, and your requests wait until the replicas are up.
+ * Connects to a running cluster as a client. Rejects with a `PaxosError` if no cluster is running. The exception is a
+ * cluster whose replicas you start by hand: you may connect before starting them, and your requests wait until they are
+ * up.
  */
 export function connect(options?: ConnectOptions): Promise<Client>;
 
@@ -21,7 +22,10 @@ export interface SimulateOptions<State = unknown> {
    * `replicas`
    */
   readonly preset?: string | object;
-  /** A state machine, or the path of a file that contains one. The replicas execute it in place of the preset's app. */
+  /**
+   * A state machine, or the path of a file that contains one. The replicas run it instead of the preset's own state
+   * machine (its `app`).
+   */
   readonly app?: StateMachine<State> | string;
   /** Your own protocol, or the file that contains it. This protocol runs in place of the preset. */
   readonly protocol?: Protocol | string;
@@ -66,8 +70,8 @@ export interface Protocol<Node extends ProtocolNode = ProtocolNode> {
    */
   create(id: number, nodes: readonly number[], disk: unknown): Node;
   /**
-   * Invariants that are checked after each step. Each key is a sentence that states an invariant. Its function gets the
-   * running nodes, and returns whether the invariant holds.
+   * Invariants to check after each step. Each key describes an invariant in words. The value is a function that gets
+   * the running nodes and returns whether the invariant holds.
    */
   readonly invariants?: { readonly [sentence: string]: Invariant<Node> };
 }
@@ -136,15 +140,15 @@ export interface Answer {
 
 export interface ConnectOptions extends RequestOptions {
   /**
-   * The file with which the cluster was started (`config.txt`, `paxos.conf`, `hosts.txt`, `run.sh`), or the name of its
-   * preset. Default: your only running cluster.
+   * Which cluster to connect to: a preset name, or the file from which the cluster was started (`config.txt`,
+   * `paxos.conf`, `hosts.txt`, `run.sh`). May be omitted if exactly one cluster is running.
    */
   readonly config?: string;
   /** The key file, if the replicas run on several hosts. */
   readonly key?: string;
   /**
-   * The app of the replicas. It is needed only if all replicas run on other hosts. Default: the app of the replicas on
-   * this host, or `chat` if there are none.
+   * The state machine that the replicas run. You need to give it only if all replicas run on other hosts. Default: the
+   * state machine of the replicas on this host, or `chat` if there are none.
    */
   readonly app?: 'kv' | 'chat' | 'bank' | 'register' | 'custom';
 }
@@ -158,8 +162,8 @@ export interface RequestOptions {
 
 export interface ProposeOptions extends RequestOptions {
   /**
-   * The proposer that gets the request: an index in the list of proposers, modulo its length. Default: the client
-   * chooses one.
+   * Index of the proposer that gets the request. An index beyond the last proposer wraps around. Default: the client
+   * chooses a proposer.
    */
   readonly proposer?: number;
 }
@@ -174,8 +178,9 @@ export interface Client {
   /** Opens the next decree (instance of single-decree Paxos), so that the cluster can decide another value. */
   nextDecree(): Promise<void>;
   /**
-   * Executes a command on the replicas of a log, and resolves with its result. In an atomic broadcast it submits a
-   * value, and resolves with an empty text when that value is decided.
+   * Submits a command to a replicated log, and resolves with the command's result. If the cluster runs an atomic
+   * broadcast instead, `command` is the value to broadcast, and the promise resolves with '' once that value is
+   * decided.
    */
   submit(command: string, options?: RequestOptions): Promise<string>;
   /** Sets a value in a key-value store. `put`, `get` and `delete` need replicas with the app `kv`. */
@@ -184,15 +189,13 @@ export interface Client {
   get(key: string, options?: RequestOptions): Promise<string | null>;
   /** Removes a value. Resolves with false if the key had no value. */
   delete(key: string, options?: RequestOptions): Promise<boolean>;
-  /**
-   * Closes the connection, and rejects pending requests. Afterwards, the connection does not keep the program running.
-   */
+  /** Closes the connection, so that your process can exit. Pending requests are rejected. */
   close(): Promise<void>;
 }
 
 /** The reason why a request has no answer. */
 declare class PaxosError extends Error {
-  /** False if the request was certainly not carried out. */
+  /** True if the cluster may have carried out the request despite the error. False if it certainly has not. */
   readonly mayHaveHappened: boolean;
 }
 export { PaxosError };

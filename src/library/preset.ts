@@ -41,7 +41,7 @@ export function readPreset(
   return checked.preset;
 }
 
-/** Adds a title and a description to a preset, since a preset that a program passes in may lack them. */
+/** Fills in a default title and description, so that a caller of the library may leave them out of a preset object. */
 const presetOfData = (data: object): UncheckedPresetResult => ({
   ok: true,
   uncheckedPreset: {
@@ -71,7 +71,10 @@ function readPresetFile(nameOrPath: string, presetsFolder: string): UncheckedPre
   return parseUserFile(recognised.kind, text, nameOrPath, [], (yaml) => readYaml(yaml, nameOrPath));
 }
 
-/** Reads the faults of a simulated protocol. Its nodes are named 0, 1, 2, ... or n0, n1, n2, ... */
+/**
+ * Parses the planned faults for a simulation of the user's own protocol. A fault may name a node as 0, 1, 2, ... or as
+ * n0, n1, n2, ...
+ */
 export function readFaults(faults: unknown = []): readonly TimedEvent[] {
   const read = v.safeParse(v.array(plannedFaultShape(numericNodeNaming('guests'))), faults);
   if (read.success) return read.output.map(timedEventOf);

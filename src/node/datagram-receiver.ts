@@ -1,7 +1,7 @@
 /**
- * Turns datagrams into inputs of the node runner. The receiver first checks the header of a datagram. Then it decides
- * at random whether the message is lost or delayed, and only then decodes the message. Errors are reported, never
- * thrown.
+ * Turns incoming datagrams into inputs for the node, and injects network faults on the way. There are three stages:
+ * check the header, decide at random whether to lose or delay the message, and decode the message. Errors are reported,
+ * never thrown.
  */
 import { createBurstLossTracker, deliveryFaultOf, drawDeliveryDelays, oneUndelayedCopy } from '../faults/fate.js';
 import { createHeldMessages, type ReleaseAction } from '../faults/held-messages.js';
@@ -24,7 +24,10 @@ export type ReceiverIdentity = {
   readonly cluster: string;
   readonly configurationDigest: number;
   readonly bugs: Bugs;
-  /** Whether each message must contain the disk id of its sender, as in a replicated log. */
+  /**
+   * Whether to tell the state machine the sender's disk id with each message, as a replicated log requires. A disk id
+   * is a random id that changes when a node loses its storage.
+   */
   readonly needsSenderDisk: boolean;
   /** The multicast group of a node in an atomic broadcast; null if nodes send to one another. */
   readonly subscription: GroupSubscription | null;
@@ -35,7 +38,7 @@ type AdmittedDatagram = { readonly datagram: ReceivedDatagram; readonly senderDi
 
 export type DatagramReceiver = {
   receive(arrival: ReceivedDatagram): void;
-  /** Releases one held copy of a message. Does nothing if no copy is held. */
+  /** Delivers or drops one copy of a message that a fault rule is holding back. Does nothing if no copy is held. */
   release(key: MessageKey, how: ReleaseAction): void;
 };
 
@@ -96,8 +99,8 @@ export function createDatagramReceiver(options: {
     if (named !== null) options.reportMessageFate({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // If the user changes the speed (pace) while the message waits, its delay is computed again. The random numbers
-      // stay the same, so this cannot turn a delayed message into a lost one.
+      // If the user changes the speed (pace) while the message is delayed, the scheduler calls this function again for
+      // the new delay. Each call draws the same random numbers, so the message cannot suddenly be lost instead.
       else
         scheduler.hold(
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,
@@ -132,12 +135,12 @@ export function createDatagramReceiver(options: {
   };
 }
 
-/** Whether this node sent the datagram itself, to its own group. */
+/** Whether the datagram is this node's own multicast, looped back to it. */
 const isFromSelf = (header: DatagramHeader, me: ReceiverIdentity): boolean =>
   header.from === me.node && header.disk === me.disk;
 
-// Limits the records about refused datagrams, so that a flood of invalid datagrams cannot fill the trace. The first few
-// datagrams get a record each. Further datagrams with the same reason share one record.
+// Rate-limits the trace records about refused datagrams, so that a flood of invalid datagrams cannot fill the trace.
+// The first few refusals get a record each. Further refusals are counted, and get one record per reason.
 
 export type RefusedDatagram = Omit<RefusedDatagramRecord, 'node' | 'incarnation' | 'sequence' | 'atMs' | 'datagrams'>;
 export type RefusalSummary = RefusedDatagram & Pick<RefusedDatagramRecord, 'datagrams'>;

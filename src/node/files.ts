@@ -5,8 +5,8 @@
 import { mkdirSync, writeSync, closeSync, openSync, readSync } from 'node:fs';
 
 /**
- * Creates a folder, but not its parents. The run folder may be removed while a worker is still starting; if the worker
- * recreated it, nothing would remove it again.
+ * Creates a folder, but deliberately not its parents. The run's folder may be removed while this worker is still
+ * starting. If the worker recreated that folder, nothing would ever remove the folder again.
  */
 export function makeFolder(path: string): void {
   try {
@@ -47,6 +47,6 @@ export function writeStderr(sentence: string): void {
   try {
     writeSync(stderrFileDescriptor, `${sentence}\n`);
   } catch {
-    // The pipe is closed or full. A missing sentence is no reason to fail.
+    // The pipe to stderr is closed or full. Losing a diagnostic message is better than failing.
   }
 }

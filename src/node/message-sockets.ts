@@ -1,7 +1,7 @@
 /**
- * Sockets for nodes that run in a test harness. Each datagram is tunnelled unchanged inside one of the harness's JSON
- * messages, so nodes accept and refuse the same datagrams as on a real network. The JSON message takes its type from
- * the protocol message inside, so that a dashboard can show that type.
+ * A substitute for UDP sockets, for nodes that run in a test harness such as Maelstrom. Each datagram is tunnelled
+ * unchanged inside one of the harness's JSON messages, so nodes accept and refuse the same datagrams as on a real
+ * network. The JSON message has the same `type` as the protocol message inside, so that a dashboard can show that type.
  */
 import { decodeHeader } from '../schema/datagram.js';
 import { createSocketDrain, type ReceivedDatagram, type UdpSocket } from './udp.js';
@@ -13,8 +13,8 @@ export type TunneledSockets = {
 };
 
 /**
- * Creates sockets that pass each datagram to `send`, with the port of its receiver. Nodes in the same process receive
- * datagrams directly.
+ * Creates sockets that tunnel datagrams through JSON messages: each datagram is wrapped in a message body and passed to
+ * `send`. A datagram for a node in the same process skips the tunnel and is delivered directly.
  */
 export function createTunneledSockets(send: (port: number, body: object) => void): TunneledSockets {
   const open = new Map<number, (bytes: Uint8Array, from: number) => void>();

@@ -1,6 +1,6 @@
 /**
- * The two sockets of a node in an atomic broadcast. One listens to the multicast group of the node's role, and the
- * other sends to any group. Both use the same interface.
+ * The two sockets of a node in an atomic broadcast. One receives from the multicast group of the node's role
+ * (acceptors, for example), and the other sends to any group. Both use the same network interface.
  */
 import type { Socket } from 'node:dgram';
 import type { MulticastGroup, MulticastSettings } from '../paxos/groups.js';
@@ -66,8 +66,8 @@ async function openSender({ interface: address, timeToLive }: MulticastSocketOpt
 }
 
 /**
- * Opens the socket that listens to the group. It is bound to the group's own address, so that it gets no datagrams for
- * other groups on the same port.
+ * Opens the socket that receives the group's multicasts. We bind to the group's address rather than 0.0.0.0, so that we
+ * get no datagrams for other groups on the same port.
  */
 async function openReceiver(group: MulticastGroup, multicast: MulticastSocketOptions['multicast']): Promise<Socket> {
   return bindUdpSocket(group, { reuseAddr: true }, (socket) =>

@@ -1,9 +1,9 @@
 /**
- * Decides whether the program should ignore SIGHUP. `nohup` starts a program with SIGHUP ignored, but Node.js undoes
- * that: it resets all signals at startup. So we ignore SIGHUP ourselves in three cases:
- * - PAXOS_TUI_NOHUP is 1. Our start scripts set it.
+ * Decides whether the program should ignore SIGHUP. `nohup` starts a program with SIGHUP ignored, but Node.js resets
+ * all signals at startup. So we guess whether we run under `nohup`, and ignore SIGHUP ourselves in three cases:
+ * - PAXOS_TUI_NOHUP is 1. Our start scripts set this variable.
  * - The variable `$_` names `nohup`. Most shells set `$_`, but `sh` and `env` do not.
- * - The program has no terminal. It might then run under `nohup` although neither variable shows it.
+ * - The program has no terminal. This catches uses of `nohup` that neither variable shows.
  */
 import { isatty } from 'node:tty';
 

@@ -1,16 +1,16 @@
 /**
- * The scheduler of a worker: a queue of timers and delayed datagrams, ordered by time. If the pace changes, the
- * remaining waits become longer or shorter.
+ * The scheduler of a worker: a queue of timers and delayed datagrams, ordered by time. If the user changes the speed
+ * (pace), the remaining waits are rescaled.
  *
- * If the process was paused or had no processor, its timers are late. Then the socket is read before the timers fire.
- * Otherwise a node could start an election although the leader's heartbeats are waiting in its socket.
+ * Timers are overdue after the process was paused or starved of CPU. In that case we read the socket before firing
+ * them. Otherwise a node could start an election while the leader's heartbeats sit unread in its socket.
  */
 import type { Pace } from '../faults/pace.js';
 import { machineClockMs } from '../schema/machine-clock.js';
 
 /** The clock of a scheduler. A worker has a real clock, and a test has a virtual clock. */
 export type Clock = {
-  /** Returns the time, which never goes back and continues while the process is paused. */
+  /** Returns the time of a monotonic clock, which keeps running while the process is paused. */
   nowMs(): number;
   /** Calls `ring` once at `atMs` or later. A new call replaces the previous alarm. */
   setAlarm(atMs: number, ring: () => void): void;
@@ -18,7 +18,7 @@ export type Clock = {
 };
 
 export type Scheduler = {
-  /** Starts a timer. `delayMs` is the delay at full pace; a slower pace stretches it. */
+  /** Starts a timer. `delayMs` is the delay at full speed. In slow motion, the timer takes proportionally longer. */
   setTimer(delayMs: number, expire: () => void): void;
   /** Delays a datagram by `delayAt(pace)`, which is computed again whenever the pace (the speed setting) changes. */
   hold(delayAt: (pace: Pace) => number, deliver: () => void): void;
@@ -34,20 +34,20 @@ export type Scheduler = {
 
 type ScheduledWait = {
   readonly kind: 'timer' | 'datagram';
-  /** The duration of the whole wait in milliseconds. */
+  /** Returns the total length of the wait, in milliseconds, at the given speed setting (`pace`). */
   readonly durationMs: (pace: Pace) => number;
   readonly onDue: () => void;
   dueAtMs: number;
   /**
-   * Whether this timer was already postponed so that the socket could be read first. A timer is postponed only once.
-   * Otherwise it would never fire if the event loop is always late.
+   * Whether this overdue timer was already postponed to let received datagrams go first. We postpone a timer only once,
+   * since on an overloaded machine it might otherwise never fire.
    */
   wasPostponed: boolean;
 };
 
 /**
- * If a timer is late by more than this, the process was paused or had no processor. Smaller delays are normal in an
- * event loop.
+ * If a timer is late by more than this, we assume that the process was paused or starved of CPU, and read the socket
+ * before firing the timer. Smaller delays are normal in an event loop.
  */
 export const eventLoopLagMaxMs = 20;
 
@@ -185,8 +185,8 @@ export function createRealClock(): Clock {
     nowMs: machineClockMs,
     clearAlarm,
     setAlarm(atMs, ring) {
-      // Keeps the alarm if its time is unchanged. This is common: the alarm is set for the earliest timer or datagram
-      // in the queue, and most new entries are due later.
+      // Skips resetting the `setTimeout` if the time is unchanged. That is the common case: we wait only for the
+      // earliest entry in the scheduler's queue, and most new entries are due later.
       if (alarm !== null && alarmAtMs === atMs) return;
       clearAlarm();
       alarmAtMs = atMs;

@@ -10,15 +10,21 @@ export type Storage = {
   /** The records that the storage contained when it was opened, in order. */
   readonly recoveredRecords: readonly PersistRecord[];
   /**
-   * Stores records. Once all records are durable, calls `durable` with the duration, or with null if nothing was
-   * written. The caller must wait for `durable` before the next call.
+   * Stores records, and calls `durable` once they are all durable. The callback gets statistics about the sync, or null
+   * if nothing went to disk. Wait for the callback before calling `append` again.
    */
   append(records: readonly PersistRecord[], durable: (sync: SyncStats | null) => void): void;
-  /** Writes only a part of `records`, as in a power failure. The process must exit immediately afterwards. */
+  /**
+   * Simulates a power failure in the middle of a write: only part of `records` reaches the disk. The process must exit
+   * immediately afterwards.
+   */
   writeTornBatch(records: readonly PersistRecord[]): void;
 };
 
-/** Creates storage in memory. Each start creates a new disk id, since the promises of the previous process are lost. */
+/**
+ * Creates storage in memory. A restart loses the node's Paxos promises, so each start gets a new disk id. Other nodes
+ * can then tell the new process from the previous one.
+ */
 export function createMemoryStorage(): Storage {
   return {
     diskId: randomBytes(8).toString('hex'),
@@ -28,9 +34,9 @@ export function createMemoryStorage(): Storage {
   };
 }
 
-// A disk that can lie. A lying disk reports writes as durable while they are only in memory, like a disk with a write
-// cache but without a battery. These writes are lost when the process exits. When the disk stops lying, it first writes
-// the records that it has kept in memory.
+// Fault injection: a disk that can be told to lie. While lying, it reports writes as durable but keeps them only in
+// memory, like a write cache without a battery. These writes are lost if the process exits. When told to stop lying,
+// the disk first writes them for real.
 
 export type LyingDisk = Storage & { setLying(lies: boolean): void };
 
@@ -39,8 +45,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
   let owed: PersistRecord[] = [];
   let isPaying = false;
   /**
-   * An `append` call that must wait until the records in `owed` have been written. At most one call waits, since the
-   * node runner writes one batch at a time.
+   * An `append` call that is deferred because the disk has stopped lying and is still writing its backlog (`owed`). At
+   * most one call waits, since the node writes one batch at a time.
    */
   let waiting: (() => void) | null = null;
 
@@ -61,8 +67,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     if (isPaying) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // `owed` holds the records that were reported as durable but not written yet. A checkpoint replaces all earlier
-      // records, so we drop them from `owed` too. This keeps the list bounded.
+      // `owed` holds the records that we have reported as durable without writing them. A checkpoint supersedes all
+      // earlier records, so `owed` then starts afresh. This keeps the list bounded.
       owed = writing.replacesAllRecords ? [...records] : [...owed, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);
@@ -73,8 +79,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // `isPaying` means that the disk has stopped lying and is still writing the records that it had kept in memory. A
-      // torn batch would overwrite those records.
+      // Skips the torn write while the disk is lying, since nothing reaches the real disk then. Also skips it while the
+      // disk is writing its backlog after lying (`isPaying`), since the torn batch would overwrite that backlog.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

@@ -14,7 +14,10 @@ export type ReceivedDatagram = {
    * If the cluster spans several hosts: the sender's index in the socket's address list. Pass it to `send` to reply.
    */
   readonly peerIndex?: number;
-  /** The reason why the datagram must not be used, as defined in sealed-socket.ts. */
+  /**
+   * Set if the datagram failed a check in sealed-socket.ts, such as authentication. The receiver must then discard the
+   * datagram, and report this reason.
+   */
   readonly refusal?: DatagramRefusalReason;
 };
 
@@ -80,16 +83,16 @@ async function bindFirstFreePort(ports: readonly number[]): Promise<Socket> {
 }
 
 /**
- * Binds a socket, and then calls `prepare`. If `prepare` throws, the socket is closed, and the promise rejects. No
- * other socket can have the same address unless `options` allow it.
+ * Binds a socket, and then calls `prepare`. If `prepare` throws, the socket is closed and the promise rejects. The
+ * binding is exclusive unless `options` sets `reuseAddr`.
  */
 export function bindUdpSocket(
   at: MulticastGroup,
   options: Partial<SocketOptions> = {},
   prepare: (socket: Socket) => void = () => {},
 ): Promise<Socket> {
-  // All addresses are numeric, so `lookup` returns each address unchanged. The system's resolver would cost a turn of
-  // the event loop for each datagram.
+  // We use only IP addresses, so we replace the DNS lookup with a function that returns its input. The default lookup
+  // would delay each datagram by one event loop iteration.
   const socket = createSocket({ ...options, type: 'udp4', lookup: (name, _options, found) => found(null, name, 4) });
   return new Promise((resolve, reject) => {
     const fail = (error: unknown): void => {
@@ -110,8 +113,8 @@ export function bindUdpSocket(
 }
 
 /**
- * Maximum number of turns of the event loop in which a socket is drained. Each turn reads some dozens of datagrams. The
- * limit ensures that a flood of datagrams cannot delay the timers for ever.
+ * Maximum number of event loop iterations to spend on draining a socket. Each iteration reads a few dozen datagrams.
+ * Timers wait during the drain, so without a limit a flood of datagrams could delay them forever.
  */
 const eventLoopTurnsMax = 256;
 const eventLoopTurnsMin = 2;
@@ -138,8 +141,8 @@ export function createSocketDrain(received: () => number): (drained: () => void)
 }
 
 /**
- * Sizes to try for the buffers of a socket, the largest one first. The largest size is enough for a burst of the whole
- * cluster. The smallest size holds one datagram.
+ * Socket buffer sizes to try, largest first. The largest is enough for a burst from all nodes at once. The smallest
+ * holds one datagram.
  */
 const bufferSizesToTry = [4 * 1024 * 1024, 1024 * 1024, 256 * 1024, datagramBytesMax];
 

@@ -14,7 +14,10 @@ import type { Arrow, RunStory } from './run-story.js';
 /** Sizes in units of the font size. A row has room for two lines of text. */
 const sizes = { row: 2.3, character: 0.65, time: 4.6, margin: 1.4 } as const;
 const lifelinesWidthRatio = { max: 0.55, preferred: 0.42 } as const;
-/** A pane must be at least this wide to show the column of times. Narrower panes, as on a phone, omit it. */
+/**
+ * Minimum width of the pane, in units of the font size, for showing the timestamp column. Narrower panes, as on a
+ * phone, omit the column.
+ */
 const timesWidthMin = 40;
 /** If more arrows than this are visible, only the arrows of the selected row are drawn. */
 const arrowsInSightMax = 60;
@@ -26,13 +29,19 @@ export class DiagramPane {
   #story: RunStory | null = null;
   #columns: DiagramColumns | null = null;
   #selected = 0;
-  /** The first row in which this branch differs from the recording; null if there is no difference. */
+  /**
+   * If the diagram shows an alternative run (a branch): the first row that differs from the recorded run. Null if no
+   * row differs.
+   */
   #branchRow: number | null = null;
   #isDrawingScheduled = false;
   /** Whether the page hides the rows after the selected one, so that students can guess what happens next. */
   hidesFuture = false;
 
-  /** Whether this is the playground. There, each node has a separate column, and the diagram shows no times. */
+  /**
+   * Whether the diagram is part of the interactive playground rather than a recorded run. In the playground, each node
+   * has its own column and no times are shown.
+   */
   readonly #isPlay: boolean;
 
   constructor(pane: HTMLElement, heads: HTMLElement, { isPlay = false } = {}) {
@@ -132,7 +141,7 @@ export class DiagramPane {
     const yOf = (row: number): number => (Math.min(row, rowCount + 0.2) - first + 0.5) * rowHeight;
 
     const isSelected = ({ sentRow, endRow }: Arrow): boolean => sentRow === this.#selected || endRow === this.#selected;
-    // If a message was duplicated, its arrows may begin and end in the same rows. Only one of these arrows is drawn.
+    // The copies of a duplicated message can produce identical arrows. The map keeps only one arrow of each such set.
     const crossing = new Map(
       story.arrows
         .filter(({ sentRow, endRow }) => sentRow < end && endRow >= first)

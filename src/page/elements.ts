@@ -37,8 +37,8 @@ export function elementById<Found extends HTMLElement = HTMLElement>(id: string)
 }
 
 /**
- * Replaces each timestamp in a sentence ("a4 accepted 1.p2 = 57 at 0.061 s") by a button that leads to the event of
- * this node at this time.
+ * Turns each timestamp in a sentence into a button. For example, in "a4 accepted 1.p2 = 57 at 0.061 s", the button
+ * jumps to the event of node a4 at 0.061 s.
  */
 export const linkTimes = (sentence: string): readonly Child[] => {
   const [who = ''] = sentence.split(' ');

@@ -1,6 +1,6 @@
 /**
- * The part of the page about the selected event: the nodes after this event, the verdict, and the reasons for a
- * decision.
+ * The pane that describes the selected event: the state of the nodes after the event, the checker's verdict, and why a
+ * value was decided.
  */
 import { certificateParts } from '../checker/certificate/certificate-sentences.js';
 import { propertySentencesOf, sortAgreementFirst, type Verdict } from '../checker/verdict/verdict.js';
@@ -20,7 +20,7 @@ const verdictTexts = { holds: '✓ Safety holds', violated: '✕ VIOLATED', unkn
 /** If there are more nodes than this, learners and clients are shown in a short form. */
 const wholeRowsMax = 8;
 
-/** Shows the nodes, and marks the differences from `earlier`, the previous moment. */
+/** Shows the table of node states at `moment`, and highlights the cells that have changed since `earlier`. */
 export function showNodes(moment: PastMoment, earlier: PastMoment, selected: NodeId | null): void {
   const { cluster } = moment;
   const { cells, clientCells, shortText } = nodeTables[cluster.protocol];
@@ -67,10 +67,13 @@ function outcomeText({ cluster, turns, traffic }: Pick<PastMoment, 'cluster' | '
   return outcomes.flatMap(({ text }) => (text === '' ? [] : [text])).join(' · ');
 }
 
-/** Number of milestones that are shown for each branch. Nobody would read more. */
+/** Maximum number of key events listed for each alternative run (branch) in a comparison. Nobody would read more. */
 const comparedMilestonesMax = 6;
 
-/** Compares alternative runs (branches): shows each one's outcome, and its key events after they diverged. */
+/**
+ * Compares alternative runs (branches). For each branch, shows the outcome and the key events since the branches
+ * diverged.
+ */
 export function showComparison(branches: readonly (readonly [title: string, story: RunStory])[], since: number): void {
   elementById('branches').replaceChildren(
     ...branches.flatMap(([title, { feed, verdict }]) => {
@@ -86,7 +89,7 @@ export function showComparison(branches: readonly (readonly [title: string, stor
   );
 }
 
-/** Returns the reason why a node does not work normally, or an empty text. */
+/** Returns a short note on a node's current fault, such as " cut off", or '' for a healthy node. */
 function problemText({ processState, mustAbstain, lossRatio }: NodeView): string {
   if (processState !== 'up') return ` ${processState}`;
   if (mustAbstain) return ' lost its disk';
@@ -132,7 +135,10 @@ export function showVerdict(at: Verdict, final: Verdict | null, story: RunStory)
   );
 }
 
-/** Shows the certificate of the last decision. Each timestamp in the certificate is a link to its event. */
+/**
+ * Explains why the latest decided value was chosen: its ballot, its quorum and so on (the "certificate"). Each
+ * timestamp in the explanation links to its event.
+ */
 export function showCertificate({ feed: { timeline, cluster } }: RunStory, event: number): void {
   const { preset } = cluster;
   if (preset === null) return;

@@ -1,4 +1,7 @@
-/** The first line of the data in an exported web page. */
+/**
+ * An exported web page embeds its data as lines of JSON. This type describes the first line, which says what kind of
+ * page it is.
+ */
 import type { ScenarioScript } from '../sim/play/script.js';
 
 export type PageData =

@@ -39,7 +39,7 @@ export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMa
     const focused = document.activeElement;
     if (data.key === undefined) onButton(data);
     else press(data.key);
-    // The click may have replaced the focused button by a new one, which then gets the focus.
+    // If the click re-rendered the focused button, the focus is lost. We move the focus to the button's replacement.
     if (focused?.isConnected === false) sameButton(data)?.focus({ preventScroll: true });
   });
   elementById('theme').addEventListener('click', () => {
@@ -48,7 +48,8 @@ export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMa
       style.colorScheme === '' ? matchMedia('(prefers-color-scheme: dark)').matches : style.colorScheme === 'dark';
     style.colorScheme = isDark ? 'light' : 'dark';
   });
-  // If the page is embedded in a slide, it takes no focus: key presses go to the slide until the user clicks the page.
+  // Focuses the diagram only if this is the top-level page. If the page is embedded in a slide, key presses should go
+  // to the slide until the user clicks the page.
   if (window.top === window) elementById('diagram').focus();
 }
 

@@ -81,8 +81,8 @@ export class PlayPage {
   }
 
   /**
-   * Returns the `RunStory` of the game so far. It has no rows for the first playground command, which only sets up the
-   * game.
+   * Returns the diagram data for the game so far. The first playground command only sets up the game, so its events are
+   * left out of the diagram.
    */
   #storyOfTable(): RunStory {
     const [setup] = this.#state.playedCommands;

@@ -46,8 +46,8 @@ export class RunPage {
   #whatIf: WhatIf | null = null;
   #replayTimer: ReturnType<typeof setInterval> | null = null;
   /**
-   * A cache of recently shown moments of the run. Showing a row needs two moments, its own and the previous row's, in
-   * order to mark what changed.
+   * Caches the cluster's state at recently shown rows. To highlight what changed, the page compares the state at the
+   * selected row with the state at the row before.
    */
   #moments: readonly { readonly story: RunStory; readonly moment: PastMoment }[] = [];
 
@@ -67,7 +67,7 @@ export class RunPage {
     addEventListener('hashchange', () => void this.#openAddress(location.hash));
     const { hash } = location; // The URL's hash is read now, since showing the first row overwrites it.
     this.#show(this.#recorded, this.#firstInterestingRow());
-    // The simulation may take a while. Meanwhile the user can already read the run.
+    // Replaying the run for the what-if feature can be slow, so it is deferred until the recording is on screen.
     setTimeout(async () => {
       this.#whatIf = whatIfOf(records);
       await this.#openAddress(hash);

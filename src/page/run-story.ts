@@ -24,8 +24,8 @@ export type RunStory = {
   readonly diagramNames: DiagramNames;
   readonly rows: readonly DiagramRow[];
   /**
-   * For each row, the number of an event. When the user selects the row, the page shows the state of the nodes after
-   * this event. The numbers are in ascending order.
+   * `rowEvents[i]` is the number of the last event up to and including row i. Selecting row i shows the state of the
+   * nodes after that event. The numbers never decrease.
    */
   readonly rowEvents: readonly number[];
   readonly arrows: readonly Arrow[];
@@ -35,8 +35,8 @@ export type RunStory = {
   /** Returns the row of an event, or the last row before it. */
   rowAt(event: number): number;
   /**
-   * Given the position of a record cited as evidence of a violation, returns its event. Returns null if the recording
-   * does not contain the event.
+   * Returns the event number of a trace record, or null if the recording lacks that record. Used to locate the records
+   * that the checker cites as evidence of a violation.
    */
   eventOf(place: RecordPlace): number | null;
 };

@@ -1,7 +1,7 @@
 /**
- * Simulates the run again with the user's changes. The page contains paxos-tui's protocol code and checker, and repeats
- * the run from its preset and seed. Even without changes, the repeated run may differ from the recording at some event.
- * The user can make changes only up to the first difference.
+ * What-if: simulates a recorded run again with the user's changes, such as killing a node. The page bundles paxos-tui's
+ * protocol code and checker, and replays the run from its preset and seed. If the unchanged replay diverges from the
+ * recording, the user can branch off only before the divergence.
  */
 import { createExpectation } from '../checker/expectation.js';
 import { createMachine } from '../paxos/machine.js';
@@ -12,7 +12,7 @@ import { createSimulatedSession } from '../sim/simulated-session.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { allNodes, type ClusterLayout, labelOf } from '../paxos/configuration.js';
 
-/** A change, and the number of events before it. */
+/** A what-if change, such as killing a node. It is applied right after event number `event`. */
 type Change = { readonly event: number; readonly request: SessionRequest };
 
 export type WhatIf = {
@@ -25,21 +25,21 @@ export type WhatIf = {
 type Branch =
   { readonly ok: true; readonly records: readonly TraceRecord[] } | { readonly ok: false; readonly reason: string };
 
-/** This clock never runs by itself, since the page advances the simulation. */
+/** A wall clock whose timers never fire. The page steps the simulation itself. */
 const stoppedClock = { nowMs: () => 0, after: () => () => {} };
 /** Minimum time for which the run continues after a change, even if everything is decided. */
 const aftermathMs = 400;
 const recordsAfterChangeMax = 10_000;
 
 /**
- * Creates the simulation. Returns null if the recording does not come from a simulation, or if another version of the
- * protocol code wrote it.
+ * Prepares what-if simulations of a recording. Returns null if the recording is not of a simulation, or if a replay
+ * diverges right at the start (for example, because the protocol code has changed).
  */
 export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   const [run] = recorded;
   if (run?.kind !== 'run' || run.program !== 'simulation') return null;
-  // The `run` record does not say at which pace the simulation ran. It was either the dashboard's pace or that of
-  // `--headless`, so both are tried.
+  // The recording does not say at which pace (speed) it was simulated: the dashboard's pace or that of `--headless`. So
+  // we replay at both paces, and keep the one that matches more records.
   const paces = [run.preset.headlessPace ?? 'full', run.preset.pace];
   const [best] = paces
     .map((pace) => ({ pace, equalCount: countEqualRecords(run, pace, recorded) }))
@@ -50,8 +50,8 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   return {
     lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
     branch([first, ...later]) {
-      // A recording may close with an `end` record, which the simulation does not produce. So a change at that record
-      // is moved back to the last simulated event.
+      // The recording may have a final `end` record, which the replay lacks. If the user branches off at that record,
+      // we apply the change after the last replayed event instead.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
       return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);
     },
@@ -70,7 +70,7 @@ function simulate({ preset }: RunStartRecord, pace: Pace) {
 
 function countEqualRecords(run: RunStartRecord, pace: Pace, recorded: readonly TraceRecord[]): number {
   const { session, records } = simulate(run, pace);
-  let equalCount = 1; // Skips the first record, whose preset may name another pace (speed) than the one we try.
+  let equalCount = 1; // Skips the first record: it contains the pace (speed) setting, which this replay overrides.
   do {
     for (; equalCount < records.length; equalCount++) {
       if (!isDeepEqual(records[equalCount], recorded[equalCount])) return equalCount;
@@ -107,8 +107,8 @@ async function simulateBranch(
   return { ok: true, records: [run, ...records.slice(1)] };
 }
 
-// The part of the page's address after `#` names a moment of the run, and the changes before this moment. So a teacher
-// can share the moment as a link. Example: `event-187,kill-p2` is the run after event 187, with p2 killed.
+// The URL fragment (after `#`) encodes a point in the run and the what-if changes up to that point, so that a teacher
+// can share both as a link. Example: `event-187,kill-p2` is the run after event 187, with p2 killed.
 
 const requestsByVerb = {
   kill: (node: NodeId): SessionRequest => ({ type: 'kill', node }),

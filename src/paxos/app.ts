@@ -16,9 +16,9 @@ export type App<State> = {
   /** Executes an operation. The result goes to the client. */
   execute(state: State, operation: string): string;
   /**
-   * Fast path of `execute`: executes the operation `text.slice(start, end)` without copying it. The text contains only
-   * printable ASCII characters and no double quote (`isAsciiWithoutQuotes`). Returns null if the operation needs
-   * `execute`. The state may keep slices of `text` until the next `save`, which copies them.
+   * Fast path of `execute` for the operation `text.slice(start, end)`, which avoids copying the operation. Returns null
+   * if the caller must fall back to `execute`. `text` must be printable ASCII without double quotes
+   * (`isAsciiWithoutQuotes`). The state may hold slices of `text` until the next `save` copies those slices.
    */
   executeSlice?(state: State, text: string, start: number, end: number): string | null;
   /** Whether the operation only reads, so that it needs no slot. */
@@ -26,8 +26,11 @@ export type App<State> = {
   read(state: State, operation: string): string;
   /** Serializes the state. Equal states give equal texts on every machine. */
   save(state: State): string;
-  /** Restores a saved state. Throws an Error for a text that `save` did not write. */
+  /** Restores a state from the output of `save`. Throws an Error for any other text. */
   load(text: string): State;
-  /** The lines of a chat, which the replica also writes to a file for the user. Lines are only ever appended. */
+  /**
+   * For a chat app, returns the messages so far. The replica also writes them to a file for the user. The list is
+   * append-only.
+   */
   chatLines?(state: State): readonly string[];
 };

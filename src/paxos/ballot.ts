@@ -46,7 +46,7 @@ export function formatBallot(ballot: Ballot): string {
 /** Formats a ballot with the node's label, such as 1.p2. `ballotFormatterOf` creates such a function. */
 export type BallotFormatter = (ballot: Ballot) => string;
 
-/** Marks a checked number, or a literal in a test, as a node's id. */
+/** Casts a number to `NodeId` without validating it. Use only for validated numbers, or for literals in tests. */
 export const nodeId = (id: number): NodeId => id as NodeId;
 
 /** Marks a number as a decree's number. */

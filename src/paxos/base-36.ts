@@ -17,8 +17,8 @@ function parseBase36(text: string, from: number, to: number): number {
 }
 
 /**
- * The texts of all numbers with up to two digits are cached. A longer number is built from two pieces: its last two
- * digits come from `paddedTexts`, and the rest from `cachedLeadingDigits`.
+ * `formatBase36` caches the strings for all numbers of one or two digits. For a longer number, it joins the leading
+ * digits (`cachedLeadingDigits`) and the last two digits (`paddedTexts`).
  */
 const cachedNumberCount = 36 ** 2;
 const paddedTexts: (string | undefined)[] = Array(cachedNumberCount);
@@ -93,7 +93,7 @@ export function* parsePairs(text: string): Generator<readonly [string, string]> 
   }
 }
 
-/** Parses an integer. Throws an Error for a text that `String` would write differently, such as "007". */
+/** Parses an integer in canonical decimal form: "7" is valid, but "007" throws an Error. */
 export function parseInteger(text: string): number {
   const number = Number(text);
   if (!Number.isSafeInteger(number) || String(number) !== text) {

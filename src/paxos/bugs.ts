@@ -1,8 +1,8 @@
 /**
- * Deliberate bugs that can be switched on, each of which breaks exactly one rule of a protocol. A node has a bug only
- * if its options name it. Presets and `--quirk` call a bug a quirk.
+ * Deliberate bugs, each of which breaks exactly one rule of a protocol. A bug is off unless a node's options list it.
+ * In presets and in `--quirk`, these bugs are called quirks.
  *
- * The gallery of broken versions shows what each bug breaks, and tests prove that the checker catches it.
+ * The gallery of broken versions shows what each bug breaks, and tests prove that the checker catches each one.
  */
 import { type NodeId, nodeId } from './ballot.js';
 
@@ -130,7 +130,7 @@ export const bugsOf = (named: readonly BugName[] | undefined): Bugs =>
   named === undefined || named.length === 0 ? noBugs : new Set(named);
 
 /**
- * Returns a made-up voter id that is not in `counted`. Some bugs count messages instead of voters. With this id, they
- * count a duplicated message as a vote from another voter.
+ * Returns a made-up voter id that is not in `counted`. The deliberate bugs that count messages instead of voters use it
+ * to make a duplicate vote look like a new voter.
  */
 export const fakeVoterId = (counted: ReadonlySet<NodeId>): NodeId => nodeId(-1 - counted.size);

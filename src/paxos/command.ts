@@ -16,7 +16,8 @@ export type Command = {
   /** Number of the command in its session, from 1. */
   readonly sequence: number;
   /**
-   * The client has received the results of all sequence numbers up to this one, and never sends those commands again.
+   * The client has received the results of its commands up to this sequence number, and will never resend those
+   * commands.
    */
   readonly acknowledgedUpTo: number;
   /** One line, as a user types it. */
@@ -55,8 +56,8 @@ export function createCommandFormatter(
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
   /**
-   * `third` caches the text between the sequence number and the operation. That text contains the operation's `length`,
-   * so it is rebuilt whenever the length changes.
+   * `third` caches the part `.acknowledgedUpTo:length:`. It is rebuilt only when an operation's length differs from
+   * that of the previous operation.
    */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {
@@ -68,7 +69,10 @@ export function createCommandFormatter(
   };
 }
 
-/** Parses a batch text. Returns null for any other text. Never throws, because batches come from the network. */
+/**
+ * Parses an encoded batch of commands. Returns null if it is malformed. Never throws, because batches come from the
+ * network.
+ */
 export function commandsOf(batch: string): Command[] | null {
   const commands: Command[] = [];
   const place = createCommandPosition();
@@ -122,7 +126,10 @@ export function moveToNextCommand(place: CommandPosition, text: string): boolean
   return isNumbered && place.acknowledgedUpTo < place.sequence && place.end <= text.length;
 }
 
-/** Returns how many of these texts fit in one datagram, counted from `first`. A single text always fits. */
+/**
+ * Returns how many consecutive batches, from index `first` on, fit in one datagram. The first batch always counts,
+ * whatever its length.
+ */
 export function countFittingBatches(
   textAt: (index: number) => string,
   first: number,
@@ -157,8 +164,8 @@ export type CommandArrays = {
 };
 
 /**
- * A batch text and its parsed commands. They are cached because a leader needs them twice: when the batch arrives, and
- * when it is decided.
+ * A batch and its parsed commands. A leader needs the parsed form twice, when the batch arrives and when the batch is
+ * decided, so the result is cached.
  */
 type CachedBatch = { text: string; commandArrays: CommandArrays };
 const cachedBatchesMax = 16;
@@ -188,7 +195,7 @@ function createCommandArrays(length: number): Omit<CommandArrays, 'count'> {
   };
 }
 
-/** Parses a batch text into columns. Returns null for any other text. */
+/** Parses an encoded batch of commands into parallel arrays. Returns null if the batch is malformed. */
 export function parseCommands(text: string): CommandArrays | null {
   for (let back = 0; back < cachedBatchesMax; back++) {
     const known = cachedBatches[(latestCachedBatchIndex - back + cachedBatchesMax) % cachedBatchesMax];
@@ -241,7 +248,10 @@ export type Answer = { readonly sequence: number; readonly result: string };
 export const formatAnswer = (sequence: number, result: string): string =>
   formatBase36(sequence) + formatLengthAndResult(result);
 
-/** Caches the last result and its text `:length:result`, because most results equal the previous result. */
+/**
+ * Caches the last formatted result with its encoding `:length:result`, because consecutive commands usually have the
+ * same result.
+ */
 const latestFormattedResult = { result: '', tail: ':0:' };
 
 function formatLengthAndResult(result: string): string {
@@ -254,8 +264,8 @@ function formatLengthAndResult(result: string): string {
 const cachedResultLengthMax = 64;
 
 /**
- * The position of one result in a text of results. Callers move one object along the text instead of creating an object
- * for each result.
+ * A cursor over a string of `sequence:length:result` entries. Callers advance one cursor instead of creating an object
+ * for each entry.
  */
 export type AnswerPosition = { sequence: number; start: number; end: number };
 
@@ -278,7 +288,10 @@ export function isAnswersText(text: string): boolean {
   return true;
 }
 
-/** Returns the command result at this position in `text`. The common result "ok" needs no new string. */
+/**
+ * Returns the result at the cursor's position in `text`. The common result "ok" is returned as a constant, to avoid
+ * allocating a string.
+ */
 export const resultAt = ({ start, end }: AnswerPosition, text: string): string =>
   end - start === 2 && text.startsWith('ok', start) ? 'ok' : text.slice(start, end);
 

@@ -1,6 +1,7 @@
 /**
- * Cluster layout: which node has which role, and which protocol the cluster runs. The preset fixes the layout. The ring
- * election of a single-decree cluster announces the layout, but never changes it.
+ * Cluster layout: which node has which role, and which protocol the cluster runs. The layout comes from the preset and
+ * never changes. In a single-decree cluster, the winner of the ring election announces the roles, but does not choose
+ * them.
  */
 import type { BallotFormatter, NodeId } from './ballot.js';
 import { digestOfText } from './digest.js';
@@ -27,13 +28,14 @@ export type ClusterLayout = {
   /** The quorum size of a single-decree cluster, if it is not a majority. */
   readonly quorum?: number;
   /**
-   * Settings of a replicated log (Multi-Paxos). Each replica is acceptor, leader and learner in one, so the lists of
-   * proposers, acceptors and learners are empty. Absent for single decrees.
+   * Settings of a replicated log (Multi-Paxos). Absent in a single-decree cluster. In a replicated log, each replica
+   * plays all Paxos roles, so `proposers`, `acceptors` and `learners` are empty.
    */
   readonly log?: LogSettings;
   /**
-   * Settings of an atomic broadcast over IP multicast. All four role lists are filled, `log.members` are the acceptors,
-   * and node ids are numbered by group (see groups.ts). Absent if nodes send to one another directly.
+   * Settings of an atomic broadcast over IP multicast. Absent if nodes send to one another directly. In a broadcast,
+   * all four role lists are filled and `log.members` lists the acceptors. Each role has its own range of node ids (see
+   * groups.ts).
    */
   readonly multicast?: MulticastSettings;
   /**
@@ -60,7 +62,10 @@ export type MulticastCourseSettings = {
 /** The three protocols that paxos-tui implements: single decrees, a replicated log, and an atomic broadcast. */
 export type PaxosProtocol = 'decrees' | 'log' | 'broadcast';
 
-/** All protocols. 'guests' and 'course' are hosted programs, which bring their own protocols. */
+/**
+ * All protocols. 'guests' and 'course' stand for user-written programs that paxos-tui runs, and that implement their
+ * own protocols.
+ */
 export type Protocol = PaxosProtocol | 'guests' | 'course';
 
 /**
@@ -85,8 +90,8 @@ export function selectByProtocol<Result>(configuration: ClusterLayout, entries: 
 }
 
 /**
- * Calls the function for the cluster's protocol, as `selectByProtocol` does. Throws a RangeError for hosted programs,
- * because callers need one of the protocols that paxos-tui implements.
+ * Like `selectByProtocol`, but only for the three protocols that paxos-tui implements. Throws a RangeError if the
+ * cluster runs user-written programs.
  */
 export function selectByPaxosProtocol<Result>(configuration: ClusterLayout, entries: ByPaxosProtocol<Result>): Result {
   const { log, multicast } = configuration;
@@ -134,8 +139,8 @@ const decisionUnitByProtocol: { readonly [Name in Protocol]: DecisionUnit } = {
 export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean => decisionUnitOf(configuration) === 'slot';
 
 /**
- * Whether the cluster has nodes that vote. False only for a single-decree cluster without acceptors. The other
- * protocols always give true, because they may have voters that their layout does not list.
+ * Whether the cluster can have voters. Only a single-decree cluster without acceptors cannot. With the other protocols,
+ * voters need not be listed in `acceptors`, so the result is always true.
  */
 export const hasVoters = (configuration: ClusterLayout): boolean =>
   decisionUnitOf(configuration) === 'slot' || configuration.acceptors.length > 0;
@@ -149,7 +154,7 @@ export function logSettingsOf({ log }: ClusterLayout): LogSettings {
 export const rolesOf = (configuration: ClusterLayout, node: NodeId): readonly Role[] =>
   selectByProtocol<readonly Role[]>(configuration, {
     decrees: () => rolesInLists(configuration, node),
-    // Every node that is not a replica is a client. This includes nodes that were started by hand and are in no list.
+    // Any node other than a replica is a client, even a manually started node that the layout does not list.
     log: (log) => [replicasOf(log).includes(node) ? 'replica' : 'client'],
     broadcast: () => rolesInGroup(node),
     guests: ({ nodes, services }) => [nodes.includes(node) ? 'guest' : services.includes(node) ? 'service' : 'client'],
@@ -227,8 +232,8 @@ export const singleDecreeQuorums = ({ acceptors, quorum }: ClusterLayout): Quoru
   quorum === undefined ? majorityQuorums(Math.max(1, acceptors.length)) : { phase1: quorum, phase2: quorum };
 
 /**
- * A 32-bit digest of the layout. Each datagram carries it, and receivers reject datagrams of nodes with another layout,
- * because quorums of two different layouts need not intersect.
+ * A 32-bit digest of the layout, sent in each datagram. Receivers reject a datagram whose digest differs from their
+ * own, because quorums of two different layouts need not intersect.
  */
 export function layoutDigest(configuration: ClusterLayout): number {
   const { proposers, acceptors, learners, clients } = configuration;
@@ -264,7 +269,10 @@ const labelNumberByProtocol: { readonly [Name in Protocol]: (node: NodeId) => nu
   course: idInGroup,
 };
 
-/** Whether labels differ from ids. They do if the nodes have names, or if ids count from 1 in each role. */
+/**
+ * Whether a label shows something other than the node id. That is the case if nodes have names (Ann), or if each role
+ * numbers its nodes from 1 (a1, p1).
+ */
 export const labelsDifferFromIds = (configuration: ClusterLayout): boolean =>
   configuration.names !== undefined || labelNumberByProtocol[protocolOf(configuration)] !== plainNodeNumber;
 

@@ -1,7 +1,7 @@
 /**
- * Digest of the protocol code after minification, which removes comments and local names. A recording contains the
- * digest of the code that wrote it. If the replaying code has another digest, its steps may differ from the recording
- * without any bug.
+ * A digest that identifies the version of the protocol code. The code is minified first, so comments and local names do
+ * not matter. Each recording stores the digest of the code that wrote it. If the replaying code has a different digest,
+ * a diverging replay need not be a bug.
  */
 
 /** The digest of the protocol code. build.mjs substitutes the value at build time. */

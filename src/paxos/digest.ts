@@ -1,7 +1,7 @@
 /**
- * 32-bit digests (FNV-1a) of values, histories and snapshots. Equal texts have equal digests on every machine. For long
- * texts, the digest and a few facts (such as whether the text is ASCII) are cached, because a replica needs them
- * several times in a row.
+ * 32-bit digests (FNV-1a) of values, histories and snapshots. Equal texts have equal digests on every machine. A
+ * replica needs the digest of the same text several times, so digests of long texts are cached, along with flags such
+ * as `isAscii`.
  */
 
 const fnvBasis = 0x811c9dc5;
@@ -42,8 +42,8 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * The AND of `code | (code << 1)` over all characters. For ASCII text, bit 6 of the result is clear exactly if the
-   * text contains a control character (a code below 32).
+   * Used to detect control characters without a branch. It is the bitwise AND of `code | (code << 1)` over all
+   * characters. For ASCII text, bit 6 is 0 if and only if some code is below 32.
    */
   readonly andedCharacterBits: number;
 };

@@ -10,19 +10,19 @@ import { delayRangeOf, type TimerWait } from './timing.js';
 import type { MemberConfiguration } from './members.js';
 
 /**
- * The timers of all protocols. Timers cannot be cancelled. Instead, each timer names what it belongs to, such as a
- * ballot. If that ballot is over when the timer fires, the node ignores the timer.
+ * The timers of all protocols. Timers cannot be cancelled. Instead, a timer carries context, such as the ballot that it
+ * was set for. When a timer for an outdated ballot fires, the node ignores it.
  */
 export type Timer =
   | { readonly type: 'token-resend'; readonly election: number; readonly candidate: NodeId; readonly attempt: number }
   /**
-   * Restarts the ring election, unless the node has received an election message since the timer was set. `heard` is
-   * the number of election messages that the node had received when the timer was set.
+   * Restarts the ring election if the node has received no election message since the timer was set. `heard` is the
+   * node's count of election messages at the time of setting.
    */
   | { readonly type: 'election-silence'; readonly election: number; readonly heard: number }
   /**
-   * The winner of the ring election resends its role assignments or START messages to nodes that have not acknowledged
-   * them.
+   * The winner of the ring election resends its unacknowledged announcements: a node's role, or the election result
+   * (START).
    */
   | {
       readonly type: 'announce-resend';
@@ -30,13 +30,13 @@ export type Timer =
       readonly saying: 'role' | 'start';
       readonly attempt: number;
     }
-  /** A node that missed the START message asks another node for it. */
+  /** A node that missed the result of the ring election (the START message) asks another node for that result. */
   | { readonly type: 'start-query'; readonly attempt: number }
   | { readonly type: 'request-due'; readonly decree: Decree }
   | { readonly type: 'request-retry'; readonly decree: Decree; readonly sequence: number; readonly attempt: number }
   /**
-   * A proposer resends the message of the current phase. After the decision, it resends the decision to learners that
-   * have not acknowledged it.
+   * A proposer resends its prepare or accept. Once the value is chosen, the proposer instead resends the decision a few
+   * times to the learners that have not acknowledged it.
    */
   | {
       readonly type: 'phase-resend';
@@ -54,7 +54,10 @@ export type Timer =
 /** Timers of the replicated log and of the atomic broadcast. */
 export type SlotTimer = LogTimer | BroadcastTimer;
 
-/** A record on disk, which survives a crash. It is durable before any message that depends on it is sent. */
+/**
+ * A record on disk, which survives a crash. A node makes the record durable before sending any message that depends on
+ * the record.
+ */
 export type PersistRecord = SingleDecreeRecord | LogRecord;
 
 export type SingleDecreeRecord =
@@ -81,22 +84,21 @@ export type Input =
       /** Id of this node's disk. Absent for single decrees. */
       readonly disk?: string;
       /**
-       * Set if users start the nodes by hand, without a supervisor. In that case, if all initial members lose their
-       * disks, they can bootstrap a second log under the same cluster id. So replicas must check that their peers have
-       * the same log.
+       * Set if users start the nodes by hand, without a supervisor. Replicas must then verify that their peers have the
+       * same log: if all initial members lose their disks, those members can bootstrap a second log under the same
+       * cluster id.
        */
       readonly byHand?: true;
     }
   /**
-   * A message arrives. `disk` is the disk of the sender, because the members of a log are identified by node and disk.
-   * It is absent for single decrees.
+   * A message arrives. `disk` is the sender's disk id, which together with the node id identifies a member of a log.
+   * `disk` is absent in single-decree clusters.
    */
   | { readonly type: 'message'; readonly from: NodeId; readonly message: Message; readonly disk?: string }
   | { readonly type: 'timer'; readonly timer: Timer }
   /**
-   * A user asks a client to propose a value. The client sends the value to `proposer`, or chooses a proposer if
-   * `proposer` is null. `requestId` marks the request in the trace, so that the program that sent the request can find
-   * the answer.
+   * A user asks a client to propose a value. The client sends the value to `proposer`, or picks a proposer if that
+   * field is null. `requestId` appears in the trace, so that the requester can find the matching answer.
    */
   | {
       readonly type: 'propose';
@@ -105,17 +107,23 @@ export type Input =
       readonly proposer: NodeId | null;
       readonly requestId?: string;
     }
-  /** Opens a decree. Every node receives this input. A client that has a value for this decree proposes it. */
+  /**
+   * Starts a new decree (Paxos instance). Every node receives this input. If a client has a value planned for the
+   * decree, the client proposes that value.
+   */
   | { readonly type: 'open-decree'; readonly decree: Decree }
-  /** Replaces the workload of a log's client. Null stops it. */
+  /** Sets the workload that a client of a replicated log generates. Null stops the workload. */
   | { readonly type: 'load'; readonly workload: Workload | null }
-  /** A hosted program or one of its clients takes a step. No known message or timer caused this step. */
+  /**
+   * A placeholder input for a step that has no known message or timer as its cause. Used for user-written (hosted)
+   * programs and their clients.
+   */
   | { readonly type: 'act' };
 
 export type Effect =
   /**
-   * Sends a message. With `group` it is one datagram to a multicast group, and `to` lists the known members of that
-   * group except the sender.
+   * Sends a message. If `group` is set, the message is one multicast datagram, and `to` lists the group's known members
+   * other than the sender.
    */
   | { readonly type: 'send'; readonly to: readonly NodeId[]; readonly message: Message; readonly group?: GroupName }
   | { readonly type: 'persist'; readonly record: PersistRecord }
@@ -123,7 +131,10 @@ export type Effect =
   | { readonly type: 'set-timer'; readonly timer: Timer; readonly minMs: number; readonly maxMs: number }
   /** This node won the ring election: its own token came back. */
   | { readonly type: 'elected'; readonly election: number }
-  /** This node received a valid START message. */
+  /**
+   * The ring election has ended for this node: it received the result (a valid START message), or it won and sent the
+   * result itself.
+   */
   | { readonly type: 'started'; readonly election: number; readonly leader: NodeId }
   /** `node`, the next node in the ring, did not acknowledge a token and is skipped. */
   | { readonly type: 'suspect'; readonly node: NodeId }
@@ -142,8 +153,8 @@ export type Effect =
   /** A proposer has received votes (`accepted`) from a phase-2 quorum. */
   | { readonly type: 'chosen'; readonly decree: Decree; readonly proposal: Proposal }
   /**
-   * This node learned a decision. `counted` is true if it counted a quorum itself, and false if another node reported
-   * the decision.
+   * This node learned a decision. `counted` is true if the node itself counted a quorum of votes, and false if another
+   * node reported the decision.
    */
   | { readonly type: 'decide'; readonly decree: Decree; readonly proposal: Proposal; readonly counted: boolean }
   /** A client submits a value. The checker needs this to check validity: only submitted values may be chosen. */
@@ -153,8 +164,8 @@ export type Effect =
   /** This node ignored a well-formed message. The reason is one phrase for users. */
   | { readonly type: 'ignored'; readonly from: NodeId; readonly reason: string }
   /**
-   * A hosted program printed a line of diagnostic output. `isStray` is true if the line should have been a message, but
-   * is malformed.
+   * A user-written (hosted) program printed a line, which is shown as diagnostic output. `isStray` is true if the line
+   * was expected to be a message but is malformed.
    */
   | { readonly type: 'print'; readonly text: string; readonly isStray: boolean }
   | LogEffect;
@@ -180,14 +191,17 @@ export function unreachable(value: never): never {
 // `set-timer`, `ignored` and `failover`. It uses `preempted`, `propose` and `decide` too, with a slot as `decree`.
 
 export type LogTimer =
-  /** A scout resends its prepare to members whose promise has not fully arrived. */
+  /**
+   * A candidate (a "scout" in Paxos Made Moderately Complex) resends its prepare to each member whose promise is
+   * missing or incomplete.
+   */
   | { readonly type: 'scout-resend'; readonly ballot: Ballot; readonly attempt: number }
   /** The leader resends accepts to members that have not voted. */
   | { readonly type: 'commander-resend'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'heartbeat'; readonly ballot: Ballot }
   /**
-   * Starts a pre-vote, unless this node has heard from a leader since the timer was set. Election timers are numbered
-   * (`heard`), and only the latest one counts.
+   * Starts a pre-vote if this node has heard from no leader since the timer was set. `heard` is the timer's serial
+   * number; all but the latest election timer are ignored.
    */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }
@@ -207,7 +221,7 @@ export type LogRecord =
 export type NonCheckpointRecord =
   /** The round that this member is about to use. It never uses this round again. */
   | { readonly type: 'log-round'; readonly round: number }
-  /** A promise. In an atomic broadcast, `to` identifies the proposer that got the promise, by the id of its disk. */
+  /** A promise. In an atomic broadcast, `to` is the disk id of the proposer that received the promise. */
   | { readonly type: 'log-promised'; readonly ballot: Ballot; readonly to?: string }
   /** Values accepted in consecutive slots from `first` on. This record also raises the promise to `ballot`. */
   | {
@@ -224,16 +238,16 @@ export type NonCheckpointRecord =
    */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
-   * Stores configurations. In a replicated log, these are the initial members, or the configurations that a joining
-   * node received.
+   * Stores membership configurations. In a replicated log, the record holds the initial members, or the configurations
+   * that a node received when it joined.
    *
-   * In an atomic broadcast, the list is [latest] or [active, latest]. `latest` is the last configuration that the
-   * acceptor agreed to, which may not be active yet. Version 0.1.0 never wrote two entries.
+   * In an atomic broadcast, the list is [latest] or [active, latest]. `latest` is the configuration that the acceptor
+   * persisted last. It may not be active yet. Version 0.1.0 always wrote a single entry.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**
-   * The state after all slots below `slot`: app, client sessions and membership. The acceptor has compacted the slots
-   * below `compactedBelow`. Versions up to commit b3d8d7b did not write that field.
+   * A snapshot of the app, client sessions and membership after executing all slots below `slot`. The acceptor has
+   * compacted the slots below `compactedBelow`. That field is missing in records written up to commit b3d8d7b.
    */
   | {
       readonly type: 'log-snapshot';
@@ -244,11 +258,13 @@ export type NonCheckpointRecord =
     };
 
 export type LogEffect =
-  /** A scout starts phase 1 of this ballot. */
+  /**
+   * This node becomes a candidate (a "scout" in Paxos Made Moderately Complex) and starts phase 1 for the slots from
+   * `from` on.
+   */
   | { readonly type: 'scout'; readonly ballot: Ballot; readonly from: Slot }
   /**
-   * The scout has promises from a quorum. `promises` lists the ids of the members that have promised. This node leads
-   * from slot `from` on.
+   * Phase 1 succeeded, so this node leads from slot `from` on. `promises` lists the members that promised the ballot.
    */
   | {
       readonly type: 'adopted';
@@ -276,12 +292,13 @@ export type LogEffect =
   /** This node learned a configuration. */
   | { readonly type: 'configured'; readonly configuration: MemberConfiguration }
   /**
-   * This node waits for `nodes`. An empty list ends the wait. There are three cases:
+   * Reports that this node is waiting for `nodes`. An empty list means that the wait is over. There are three cases:
    *
-   * - A replica is waiting to learn who the members are.
-   * - `change` is set: the leader holds back this membership change, because too many of the new members are silent.
-   * - `leaving` is set: the leader holds back its answer to a membership change until `nodes` have caught up with the
-   *   log. `leaving` lists the removed nodes, which must keep running until then.
+   * - Neither `change` nor `leaving` is set: a replica is waiting to learn who the members are.
+   * - `change` is set: the leader delays this membership change, because too few members of the new configuration
+   *   respond.
+   * - `leaving` is set: the leader delays its reply to a membership change until `nodes` have caught up with the log.
+   *   `leaving` lists the removed nodes, which must keep running until then.
    */
   | {
       readonly type: 'blocked';
@@ -362,7 +379,7 @@ export type DiskWrite = {
    * content or all of the new content.
    */
   readonly replacesAllRecords: boolean;
-  /** The records to write. A checkpoint is a bundle of records, and appears here unpacked. */
+  /** The records to write. A checkpoint appears here as the individual records that it contains. */
   readonly records: readonly PersistRecord[];
 };
 

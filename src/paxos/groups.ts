@@ -38,5 +38,5 @@ export const idInGroup = (node: NodeId): number => node % idsPerGroup;
 /** Formats a ballot with the proposer's id within its role, such as 1.p2. */
 export const broadcastBallotText = ({ round, node }: Ballot): string => `${round}.p${idInGroup(node)}`;
 
-/** Returns the id that stands for the whole group as the receiver of a datagram. No node of the group has this id. */
+/** Returns the pseudo node id that addresses a whole multicast group. No real node has this id. */
 export const nodeIdForGroup = (group: GroupName): NodeId => nodeId(groupNames.indexOf(group) * idsPerGroup);

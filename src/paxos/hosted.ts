@@ -32,23 +32,23 @@ export type ConsistencyModel = (typeof consistencyModels)[number];
 
 export type HostedSettings = {
   /**
-   * The workload of the clients. The value 'protocol' means that there are no clients, because the nodes simulate a
-   * protocol that the user wrote (src/sim/protocol).
+   * The workload of the clients. The special value 'protocol' is for simulations of a user-written protocol
+   * (src/sim/protocol), which have no clients.
    */
   readonly workload: HostedWorkloadName | 'protocol';
   readonly nodes: readonly NodeId[];
   /** Services that the programs may use, such as `lin-kv` or `lin-tso`. */
   readonly services: readonly NodeId[];
   /**
-   * The fraction of requests that must succeed even under faults, from 0 to 1. If it is absent, it is enough that some
-   * requests succeed.
+   * The fraction of requests, from 0 to 1, that must succeed even under faults. Without this setting, the only
+   * requirement is that some requests succeed.
    */
   readonly availability?: number;
   /** The model that transactions are judged by. If absent: `strict-serializable`. */
   readonly consistencyModel?: ConsistencyModel;
 };
 
-/** The beginning of the line that a simulated protocol prints when a step has broken one of its invariants. */
+/** When a step of a simulated protocol violates an invariant, the simulation prints a line with this prefix. */
 export const brokenInvariantPrefix = 'broken: ';
 
 /**

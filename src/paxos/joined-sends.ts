@@ -1,9 +1,10 @@
 /**
- * Joins (merges) messages, to send fewer datagrams. Sending one datagram costs as much as executing many commands. The
- * steps of one batch often send the same type of message to the same nodes, and such messages can be merged.
+ * Joins (merges) outgoing messages, because sending one datagram costs as much as executing many commands. When a node
+ * handles several inputs in a row, it often sends the same type of message to the same receivers. Such messages can be
+ * merged.
  *
- * A merged message means the same as its parts, and the protocol itself could have sent it. The driver turns merging
- * off if a trace or dashboard must show what each single step sent.
+ * A merged message is an ordinary protocol message and means the same as its parts. The driver turns merging off if a
+ * trace or dashboard must show what each single step sent.
  */
 import { isSameBallot, maxSlot } from './ballot.js';
 import { batchLengthMax } from './command.js';
@@ -16,18 +17,17 @@ type SendEffect = Effect & { readonly type: 'send' };
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
- * Merges messages by changing the lists of effects in place. A merged message takes the position of its last part. The
- * checker requires this: it must see all contributing steps before it sees the message.
+ * Merges the messages in `steps`, in place. A merged message takes the position of its last part, because the checker
+ * must see all contributing steps before the message.
  *
- * `wholeBytesMax` is the size of the largest datagram that fits in one IP fragment. Messages are not merged beyond this
- * size. A larger datagram would be split into fragments, and one lost fragment would lose the whole datagram.
+ * Merged messages stay within `wholeBytesMax`, the largest datagram size that avoids IP fragmentation. With
+ * fragmentation, one lost fragment would lose the whole datagram.
  */
 export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POSITIVE_INFINITY): void {
   const open: SendPosition[] = [];
   const thinned = new Set<Effect[]>();
   for (const effects of steps) {
-    // This is a plain loop for speed, because a client's step may have a thousand effects, and only one of them is a
-    // send.
+    // An indexed loop, for speed: a client's step may have a thousand effects to scan for a single send.
     for (let index = 0; index < effects.length; index++) {
       const effect = effects[index];
       if (effect?.type !== 'send' || !isJoinable(effect)) continue;

@@ -4,11 +4,11 @@ import type { QuorumSizes } from './quorum.js';
 import type { AppName } from './app.js';
 
 export type LogSettings = {
-  /** The initial members, ascending. The one with the lowest id is the seed, which bootstraps the cluster. */
+  /** The initial members, in ascending order. The first one, called the seed, bootstraps the cluster. */
   readonly members: readonly NodeId[];
   /**
-   * Replicas that are not initial members, ascending. They join and learn the log. They can vote once a command adds
-   * them to the members.
+   * Replicas that start outside the membership (Raft: learners), in ascending order. They follow the log, and can vote
+   * once a membership change adds them.
    */
   readonly joiners: readonly NodeId[];
   /** Quorum sizes of the first configuration. Every phase-1 quorum intersects every phase-2 quorum. */
@@ -28,11 +28,11 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
   [...members, ...joiners].sort((a, b) => a - b);
 
 /**
- * Serializes the settings that must be equal at all nodes, for digests and cluster ids. The window is included, because
- * it determines the slot from which new members vote.
+ * Serializes the settings on which all nodes must agree. The text is used in digests and cluster ids. It includes the
+ * window, because the window determines the slot from which new members vote.
  *
- * Batch size and snapshot interval may differ between nodes. The text has the constants 64 and 1000 in their place, so
- * that it still matches disks and nodes of version 0.1.0.
+ * The constants 64 and 1000 keep the text compatible with disks and nodes of version 0.1.0. They stand in for batch
+ * size and snapshot interval, which may differ between nodes.
  */
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 

@@ -1,18 +1,24 @@
-/** The interface between a protocol and its driver: `Machine`, and the options to create one. */
+/**
+ * The interface between a protocol and the code that runs it. A `Machine` is one node's step function, and the options
+ * say how to create one.
+ */
 import type { NodeId } from './ballot.js';
 import type { ClusterLayout } from './configuration.js';
 import type { Workload } from './workload.js';
 import type { Bugs } from './bugs.js';
 import type { Effect, Input, PersistRecord } from './effect.js';
 
-/** The work that a client does on its own. In each decree it submits `value`, or waits for a user if that is null. */
+/**
+ * What a client does automatically. In each decree (instance of Paxos), the client submits `value`. If `value` is null,
+ * the client waits for a user to enter one.
+ */
 export type ClientTask = {
   readonly value: string | null;
   /** Selects the proposer that the client asks first: an index into the list of proposers, modulo its length. */
   readonly proposerIndex: number;
   /**
-   * Delay before the client begins, in milliseconds without slow motion. For single decrees it counts from the START
-   * message, which ends the ring election.
+   * Delay before the client begins, in milliseconds before any slow motion is applied. In single-decree Paxos, the
+   * delay counts from the arrival of the `start` message, which ends the election at start-up.
    */
   readonly afterMs: number;
   /** The workload, for a client of a replicated log. `value` is then null. */
@@ -29,13 +35,13 @@ export type MachineOptions = {
   readonly self: NodeId;
   /** The task of a client; null for every other node. */
   readonly client: ClientTask | null;
-  /** Known bugs to switch on; see bugs.ts. */
+  /** Deliberate bugs to switch on; see bugs.ts. */
   readonly bugs?: Bugs;
 };
 
 /**
- * The state of a running node, for a dashboard that attaches later. To the dashboard, it looks as if the node had just
- * restarted and recovered this state from disk.
+ * The state of a running node, for a dashboard that attaches after the node has started. The dump looks as if the node
+ * had just restarted and recovered this state from disk.
  */
 export type StateDump = {
   /** The records that the node would read from its disk if it restarted in this state. */
@@ -46,13 +52,13 @@ export type StateDump = {
 
 /** One node of a protocol. Its steps are deterministic: they depend only on the input and on earlier inputs. */
 export type Machine = {
-  /** Steps the node. The caller owns the returned list. */
+  /** Handles one input and returns the effects. The caller may keep or change the returned array. */
   step(input: Input): Effect[];
-  /** Dumps the current state. Absent for nodes that cannot do this: clients, and nodes of single decrees. */
+  /** Dumps the current state. Clients and nodes of single-decree Paxos lack this method. */
   dumpState?(): StateDump;
   /**
-   * Lists the work that the node has not finished, as sentences. The list becomes empty once all requests are answered
-   * and the network has stopped losing messages. Absent for single decrees.
+   * Describes the node's unfinished work, one sentence per item. The list must become empty once all requests are
+   * answered and the network has stopped losing messages. Nodes of single-decree Paxos lack this method.
    */
   pendingWork?(): readonly string[];
 };

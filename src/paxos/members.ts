@@ -1,13 +1,13 @@
 /**
- * Members of a log or broadcast: the nodes that may vote. In a log, earlier slots determine which members vote on a
- * slot.
+ * Members: the nodes that may vote in a replicated log or an atomic broadcast. In a log, commands in earlier slots
+ * determine which members vote on a slot.
  */
 import type { Ballot, NodeId, Slot } from './ballot.js';
 import type { QuorumSizes } from './quorum.js';
 
 /**
- * A member is a node together with its disk. `seat` is its member id. Node 3 gets the member id 3 when it first becomes
- * a member, 103 the second time, then 203, and so on.
+ * A member is a node together with its disk. The field `seat` holds the member id. Node 3 gets the member id 3 when it
+ * first becomes a member, 103 the second time, then 203, and so on.
  *
  * Ballots carry member ids instead of node ids. A node that comes back with a new disk has forgotten which ballots it
  * used. Its new member id ensures that it never reuses a ballot.
@@ -29,7 +29,7 @@ export type MemberConfiguration = {
   readonly quorums: QuorumSizes;
 };
 
-/** Returns the same text for equal configurations. */
+/** Returns a string that identifies the configuration: equal configurations give equal strings. */
 export const configurationKey = ({ number, from, members, quorums }: MemberConfiguration): string =>
   [number, from, quorums.phase1, quorums.phase2, ...members.map(({ seat, disk }) => `${seat}:${disk}`)].join(' ');
 
@@ -38,7 +38,10 @@ export const memberIdStride = 100;
 
 export const nodeOfMemberId = (memberId: NodeId): NodeId => (memberId % memberIdStride) as NodeId;
 
-/** Formats a ballot of a log, such as 1.r0. If r0 was removed and added again, the text is 1.r0#2. */
+/**
+ * Formats a ballot of a log: "1.r0" is round 1 of replica 0. If that replica was removed and added again, its new
+ * ballots look like "1.r0#2".
+ */
 export function formatLogBallot({ round, node: memberId }: Ballot): string {
   const node = nodeOfMemberId(memberId);
   return `${round}.r${node}${memberId === node ? '' : `#${(memberId - node) / memberIdStride + 1}`}`;

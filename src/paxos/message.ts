@@ -10,17 +10,19 @@ import type { MemberConfiguration } from './members.js';
 export type Pvalue = { readonly slot: Slot; readonly proposal: Proposal };
 
 export type LogMessage =
-  /** Client to replica: commands of one session, as a batch text (see command.ts). */
+  /** Client to replica: one or more commands of one session, encoded as a string (see command.ts). */
   | { readonly type: 'client-request'; readonly session: number; readonly commands: string }
-  /** Client to replica: a linearizable read, which needs no slot. Reads and commands share their sequence numbers. */
+  /**
+   * Client to replica: a linearizable read, which needs no slot. Reads and commands are numbered by the same counter.
+   */
   | { readonly type: 'read'; readonly session: number; readonly sequence: number; readonly operation: string }
   /** Replica to client: results (see command.ts). */
   | { readonly type: 'client-reply'; readonly session: number; readonly answers: string }
   /** Replica to client: this replica is not the leader. `leader` names the leader, or is null if none is known. */
   | { readonly type: 'redirect'; readonly session: number; readonly leader: NodeId | null }
   /**
-   * Phase 1a, for all slots from `from` on. In an atomic broadcast it carries the proposer's active configuration, and
-   * acceptors outside this configuration do not answer.
+   * Phase 1a, for all slots starting at `from`. In an atomic broadcast, the message carries the proposer's active
+   * configuration, and only the acceptors in that configuration answer.
    */
   | {
       readonly type: 'slot-prepare';
@@ -29,13 +31,13 @@ export type LogMessage =
       readonly configuration?: MemberConfiguration;
     }
   /**
-   * Phase 1b: lists the proposals that the acceptor has accepted from slot `from` on. Slots below `compactedBelow` are
-   * not covered, because the acceptor has compacted them.
+   * Phase 1b: lists the proposals that the acceptor has accepted in slots starting at `from`. Slots below
+   * `compactedBelow` are not covered, because the acceptor has compacted them.
    *
    * A long promise is split into parts. The promise counts once all parts have arrived with the same `stateVersion`.
    *
-   * In an atomic broadcast, all proposers receive the promise. `to` is the disk id of the proposer that sent the
-   * prepare.
+   * In an atomic broadcast, the promise is multicast to all proposers. So `to` names the proposer that sent the
+   * prepare, by its disk id.
    */
   | {
       readonly type: 'slot-promise';
@@ -65,13 +67,13 @@ export type LogMessage =
    */
   | { readonly type: 'slot-accepted'; readonly ballot: Ballot; readonly first: Slot; readonly count: number }
   /**
-   * Rejects a prepare, accept or heartbeat of `ballot`, because a higher ballot is promised. It is meant only for the
-   * sender of that ballot, and never counts as a vote.
+   * Rejects a prepare, accept or heartbeat of `ballot`, because the acceptor has promised a higher ballot. The
+   * rejection is meant only for the owner of `ballot`, and never counts as a vote.
    */
   | { readonly type: 'slot-rejected'; readonly ballot: Ballot; readonly promised: Ballot; readonly slot: Slot }
   /**
-   * Leader to all replicas. Each round of heartbeats has a new `nonce`. A reply with that nonce proves that its sender
-   * had promised no higher ballot when the round began.
+   * Leader to all replicas. Each round of heartbeats has a new `nonce`. A replica that replies with this nonce proves
+   * that it had promised no higher ballot when the round began.
    */
   | { readonly type: 'heartbeat'; readonly ballot: Ballot; readonly nonce: number; readonly decided: Slot }
   /** Reply to a heartbeat. A replica also sends this message with nonce 0 when it has taken a snapshot. */
@@ -88,7 +90,7 @@ export type LogMessage =
       readonly durable: Slot;
       /** One above the highest slot that the sender accepted or learned. */
       readonly endSlot: Slot;
-      /** History hash of all slots below `durable`. Present only in the message about a new snapshot. */
+      /** Hash of all values applied below `durable`. Present only when the message announces a new snapshot. */
       readonly history?: number;
     }
   /** Pre-vote: asks whether the receiver still hears from a leader. No node's ballot changes. */
@@ -111,7 +113,9 @@ export type LogMessage =
       readonly proposals: readonly Proposal[];
       readonly endSlot: Slot;
     }
-  /** Asks for a part of the snapshot with this slot and digest. A null digest means any newer snapshot. */
+  /**
+   * Asks for a part of the snapshot with this slot and digest. With a null digest, asks for any snapshot beyond `slot`.
+   */
   | { readonly type: 'snapshot-request'; readonly slot: Slot; readonly digest: number | null; readonly part: number }
   /** A part of a snapshot of all slots below `slot`. Parts of different snapshots are never combined. */
   | {
@@ -123,23 +127,28 @@ export type LogMessage =
       readonly text: string;
     }
   /**
-   * Asks for the members. The datagram's header contains the sender's disk id. Joining nodes send this message.
-   * Replicas that know the members send it, too, because the reply shows whether the receiver has the same log.
+   * Asks who the members are; it does not make the sender a member. The sender's disk id is in the datagram's header.
+   * Joining nodes send this message. Other replicas send it to check, from the reply, that a peer has the same log.
    */
   | { readonly type: 'join' }
   /**
-   * The initial member with the lowest id creates the cluster. It first asks the other initial members, in rounds,
-   * whether they already know a configuration. `start` is a random number that is new each time the sender starts.
+   * Asks an initial member whether it already knows a configuration. The initial member with the lowest id sends rounds
+   * of these probes before it creates the cluster. `start` is chosen at random at each start of the sender, so that
+   * replies from before a restart can be ignored.
    */
   | { readonly type: 'bootstrap-probe'; readonly start: number; readonly round: number }
-  /** Reply of a replica that knows no members. A replica that knows members sends `join-reply` instead. */
+  /** Reply to `bootstrap-probe`: "I know no members". A replica that knows the members sends `join-reply` instead. */
   | { readonly type: 'bootstrap-empty'; readonly start: number; readonly round: number }
-  /** The configurations that the sender knows. The joining node then learns the log, but it cannot vote yet. */
+  /**
+   * Reply to `join`: the configurations that the sender knows. A joining node can then follow the log, but votes only
+   * once it is a member.
+   */
   | { readonly type: 'join-reply'; readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
 /**
- * Each start of an acceptor gets its own range of this many `stateVersion` values. So promise parts from before and
- * after a restart practically never have the same version. The ranges are reused after 2,048 starts.
+ * Number of `stateVersion` values reserved for each start of an acceptor. With a separate range per start, parts of a
+ * promise from before and after a restart practically never have the same version. The ranges are reused after 2,048
+ * starts.
  */
 export const stateVersionsPerStart = 1 << 20;
 
@@ -150,8 +159,8 @@ export const stateVersionsPerStart = 1 << 20;
 
 export type BroadcastMessage =
   /**
-   * Client to proposers: `count` consecutive values, beginning with number `first`. Each session numbers its values
-   * from 1. The client writes the batch text once and resends it unchanged. A proposer may forward it to the leader.
+   * Client to proposers: `count` values, numbered consecutively from `first`. Each session numbers its values from 1.
+   * The client encodes the values once and resends the same string. A proposer may forward the message to the leader.
    */
   | {
       readonly type: 'submit';
@@ -161,8 +170,9 @@ export type BroadcastMessage =
       readonly commands: string;
     }
   /**
-   * Leader to clients, and to proposers that forward for a client. All values of the session up to `acknowledgedUpTo`
-   * are decided, and so are those in `above`, which lists ranges in ascending order: [5, 7, 9, 9] means 5 to 7, and 9.
+   * Leader to clients, and to proposers that forward for a client: says which of the session's values are decided.
+   * These are all numbers up to `acknowledgedUpTo`, plus the ranges in `above`. The ranges are ascending pairs: [5, 7,
+   * 9, 9] means 5 to 7, and 9.
    */
   | {
       readonly type: 'submit-ack';
@@ -173,8 +183,8 @@ export type BroadcastMessage =
   /**
    * Proposer or learner to acceptors: asks each acceptor for its status.
    *
-   * A proposer may include a configuration for the acceptors to persist. `isActive` says that a quorum has already done
-   * so. An acceptor votes only in an active configuration that lists its disk.
+   * A proposer may include a configuration for the acceptors to persist. `isActive` says that a quorum has already
+   * persisted that configuration. An acceptor votes only in an active configuration that lists the acceptor's disk.
    */
   | {
       readonly type: 'acceptor-probe';
@@ -188,7 +198,7 @@ export type BroadcastMessage =
   | {
       readonly type: 'acceptor-status';
       readonly nonce: number;
-      /** Whether the acceptor has recently received a message from the leader of its promised ballot. */
+      /** Whether the acceptor has recently heard from the leader whose ballot it has promised. */
       readonly hearsLeader: boolean;
       readonly promised: Ballot | null;
       /** All slots below this one are decided, and the acceptor knows the decisions. */
@@ -196,16 +206,17 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * Normally the active configuration. The acceptor sends its last persisted configuration instead if the probe
-       * contained a configuration, or if no configuration is known to be active.
+       * Normally the active configuration, which a quorum has persisted. In two cases the acceptor sends the last
+       * configuration that it persisted instead: if the probe contained a configuration, or if the acceptor knows no
+       * active one.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;
     }
   /**
    * Phase 2b, to proposers and learners: votes for the values in consecutive slots from `first` on. Each vote names its
-   * value by a digest (see `digestOfText`). The ballot alone would not identify the value, because another run may use
-   * the same ballot for another value. broadcast/configurations.ts explains runs.
+   * value by a digest (see `digestOfText`). The ballot alone would not identify the value: if acceptors start over with
+   * empty disks, the same ballot may be used again for another value. See "run" in broadcast/configurations.ts.
    */
   | {
       readonly type: 'broadcast-accepted';
@@ -214,7 +225,10 @@ export type BroadcastMessage =
       readonly digests: readonly number[];
     };
 
-/** The roles that the winner of the ring election announces. A node ignores lists that differ from its own layout. */
+/**
+ * Which nodes have which role, as announced by the winner of the ring election. A node ignores an announcement that
+ * differs from the roles in its own cluster layout.
+ */
 export type RoleLists = {
   readonly proposers: readonly NodeId[];
   readonly acceptors: readonly NodeId[];
@@ -222,8 +236,8 @@ export type RoleLists = {
 };
 
 /**
- * Messages of the ring election, and the announcements of its winner. The election only starts the cluster's work: no
- * rule of Paxos depends on it.
+ * Messages of the ring election (Chang and Roberts), which single-decree Paxos runs at start-up. The winner announces
+ * the roles and tells all nodes to start. No rule of Paxos depends on this election.
  */
 export type ElectionMessage =
   | { readonly type: 'token'; readonly election: number; readonly candidate: NodeId; readonly hops: number }
@@ -232,13 +246,13 @@ export type ElectionMessage =
   | { readonly type: 'role-ack'; readonly election: number }
   | { readonly type: 'start'; readonly election: number; readonly leader: NodeId; readonly roles: RoleLists }
   | { readonly type: 'start-ack'; readonly election: number }
-  /** A node that missed the START message asks for it. */
+  /** Asks for the `start` message again. Sent by a node that missed it. */
   | { readonly type: 'start-query' };
 
 export type SingleDecreeMessage =
   /**
-   * Client to proposer. A client chooses a new random session each time it starts, so a request with the same session
-   * and sequence number as an earlier one is a resend.
+   * Client to proposer. `session` and `sequence` together identify a request, so that a resend can be recognized. A
+   * client chooses a new random session each time it starts.
    */
   | {
       readonly type: 'request';
@@ -264,8 +278,8 @@ export type SingleDecreeMessage =
    */
   | { readonly type: 'accepted'; readonly decree: Decree; readonly proposal: Proposal }
   /**
-   * Rejects a prepare or accept of `ballot`, because a higher ballot is promised. Only the proposer receives it. It
-   * never counts as a vote.
+   * Rejects a prepare or accept of `ballot`, because the acceptor has promised a higher ballot. The rejection goes only
+   * to the proposer, and never counts as a vote.
    */
   | { readonly type: 'rejected'; readonly decree: Decree; readonly ballot: Ballot; readonly promised: Ballot }
   /** A decision: the sender knows that a quorum accepted this proposal. */
@@ -277,20 +291,20 @@ export type SingleDecreeMessage =
 /** Messages of the replicated log and of the atomic broadcast. */
 export type SlotMessage = LogMessage | BroadcastMessage;
 
-/** All messages but those of hosted programs. */
+/** The messages of paxos-tui's own protocols. `HostedMessage` covers nodes that other people wrote. */
 type PaxosMessage = ElectionMessage | SingleDecreeMessage | SlotMessage;
 export type Message = PaxosMessage | HostedMessage;
 export type MessageType = Message['type'];
 export type PaxosMessageType = PaxosMessage['type'];
 
-// The roles that send and receive each type of message. Screens list the messages in this order. src/schema/messages.ts
-// has their codes.
+// The roles that send and receive each type of message. The UI lists the types in this order. Their wire codes are in
+// src/schema/messages.ts.
 
 /** The roles that send and receive a type of message. */
 export type MessageRoles = {
   readonly from: readonly Role[];
   readonly to: readonly Role[];
-  /** Whether diagrams and lists leave the message out: it is sent all the time, or it only acknowledges another one. */
+  /** True for background traffic, such as periodic messages and acknowledgements. Diagrams and lists leave it out. */
   readonly isRoutine?: true;
 };
 
@@ -417,8 +431,8 @@ export function ballotOf(message: Message): Ballot | null {
 }
 
 /**
- * Whether the type is one of the five single-decree messages of phases 1 and 2. A node ignores such a message if the
- * sender's disk was replaced, because the sender has then forgotten its promises.
+ * Whether the type belongs to phase 1 or 2 of single-decree Paxos. A node ignores such a message if the sender's disk
+ * was replaced, because the sender has then forgotten its promises.
  */
 export function countsAsVote(type: MessageType): boolean {
   return type === 'prepare' || type === 'promise' || type === 'accept' || type === 'accepted' || type === 'rejected';

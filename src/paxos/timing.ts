@@ -1,9 +1,9 @@
 /**
- * Retry delays in milliseconds. Nothing is resent before a reply could have arrived.
+ * Retry delays in milliseconds. Each delay is longer than a round trip, so that nothing is resent too early.
  *
- * The values are for real time ("full pace" in src/faults/pace.ts). Slow motion stretches the timers and also delays
- * messages, so the values must allow for that delay. For example, the pace "normal" makes timers 20 times as long, and
- * a round trip takes up to 900 ms. So a resend delay must exceed 900 / 20 = 45 ms.
+ * This must also hold in slow motion, which stretches timers and delays messages (src/faults/pace.ts). For example, at
+ * the pace "normal", timers take 20 times as long and a round trip takes up to 900 ms. So a delay here must exceed 900
+ * / 20 = 45 ms.
  */
 
 /** The delay range of a timer, and how it grows with each attempt. */
@@ -26,8 +26,8 @@ export function delayRangeOf(wait: TimerWait, attempt: number): { readonly minMs
 }
 
 /**
- * Maximum number of datagrams that one timer resends. The number is small, because many datagrams that are sent at once
- * could all be lost together.
+ * Maximum number of datagrams to resend each time a timer fires. It is small because a large burst could be lost as a
+ * whole.
  */
 export const resentDatagramsMax = 16;
 

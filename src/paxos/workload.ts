@@ -1,7 +1,10 @@
-/** The operations that a client of a log generates by itself. */
+/** Workloads: the operations that a client of a replicated log sends without user input. */
 
 export type Workload =
-  /** Each lane is a list of operations that run one at a time: send, wait for the result, pause. */
+  /**
+   * Sends fixed lists of operations, called lanes. Within a lane, each operation waits for the result of the previous
+   * one.
+   */
   | {
       readonly type: 'lanes';
       readonly lanes: readonly (readonly string[])[];

@@ -3,9 +3,9 @@ import type { AppName } from '../paxos/app.js';
 import { customApp } from '../paxos/log/apps/custom.js';
 
 /**
- * Returns the `--set` overrides that make a preset run `app`. A user's own state machine needs two more changes. The
- * clients get new commands, since the preset's commands were written for a built-in app. And snapshots become frequent,
- * so that diverging replicas are found early.
+ * Returns the `--set` overrides that make a preset run `app`. For a user's own state machine (`custom`), they also:
+ * - replace the clients' commands, which were written for a built-in app;
+ * - make snapshots frequent, so that diverging replicas are found early.
  */
 export function appSettings(app: AppName | undefined): readonly string[] {
   if (app === undefined) return [];

@@ -1,4 +1,4 @@
-/** Checks data against the shape of a preset. Returns the preset, or a sentence for each mistake. */
+/** Validates the data of a preset file against the schema. Returns the preset, or an error message for each mistake. */
 import * as v from 'valibot';
 import type { Preset } from '../schema/preset.js';
 import { presetKindOf } from './kind.js';
@@ -28,10 +28,10 @@ import { type FaultRule, noFault } from '../faults/settings.js';
 
 export type PresetResult =
   | { readonly ok: true; readonly preset: Preset }
-  /** The reason has one line for each mistake: a sentence with the place in the file. */
+  /** `reason` has one error message per line. Each message says where in the file the mistake is. */
   | { readonly ok: false; readonly reason: string };
 
-/** Checks a preset and converts it. `seed` is used if the source has none. */
+/** Validates the parsed data and builds a `Preset` from it. `seed` is used if the data has no seed. */
 export function checkPreset(source: UncheckedPreset, name: string, seed: number): PresetResult {
   const kind = presetKindOf(source.data);
   if (!kind.ok) return invalidPreset(source, [kind.problem]);
@@ -60,8 +60,8 @@ const presetConverters: { readonly [Name in PaxosProtocol]: PresetConverter } = 
 };
 
 /**
- * Returns at most one problem for each path. If a key is missing because it was misspelled, only the misspelled key is
- * reported.
+ * Converts Valibot's issues to problems, at most one per path. A misspelled key is reported only as unknown, not also
+ * as a missing key.
  */
 function problemsOfIssues(issues: readonly v.BaseIssue<unknown>[]): readonly Problem[] {
   const problems = issues.map((issue): Problem => ({ path: issuePathOf(issue), text: issue.message }));
@@ -75,8 +75,9 @@ function problemsOfIssues(issues: readonly v.BaseIssue<unknown>[]): readonly Pro
 }
 
 /**
- * Returns the path of a validation issue. Suppose the file has a list where a mapping is expected. Valibot then reports
- * one of the expected keys, inside the list. We drop that key from the path, so that the error points to the list.
+ * Returns the path of the setting that a validation issue is about. If the file has a list where a mapping belongs,
+ * Valibot blames a missing key inside that list. We drop the key from the path, so that the error points to the list
+ * itself.
  */
 function issuePathOf(issue: v.BaseIssue<unknown>): DataPath {
   const path: readonly v.IssuePathItem[] = issue.path ?? [];
@@ -93,7 +94,8 @@ function invalidPreset(source: UncheckedPreset, problems: readonly Problem[]): P
   return { ok: false, reason: joinSentences(sentences) };
 }
 
-// Converts checked data to a preset. It assigns node ids, converts the rules, and checks that the parts fit together.
+// Builds a `Preset` from validated data: assigns node ids, converts the fault rules, and checks that the settings agree
+// with each other.
 
 type PresetConversion =
   { readonly ok: true; readonly preset: Preset } | { readonly ok: false; readonly problems: readonly Problem[] };
@@ -225,7 +227,10 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
   return again < 0 ? null : { path: [...path, again], text: `port ${ports[again]} is listed twice` };
 }
 
-/** Checks that the title names every bug that is switched on, to warn users that this Paxos is broken. */
+/**
+ * Checks that the title names every deliberate bug that the preset switches on. The title then warns users that this
+ * Paxos is broken.
+ */
 function problemOfQuirks({ title, quirks }: PresetShape): Problem | null {
   const untold = quirks.find((quirk) => !title.includes(quirk));
   if (untold === undefined) return null;
@@ -293,7 +298,7 @@ const valueAtPath = (data: unknown, path: DataPath): unknown =>
 
 type NodeReference = { readonly path: DataPath; readonly id: number | undefined };
 
-/** In a planned fault, a number is a node id unless it is the value of one of these keys. */
+/** The keys of a planned fault whose numbers are not node ids. All other numbers are checked as node ids. */
 const nonNodeIdKeys: ReadonlySet<string> = new Set<keyof PlannedFault>(['at', 'loss']);
 
 const nodeReferencesIn = (path: DataPath, fault: PlannedFault): readonly NodeReference[] => [

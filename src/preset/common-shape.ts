@@ -25,7 +25,7 @@ const bugNameShape = v.picklist(bugNames, ({ input }) => {
   return `expected the name of a broken version from the gallery, found ${quote(input)}${guess}`;
 });
 
-/** The first keys of a preset. */
+/** The schemas of the keys that describe a preset to the user. They come first in a preset file. */
 export const titleFieldShapes = {
   title: describe(
     singleLineShape('a title on one line, at most 200 characters'),
@@ -65,7 +65,9 @@ export const udpTransportFieldShapes = {
   ),
 };
 
-/** The keys that come last in a preset file, just before `expect`. */
+/**
+ * The schemas of the general settings of a run, such as `storage`. In a preset file, they come just before `expect`.
+ */
 export const runSettingFieldShapes = (naming: NodeNaming) => ({
   storage: v.optional(
     describe(
@@ -130,7 +132,10 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   ),
 });
 
-/** The `trace` key. Only logs and broadcasts have it, since their runs can be long. */
+/**
+ * The `trace` key, which sets how much detail is recorded. Only replicated logs and atomic broadcasts have this key,
+ * since their runs can be long.
+ */
 export const traceLevelFieldShape = {
   trace: v.optional(
     describe(

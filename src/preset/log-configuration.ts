@@ -83,8 +83,8 @@ function problemOfQuorums(shape: LogShape): Problem | null {
   return { path, text };
 }
 
-// The clients of a replicated log. Each client has a list of requests, in which placeholders for keys, numbers and
-// clients are filled in.
+// The clients of a replicated log. Each client has lists of operations, in which `$key`, `$number` and `$client` are
+// replaced by their values.
 
 type ClientShape = LogShape['clients'][number];
 
@@ -124,7 +124,7 @@ function hasValidSessionEnd({ lanes = [], keys, times = 1 }: ClientShape): boole
   return isLast && ending.length * (keys?.length ?? 1) * times <= 1;
 }
 
-/** Returns the plan of each client. `nodes` has one entry for each client. */
+/** Returns what each client will send, and when. `nodes` holds the clients' node ids. */
 export function logClientPlansOf(shape: LogShape, nodes: readonly NodeId[]): ClientPlan[] {
   const each = shape.clients.flatMap((client) => Array.from({ length: client.count }, () => client));
   return nodes.map((node, index) => {

@@ -45,8 +45,8 @@ const operationShape = (() => {
 })();
 
 /**
- * The shape of the `app` key. `custom` means the user's own state machine, which a preset cannot load by itself. So
- * `custom` is allowed only if --app or the calling program has already registered a state machine.
+ * The schema of the `app` key. The value `custom` stands for the user's own state machine. A preset cannot load that
+ * code, so `custom` is valid only after --app or the calling program has registered a state machine.
  */
 const appShape = v.lazy((input) =>
   input === 'custom' && customApp() !== null ? v.literal('custom') : oneOfShape(appNames),
@@ -121,7 +121,7 @@ const quorumsPattern = /^([1-9]\d?)\+([1-9]\d?)$/;
 const quorumsMessage = (issue: { readonly input: unknown }): string =>
   `${expectedMessage('two quorum sizes')(issue)}. For example, write {phase1: 4, phase2: 2} or its short form "4+2"`;
 
-/** The shape of the quorum sizes in a membership command, such as `4+2`. */
+/** The schema of the short form of quorum sizes: `4+2` means 4 for phase 1 and 2 for phase 2. */
 const quorumsTextShape = v.pipe(
   v.string(quorumsMessage),
   v.regex(quorumsPattern, quorumsMessage),

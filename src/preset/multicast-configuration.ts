@@ -9,7 +9,9 @@ import { defaultBroadcastSettings } from './multicast-shape.js';
 import type { Problem } from './problem.js';
 import type { MulticastShape } from './shape.js';
 
-/** A placeholder, since each run chooses its own multicast group. */
+/**
+ * Stands in for a multicast address that the preset leaves open. The real address is chosen when the cluster starts.
+ */
 const placeholderGroupAddress = { address: '0.0.0.0', port: 0 };
 
 /** Number of slots between snapshots. The number is so high that no learner ever takes a snapshot. */

@@ -125,7 +125,9 @@ const broadcastSettingsShape = sectionShape({
   ),
 });
 
-/** Keys that --set accepts without their section, and the section of each. */
+/**
+ * Maps each short key of --set to its section of the preset. For example, `acceptors` is short for `nodes.acceptors`.
+ */
 export const sectionsByShortName: ReadonlyMap<string, string> = new Map([
   ...['proposers', 'acceptors', 'learners'].map((key) => [key, 'nodes'] as const),
   ...Object.keys(broadcastSettingsShape.entries).map((key) => [key, 'broadcast'] as const),

@@ -35,7 +35,7 @@ export function applyOverrides(source: UncheckedPreset, texts: readonly string[]
   return { ok: true, uncheckedPreset: { data, locationOf } };
 }
 
-/** Parses an override. If the text is invalid, returns the end of an error sentence. */
+/** Parses the `key=value` of a `--set` option. If the text is invalid, returns a string that says what is wrong. */
 function parseOverride(text: string): Override | string {
   const equals = text.indexOf('=');
   const key = text.slice(0, Math.max(equals, 0)).trim();
@@ -56,7 +56,10 @@ function parsePath(key: string): DataPath | null {
   return parts.map((part) => (/^\d+$/.test(part) ? Number(part) : part));
 }
 
-/** Checks that no index in the path leaves a gap in a list. Returns the error text, or null. */
+/**
+ * Checks that each list index in the path names an existing item or appends one. For example, `clients.5` is an error
+ * if there are only two clients. Returns the error text, or null.
+ */
 function listGapReason(data: unknown, path: DataPath): string | null {
   let current = data;
   for (const [index, part] of path.entries()) {
@@ -116,10 +119,7 @@ function expandClientCounts(data: unknown): readonly unknown[] {
   });
 }
 
-/**
- * Removes the key that conflicts with the new one. The only such pair is f and nodes.replicas, which both define the
- * number of replicas.
- */
+/** `f` and `nodes.replicas` both define the number of replicas. If `path` sets one of these keys, removes the other. */
 function withoutConflictingKey(data: unknown, path: DataPath): unknown {
   if (typeof data !== 'object' || data === null || Array.isArray(data)) return data;
   if (path.join('.') === 'nodes.replicas') {

@@ -13,12 +13,12 @@ export function readParsedPresets(file: string | undefined): ParsedPresets {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as ParsedPresets;
   } catch {
-    // Without the output of the build, every preset is parsed at run time. This is slower, but has the same result.
+    // The cache file is missing or unreadable. Every preset is then parsed at run time, which is only slower.
     return {};
   }
 }
 
-/** Parses a preset as `readYaml` does. If the text is unchanged, returns the stored data. */
+/** Parses a preset's YAML. If the cache entry `parsed` was built from the same text, returns its data instead. */
 export async function readPresetText(
   text: string,
   file: string,

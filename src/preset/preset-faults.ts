@@ -29,11 +29,11 @@ import type { SessionRequest } from '../schema/session.js';
 const parseNodeIdOrLabel = (word: string): string | number => (/^\d+$/.test(word) ? Number(word) : word);
 
 /**
- * The shape of a fault that a preset can give in two forms:
- * - a text, as in the dashboard's `:` commands ("p0 -> a3");
+ * The schema of a fault that a preset can write in two forms:
+ * - a string such as "p0 -> a3", as in the dashboard's `:` commands;
  * - a YAML mapping, as in the first release.
  *
- * `parse` converts the text to the mapping. It returns null if the text is invalid.
+ * `parse` converts the string to the mapping, or returns null if the string is invalid.
  */
 function textOrSectionShape<Shape extends v.GenericSchema>(
   shape: Shape,
@@ -48,8 +48,8 @@ function textOrSectionShape<Shape extends v.GenericSchema>(
     v.transform(parse),
     shape,
   );
-  // Check the input only against the form that the user chose (text or section), so that the error message fits that
-  // form. The JSON Schema for editors contains both forms.
+  // Validate only against the form that the user wrote (string or mapping), so that the error message fits that form.
+  // The union is for the generated JSON Schema, which must list both forms.
   const either = v.lazy((input) =>
     input === undefined ? v.union([text, shape]) : typeof input === 'string' ? text : shape,
   );
@@ -191,7 +191,7 @@ export type NodeNaming = {
   nodeShape(about: string): v.GenericSchema<number | string, number>;
   /** Two groups of nodes, as an example in error messages. */
   readonly partitionExample: string;
-  /** Two nodes that send to one another, as an example. */
+  /** A sender and a receiver, for the examples in help texts and error messages. */
   readonly linkExample: readonly [from: string, to: string];
 };
 
@@ -237,7 +237,8 @@ export const labelledNodeNaming: NodeNaming = {
 /** The highest number of a node within its role. */
 export const idInGroupMax = idsPerGroup - 1;
 
-// Planned faults in preset files. When a user saves the faults of a run, they are written to such a file.
+// Planned faults, such as "kill this node after 2 s". A user can write them in a preset file, or save the faults of a
+// run as a preset.
 
 /** The shape of a link, such as "p0 -> a3". */
 const linkShape = ({ nodeShape, linkExample }: NodeNaming, about: string) =>
@@ -298,7 +299,10 @@ export type PlannedFault = v.InferOutput<v.StrictObjectSchema<FaultFieldShapes, 
 /** The keys that give the parameters of a planned fault. Every other key names an action, such as `kill`. */
 type FaultParameterKey = 'at' | 'wipe' | 'node';
 
-/** Functions that build a `NodeAction`, by action name. Errors that list the actions use this order. */
+/**
+ * Maps each action key of a planned fault, such as `kill`, to the function that builds its `NodeAction`. Error messages
+ * list the actions in this order.
+ */
 const nodeActionBuilders: {
   readonly [Key in Exclude<keyof FaultFieldShapes, FaultParameterKey>]: (
     value: NonNullable<PlannedFault[Key]>,
@@ -380,6 +384,9 @@ const writeNodeAction = <Type extends NodeAction['type']>(
   name: NodeNameOf,
 ): PresetFault | null => presetFaultWriters[action.type](action, name);
 
-/** Converts a request to a planned fault. Returns null if a preset cannot express it. */
+/**
+ * Converts something that the user did during a run, such as killing a node, to a planned fault for a preset file.
+ * Returns null if a preset cannot express the request.
+ */
 export const presetFaultOf = (request: SessionRequest, name: NodeNameOf): PresetFault | null =>
   isNodeAction(request) ? writeNodeAction(request, name) : null;

@@ -19,7 +19,7 @@ export type Mistake = { readonly lineNumber: number | null; readonly reason: str
 /** Maximum number of mistakes that are printed. */
 const shownMistakesMax = 12;
 
-/** Joins sentences, each on its own line. */
+/** Joins error messages, one per line. A long list is cut off with "and N more errors". */
 export function joinSentences(sentences: readonly string[]): string {
   const rest = sentences.length - shownMistakesMax;
   const shown = rest <= 1 ? sentences : [...sentences.slice(0, shownMistakesMax), `and ${rest} more errors`];
@@ -46,7 +46,7 @@ export function quote(value: unknown): string {
   return text.length > 60 ? `${text.slice(0, 56)}..."` : text;
 }
 
-// The unchecked data of a preset, with the line of each part.
+// A preset that is parsed but not yet validated. It knows the line of each setting, for error messages.
 
 export type UncheckedPreset = {
   readonly data: unknown;

@@ -25,7 +25,7 @@ function parseDuration(text: string): number | null {
   return ms <= durationMaxMs ? ms : null;
 }
 
-/** The last sentence in the help text of every duration that grows in slow motion. */
+/** A sentence to append to the help text of every duration that slow motion stretches. */
 export const slowedDownNote = 'If the run is slowed down (see the key "pace"), this time is stretched too.';
 
 /** The shape of a duration, such as `500ms`, `2s`, `1.5s` or `1m`. The result is in milliseconds. */

@@ -1,6 +1,6 @@
 /**
- * The shape of a preset file for all protocols: single decrees, a replicated log or an atomic broadcast. The JSON
- * Schema for editors is generated from it.
+ * The schema of a preset file, for all protocols: single decrees, a replicated log and an atomic broadcast. The JSON
+ * Schema for editors is generated from this schema.
  */
 import * as v from 'valibot';
 import { titleFieldShapes, udpTransportFieldShapes, runTimeLimitShape, runSettingFieldShapes } from './common-shape.js';
@@ -75,8 +75,8 @@ export const singleDecreeShape = sectionShape({
 });
 
 /**
- * The schema that accepts a preset of any protocol. Its error messages are unclear, so check a file with the schema of
- * its own protocol instead (see kind.ts).
+ * The schema that accepts a preset of any protocol. Do not validate files with it, because a union gives unclear error
+ * messages. Use the schema of the file's protocol instead (see kind.ts).
  */
 export const presetShape = v.pipe(
   v.union([singleDecreeShape, logShape, multicastShape]),

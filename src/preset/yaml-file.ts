@@ -120,8 +120,8 @@ function keepClientValuesAsText(root: unknown): void {
 }
 
 /**
- * Returns the offset in the file of the entry at `path`. If the entry is missing, uses its closest existing ancestor.
- * For a `key: value` entry, the offset points at the key.
+ * Returns the offset in the file of the entry at `path`, or of its closest ancestor if the entry is missing. For a
+ * `key: value` entry, this is the offset of the key.
  */
 function offsetOfPath(root: unknown, path: DataPath): number {
   let offset = offsetOf(root);

@@ -4,7 +4,9 @@ import type { Session } from '../schema/session.js';
 import { startReadingRecording, cutShortReason, type Recording, unreadableRestReason } from './read.js';
 import { recordsPerBatch, endRecordAfter, type OpenedRecording, recordedSession } from './session.js';
 
-/** Larger files are not loaded into memory, where records take three to four times as much room as on disk. */
+/**
+ * Maximum size of a recording that is loaded into memory. Parsed records take three to four times their size on disk.
+ */
 const inMemoryBytesMax = 32 * 1024 * 1024;
 
 /**

@@ -1,13 +1,16 @@
-/** A session over a recording that is held in memory. The session is complete from the start, and cannot be changed. */
+/** A read-only `Session` that serves a recording from memory. All its records are available at once. */
 import { createEndRecord } from '../schema/trace.js';
 import type { Session } from '../schema/session.js';
 import type { RunEndRecord, TraceRecord } from '../schema/trace.js';
 import { cutShortReason } from './read.js';
 
-/** Number of records in a batch, as workers send them. */
+/** Number of records that a listener gets per call. It matches the batches that the workers of a live run send. */
 export const recordsPerBatch = 500;
 
-/** Creates the session. If the end record is missing, adds one. Without it, the verdict would wait for more records. */
+/**
+ * Creates a read-only session from the records. Adds an end record if there is none, since the checker would otherwise
+ * keep waiting for more records.
+ */
 export function recordedSession(records: readonly TraceRecord[]): Session {
   const last = records.at(-1);
   const all =
@@ -30,14 +33,14 @@ export type OpenedRecording =
       readonly ok: true;
       readonly session: Session;
       /**
-       * Returns one sentence that says why the rest of the file could not be read. Returns null while the file is being
-       * read, or if there was no problem.
+       * Returns an error message if reading failed partway through the file. Returns null if there has been no error so
+       * far.
        */
       readonly problem: () => string | null;
     }
   | { readonly ok: false; readonly reason: string };
 
-/** Creates the end record of a run whose own end record is missing. */
+/** Creates a substitute end record for a recording that lacks one. */
 export function endRecordAfter(records: readonly TraceRecord[], last: TraceRecord, reason: string): RunEndRecord {
   const sequence =
     1 + records.reduce((max, { node, sequence: each }) => (node === null ? Math.max(max, each) : max), -1);

@@ -1,7 +1,10 @@
 /** Shapes that all trace records use: numbers, texts, lists, ballots. */
 import * as v from 'valibot';
 
-/** Maximum length of values, sentences and the kept part of a node's stderr. It is longer than any datagram. */
+/**
+ * Maximum length of an ordinary string in a trace record, such as a value or an excerpt of stderr. Any string from a
+ * datagram fits.
+ */
 const textLengthMax = 70_000;
 const listLengthMax = 100_000;
 
@@ -12,7 +15,7 @@ export const count = integerUpTo(Number.MAX_SAFE_INTEGER);
 export const node = integerUpTo(0xffff_ffff);
 export const incarnation = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(0xffff_ffff));
 export const text = v.pipe(v.string(), v.maxLength(textLengthMax));
-/** The output of a hosted program. It may be longer than any datagram. */
+/** A message or result from an external program that runs as a node. It may be longer than any datagram. */
 export const longText = v.pipe(v.string(), v.maxLength(2 ** 24));
 /** A snapshot, which contains the whole state of a replicated app. */
 export const snapshotText = v.pipe(v.string(), v.maxLength(2 ** 28));

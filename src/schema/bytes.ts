@@ -1,6 +1,6 @@
 /**
- * Reads and writes numbers and texts as big-endian bytes. Reading never throws. Numbers beyond the end are read as
- * zero. The caller checks for faults once, after reading everything.
+ * Reads and writes numbers (big-endian) and strings. Reading never throws: a number past the end of the input is read
+ * as zero. The caller checks for errors once, after reading everything.
  */
 
 /**
@@ -11,9 +11,9 @@ export type ByteFault = 'garbage' | 'truncated' | 'over-long';
 
 export type ByteReader = {
   readonly bytes: Uint8Array;
-  /** Position of the next byte. If too much was read, this position is beyond the end. */
+  /** Position of the next byte. A read past the end still advances it, which is how truncated input is detected. */
   offset: number;
-  /** The first decoding error, except 'truncated'. `faultSoFar` detects truncation from `offset` instead. */
+  /** The first decoding error. Truncation is not recorded here, because `faultSoFar` detects it from `offset`. */
   fault: ByteFault | null;
 };
 
@@ -61,7 +61,10 @@ export function readHex64(reader: ByteReader): string {
   return text;
 }
 
-/** Number of ids in the cache. The cache saves time, since nearly all datagrams contain the same few ids. */
+/**
+ * Size of the cache of hexadecimal ids in `readHex64`. The cache saves time, since nearly all datagrams contain the
+ * same few ids.
+ */
 const cachedIdsMax = 64;
 const hexIdCache: { readonly high: number; readonly low: number; readonly text: string }[] = [];
 
@@ -101,13 +104,13 @@ export type ByteWriter = { bytes: Uint8Array; length: number };
 
 const uint32Max = 0xffff_ffff;
 /**
- * Maximum size of a buffer that is used again. This is enough for the longest datagram, even if each character of its
- * text has three bytes.
+ * Size of the buffer that writers reuse. A larger buffer is discarded after use. The longest datagram fits, even at
+ * three bytes per character.
  */
 const spareBufferBytesMax = 0x4_0000;
 /**
- * A writer's output is stored in one large, shared buffer if it has at most this many bytes. For short output,
- * allocating a separate buffer would cost more than copying the bytes.
+ * If a writer's output has at most this many bytes, it is returned as a slice of one shared buffer. For such short
+ * output, allocating a separate buffer would cost more than writing the bytes.
  */
 const sharedSliceBytesMax = 1024;
 const utf8Encoder = new TextEncoder();
@@ -121,8 +124,8 @@ export function createByteWriter(): ByteWriter {
 }
 
 /**
- * Returns the written bytes. The writer must not be used afterwards. Short results share a buffer, which stays in
- * memory as long as one of the results does. So copy a result that you keep for long.
+ * Returns the written bytes. The writer must not be used afterwards. A short result is a slice of a large shared
+ * buffer, and keeps that whole buffer in memory. So copy a result that you keep for long.
  */
 export function finishWriting({ bytes, length }: ByteWriter): Uint8Array {
   const isShort = length <= sharedSliceBytesMax;
@@ -131,7 +134,7 @@ export function finishWriting({ bytes, length }: ByteWriter): Uint8Array {
   return isShort ? bytes.subarray(0, length) : bytes.slice(0, length);
 }
 
-/** Copies the bytes. Short copies share a buffer, as in `finishWriting`. */
+/** Copies the bytes. A short copy is a slice of a shared buffer, as in `finishWriting`. */
 export function copyBytes(bytes: Uint8Array): Uint8Array {
   if (bytes.length > sharedSliceBytesMax) return bytes.slice();
   const writer = createByteWriter();

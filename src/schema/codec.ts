@@ -7,10 +7,7 @@
 import type { ByteReader, ByteWriter } from './bytes.js';
 
 export type Encoding<Value> = {
-  /**
-   * Writes a value. Throws a RangeError if a reader would be unable to decode it. The error says which number is too
-   * large.
-   */
+  /** Writes a value. If the value is too large to be read back, throws a RangeError that names the offending number. */
   readonly write: (writer: ByteWriter, value: Value) => void;
   /** Reads a value. Never throws. If the reader reports a fault afterwards, ignore the result. */
   readonly read: (reader: ByteReader) => Value;
@@ -30,7 +27,10 @@ export type RecordedShape =
   | { readonly list: RecordedShape }
   | { readonly fields: { readonly [name: string]: RecordedShape } };
 
-/** The encodings of an object's fields, in the order in which they are written. A numeric code replaces `type`. */
+/**
+ * The encoding of each field of an object, in the order of writing. The `type` field is left out, because it is written
+ * as a numeric code.
+ */
 export type FieldLayout<Value> = {
   readonly [Name in keyof Value as Exclude<Name, 'type'>]: Encoding<Exclude<Value[Name], undefined>>;
 };
@@ -81,7 +81,7 @@ export type LayoutTable<Value extends WithType> = {
 type LayoutWithCode<Value extends WithType> = ObjectEncoding<Value> & {
   readonly type: Value['type'];
   readonly code: number;
-  /** The field that this layout adds to the type's previous layout; null in the type's first layout. */
+  /** The optional field that was added in this version of the type's layout. Null in the first version. */
   readonly newFieldName: string | null;
 };
 

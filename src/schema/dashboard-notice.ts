@@ -1,7 +1,7 @@
 /**
- * Notices by which nodes on other hosts find the dashboard of their cluster. A notice is an authenticated datagram
- * (sealed-socket.ts) that contains a port. Connections to that port use TLS, and both sides prove that they have the
- * cluster's key.
+ * A notice tells nodes on other hosts how to reach the dashboard of their cluster. It is an authenticated datagram
+ * (sealed-socket.ts) with the dashboard's TCP port. Connections to that port use TLS with the cluster's key as the
+ * pre-shared key.
  */
 import type { DiscoveryRecord } from './discovery-file.js';
 
@@ -10,8 +10,8 @@ export type DashboardNotice = {
   /** The TCP port of the dashboard. */
   readonly port: number;
   /**
-   * The address of the dashboard. A replica fills it in when it forwards the notice. The dashboard itself leaves it
-   * out, since it does not know which of its addresses other hosts can reach.
+   * The dashboard's IP address, filled in by the replica that forwards the notice. The dashboard does not know which of
+   * its addresses other hosts can reach, so it sends the notice without an address.
    */
   readonly address?: string;
   readonly startedAtMs: number;
@@ -35,7 +35,7 @@ export function decodeNotice(bytes: Uint8Array, cluster: string): DashboardNotic
     const isOurs = value.cluster === cluster && Number.isFinite(startedAtMs);
     return isPlace && isClock && isOurs ? (value as DashboardNotice) : null;
   } catch {
-    return null; // Not JSON, yet authenticated. We assume that a newer version of paxos-tui sent the notice.
+    return null; // The notice is authenticated but is not JSON. We assume that a newer version of paxos-tui sent it.
   }
 }
 
@@ -52,8 +52,8 @@ export const discoveryRecordOf = ({ port, startedAtMs, clock }: DashboardNotice,
 });
 
 /**
- * With these ciphers, both sides prove that they have the key. A recorded connection cannot be decrypted later, even
- * with the key.
+ * TLS with a pre-shared key, so both sides prove that they have the cluster's key. ECDHE adds forward secrecy: even
+ * with that key, nobody can decrypt a recorded connection later.
  */
 const cipherOptions = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', maxVersion: 'TLSv1.2' } as const;
 

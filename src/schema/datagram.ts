@@ -50,7 +50,10 @@ export type DatagramHeader = {
   readonly to: NodeId;
   /** The receiver's disk, or `unknownDiskId`. */
   readonly toDisk: string;
-  /** The number of the step. `from`, `incarnation`, `step` and `part` together identify the message. */
+  /**
+   * The sequence number of the sender's step that produced this message. `part` numbers the messages of that step.
+   * Together with `from` and `incarnation`, these two fields identify the message.
+   */
   readonly step: number;
   readonly part: number;
   readonly type: MessageType;
@@ -149,8 +152,8 @@ export function decodeMessage(bytes: Uint8Array): { ok: true; message: Message }
   return fault === null ? { ok: true, message } : { ok: false, reason: fault };
 }
 
-// Encodes the datagrams of one node, thousands a second. To save time, the start of each receiver's header is encoded
-// once and reused. Likewise, a message to several receivers is encoded only once.
+// Encodes the outgoing datagrams of one node. There are thousands a second, so the writer caches the constant part of
+// the header for each receiver. A message that goes to several receivers is encoded only once.
 
 export type DatagramWriter = (
   to: { readonly node: NodeId; readonly disk: string },
@@ -195,7 +198,7 @@ function encodeBody(message: Message): Uint8Array {
   return finishWriting(writer);
 }
 
-// Returns the reason why a node must ignore a datagram, or null. If there are several reasons, the first one counts.
+// Returns the reason why a node must ignore a datagram, or null if the datagram is acceptable.
 
 export function datagramRefusalReason(
   header: DatagramHeader,
@@ -206,8 +209,8 @@ export function datagramRefusalReason(
     readonly configurationDigest: number;
     readonly bugs?: Bugs;
     /**
-     * The multicast group that this node listens to in an atomic broadcast. The header addresses a group by a special
-     * node id (`nodeIdForGroup`).
+     * In an atomic broadcast, the multicast group that this node listens to. A datagram for the group has this pseudo
+     * node id in its `to` field (see `nodeIdForGroup`).
      */
     readonly group?: NodeId;
   },
@@ -216,15 +219,15 @@ export function datagramRefusalReason(
   if (header.cluster !== receiver.cluster) return 'other cluster';
   if (header.configurationDigest !== receiver.configurationDigest) return 'other configuration';
   if (receiver.group !== undefined && header.to === receiver.group) {
-    // Any process may join a multicast group, so we check only that the sender's id belongs to a role. The protocol
-    // itself checks whether the sender's disk may vote.
+    // Any process may join a multicast group, so we do not look the sender up in `peers`. We check only that its id is
+    // valid for some role. The protocol code decides later whether the sender's votes count.
     return groupOf(header.from) === null ? 'unknown sender' : null;
   }
   const sender = peers.get(header.from);
   if (sender === undefined) return 'unknown sender';
   const isForOtherDisk = header.toDisk !== receiver.disk && header.toDisk !== unknownDiskId;
   if (header.to !== receiver.node || isForOtherDisk) return 'not for this disk';
-  // A vote counts only if the sender still has its original disk. With a new disk, it has forgotten its promises.
+  // A node that has lost its original disk has forgotten its promises, so its votes must not count.
   const isOtherDisk = header.disk !== sender.seatDisk && receiver.bugs?.has('wiped-disk-votes') !== true;
   if (countsAsVote(header.type) && isOtherDisk) return 'not the disk of that seat';
   return null;

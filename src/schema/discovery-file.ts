@@ -16,17 +16,19 @@ export type DiscoveryRecord = {
   /** Process id of the hub. */
   readonly pid: number;
   /**
-   * The hub's clock (machine-clock.ts). `zeroMs` is its reading when the cluster started. If a process can read this
-   * clock too, its timestamps (`atMs`) count from `zeroMs`.
+   * The hub's monotonic clock (machine-clock.ts). `zeroMs` is the reading of this clock at the start of the cluster. A
+   * process that shares the clock measures its timestamps (`atMs`) from `zeroMs`.
    */
   readonly clock?: { readonly name: string; readonly zeroMs: number };
   /**
-   * The wall-clock time of the start of the run, in milliseconds since 1970. A process that cannot read the hub's clock
-   * measures `atMs` from this time instead. Its timestamps then cannot prove the order of events.
+   * The start of the run on the wall clock, in milliseconds since 1970. A process that does not share the hub's
+   * monotonic clock measures its timestamps (`atMs`) from this time. Such timestamps are too unreliable to order events
+   * across processes.
    */
   readonly startedAtMs: number;
   /**
-   * The highest reported incarnation of each node, by id. A node without a disk continues counting from this number.
+   * For each node id, the highest incarnation (start count) that the node has reported. A node without a disk cannot
+   * remember its incarnation, so after a restart it continues from this number.
    */
   readonly starts?: { readonly [node: string]: number };
 };
@@ -37,9 +39,9 @@ export type DiscoveryFile = { readonly folder: string; readonly path: string };
 export const userId = (): number => process.geteuid?.() ?? 0;
 
 /**
- * Returns the folders in which a discovery file may be. The file is written to the first folder. This folder may differ
- * between processes of the same user, since `su -` and cron do not set XDG_RUNTIME_DIR. So all processes also search
- * the temporary folder.
+ * Returns the folders to search for a discovery file. New files are written to the first folder. There are two folders
+ * because processes of the same user may disagree on XDG_RUNTIME_DIR: `su -` and cron do not set it. The temporary
+ * folder is the fallback that every process searches.
  */
 export function discoveryFolders(): readonly [string, ...string[]] {
   const temporary = join(tmpdir(), `paxos-tui-${userId()}`, 'by-hand');
@@ -86,7 +88,7 @@ export function prepareDiscoveryFolder(): void {
   }
 }
 
-/** Returns a text that changes whenever the file is written, or null if there is no file. */
+/** Returns a string that changes with every write to the file, like an ETag. Returns null if there is no file. */
 export function discoveryFileStamp({ path }: DiscoveryFile): string | null {
   try {
     const stat = lstatSync(path, { throwIfNoEntry: false });
@@ -146,13 +148,16 @@ export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   return { name: null, zeroMs: machineClockMs() - (Date.now() - startedAtMs) };
 }
 
-/** Returns the next incarnation of a node without a disk: one above the last that it reported to the dashboard. */
+/**
+ * Returns the incarnation (start count) for a node that has no disk to remember it. The result is the last incarnation
+ * that the node reported to the dashboard, plus one.
+ */
 export function nextIncarnation(cluster: string, node: number): number {
   const starts = findRunningHub(cluster)?.starts?.[node] ?? 0;
   return Number.isSafeInteger(starts) && starts >= 0 && starts < 0xffff_ffff ? starts + 1 : 1;
 }
 
-/** Whether a process with this id runs. The id may belong to a different program by now. */
+/** Whether a process with this id exists. Ids are reused, so the process may be an unrelated program. */
 export function isProcessAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);

@@ -1,4 +1,7 @@
-/** The bytes of disk records, for worker processes and simulated nodes. One table contains all codes and fields. */
+/**
+ * The binary encoding of disk records, used by real and simulated nodes. One table lists the type code and the fields
+ * of every record.
+ */
 import type { NonCheckpointRecord, PersistRecord } from '../paxos/effect.js';
 import {
   createByteReader,
@@ -82,7 +85,7 @@ const codec = createCodec<PersistRecord>(diskRecordTable);
 /** Returns the type of a record, or null for an unknown code. */
 export const diskRecordTypeOf = (code: number): PersistRecord['type'] | null => codec.byCode[code]?.type ?? null;
 
-/** Encodes a record. Throws a RangeError if a reader would be unable to decode it. */
+/** Encodes a record. Throws a RangeError if the record exceeds the limits of the format. */
 export function encodeDiskRecord(record: PersistRecord): Uint8Array {
   const writer = createByteWriter();
   const layout = codec.layoutOf(record);

@@ -83,7 +83,9 @@ const listOf = <Item>(item: Encoding<Item>, itemsMax = 0xffff): Encoding<readonl
   shape: { list: item.shape },
 });
 
-/** A ballot. Its reader has no loop over fields, because it must be fast: nearly every message contains a ballot. */
+/**
+ * A ballot. Nearly every message contains one, so a hand-written `read` replaces the slower generic loop over fields.
+ */
 const ballot: Encoding<Ballot> = {
   ...objectOf<Ballot>({ round: uint32, node }),
   read: (reader) => ({ round: readUint32(reader), node: readUint32(reader) as NodeId }),

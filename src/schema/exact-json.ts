@@ -1,11 +1,13 @@
 /**
- * Exact JSON for hosted programs. JavaScript rounds integers beyond 2^53, so two different ids could become equal. Such
- * an integer is kept as a string with a marker, and later written as a number again.
+ * Lossless JSON for the messages of hosted programs (external programs that run as nodes). `JSON.parse` rounds integers
+ * beyond 2^53, so two different ids could become equal. We therefore parse such an integer into a string with a marker
+ * prefix, and write it back as a number.
  */
 
 const longIntegerMark = '\\u0001';
 /**
- * Matches strings and long integers. Strings come first in the pattern, so that digits inside strings stay unchanged.
+ * Matches JSON strings, and integers of 16 or more digits. Strings are matched only to skip them, so that digits inside
+ * a string are never taken for an integer.
  */
 const stringOrLongInteger = /"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
 const markedLongInteger = /"\\u0001(-?\d+)"/g;

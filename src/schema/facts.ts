@@ -1,6 +1,6 @@
 /**
- * Extracts the protocol events of a step. They are all that the checker needs, and all that a node reports of its steps
- * at trace level `decisions`.
+ * Extracts protocol events, such as promises, votes and proposals, from a node's step. The checker needs only these
+ * events. At trace level `decisions`, a node reports them instead of its full steps.
  */
 import { type Ballot, type Slot, higherBallot } from '../paxos/ballot.js';
 import { compareBallots } from '../paxos/ballot.js';
@@ -79,8 +79,8 @@ function bootedEvent({ disk, recovered }: Input & { type: 'boot' }): ProtocolEve
 }
 
 /**
- * Returns the votes on the node's disk, so that the node reports them again. The previous process may have been killed
- * after it sent these votes, but before it reported them.
+ * Returns an 'accepted' event for each vote that a restarting node finds on its disk. The node may have been killed
+ * after sending a vote but before reporting the vote to the trace. So the node reports all these votes again.
  */
 function recoveredAcceptedEvents(input: Input): readonly ProtocolEvent[] {
   if (input.type !== 'boot') return [];

@@ -15,7 +15,7 @@ const ratio = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
 const node = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(0xffff_ffff), v.transform(nodeId));
 const messageType = v.pipe(v.picklist(releasedMessageTypes), v.transform(currentMessageType));
 
-/** The message type of a hosted program, which chooses its own names. */
+/** A message type of a hosted program (an external program that runs as a node). Any name after `json:` may occur. */
 const hostedMessageType = v.pipe(
   v.string(),
   v.regex(/^json:/),

@@ -3,7 +3,7 @@ import { closeSync, ftruncateSync, openSync, rmSync, writeSync } from 'node:fs';
 import { errorReason } from './system-reason.js';
 
 type LineFileOptions = {
-  /** Whether an existing file is replaced. Otherwise the write is refused. */
+  /** True to replace an existing file. If false, an existing file makes the write fail. */
   readonly canOverwrite: boolean;
   readonly mode: number;
 };
@@ -11,7 +11,7 @@ type LineFileOptions = {
 /** `lines` contains all lines of the file, each with its newline. */
 export type WriteLinesOptions = LineFileOptions & { readonly lines: Iterable<string | Buffer> };
 
-/** Writes all lines to a file. Returns null if everything was written, else a sentence that begins with the path. */
+/** Writes all lines to a file. Returns null on success, or an error message that begins with the path. */
 export function writeWholeLines(path: string, { lines, ...options }: WriteLinesOptions): string | null {
   const file = new LineFile(path, options);
   try {
@@ -61,7 +61,7 @@ export class LineFile {
     this.#problem ??= writeErrorReason(error);
   }
 
-  /** Closes the file. Returns null if everything was written, else a sentence that begins with the path. */
+  /** Closes the file. Returns null if every write succeeded, or an error message that begins with the path. */
   close(): string | null {
     const [file, problem] = [this.#descriptor, this.#problem];
     if (file !== null && problem !== null) ftruncateSync(file, this.#wholeLinesEnd);

@@ -16,9 +16,9 @@ export function machineClockMs(): number {
 export const elapsedSinceMs = (zeroMs: number): number => Math.round((machineClockMs() - zeroMs) * 1000) / 1000;
 
 /**
- * Returns 16 hexadecimal digits that identify the clock. Two processes get the same digits if and only if they read the
- * same clock. The result is null if the clock cannot be identified. A container shares the clock of its machine unless
- * it has its own kernel or time namespace.
+ * Returns an id (16 hexadecimal digits) for this process's monotonic clock, or null if the clock cannot be identified.
+ * Processes with the same id can compare their timestamps. A container with its own kernel or time namespace gets a
+ * different id than its host.
  */
 export function machineClockName(): string | null {
   const kernel = machineBootId();
@@ -27,8 +27,8 @@ export function machineClockName(): string | null {
 }
 
 /**
- * Returns an id that differs for each start of the machine and for each virtual machine. The result is null if the id
- * is unknown.
+ * Returns Linux's boot id, which differs for each boot and for each virtual machine. Returns null if the id cannot be
+ * read. On other systems, returns just the name of the platform.
  */
 export function machineBootId(): string | null {
   if (process.platform !== 'linux') return process.platform;

@@ -1,4 +1,7 @@
-/** The bytes of messages in datagrams. Writer and reader are created from one table of codes and fields. */
+/**
+ * The binary encoding of messages. The encoder and the decoder are both generated from one table of type codes and
+ * fields.
+ */
 import { operationLengthMax } from '../paxos/command.js';
 import type { HostedMessage } from '../paxos/hosted.js';
 import type { MemberConfiguration } from '../paxos/members.js';
@@ -12,9 +15,9 @@ const { uint16, uint32, node, slot, flag, disk, batch, ballot, slotProposal, con
 const { textUpTo, nullable, listOf } = encodings;
 
 /**
- * Maximum length of a value in UTF-8 bytes. A promise carries the accepted value and must fit into one datagram;
- * otherwise the decree could never be decided. So the limit is a datagram's 65,507 bytes, minus the header and the
- * other fields of a promise.
+ * Maximum length of a value in UTF-8 bytes: a datagram's 65,507 bytes, minus the header and the other fields of a
+ * promise. A promise carries the accepted value. If that promise did not fit into one datagram, the decree could never
+ * be decided.
  */
 export const valueBytesMax = 65_432;
 /**
@@ -130,7 +133,7 @@ const codec = createCodec<DatagramMessage>(messageTable);
 /** Returns the type of a message, or null for an unknown code. */
 export const messageTypeOf = (code: number): DatagramMessage['type'] | null => codec.byCode[code]?.type ?? null;
 
-/** Writes a message's type code and fields. Throws a RangeError if the message could not be read back. */
+/** Writes a message's type code and fields. Throws a RangeError if the message exceeds the limits of the format. */
 export function writeMessage(writer: ByteWriter, message: Message): void {
   if (message.type === 'json') throw new Error('a message of a hosted program cannot be encoded as a datagram');
   if (isPartOutOfRange(message))

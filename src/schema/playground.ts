@@ -1,11 +1,12 @@
 /**
- * The interface of the playground: the user's commands, and the state of the simulated cluster for the screen.
- * Scenarios use the same commands, so a session can be saved as a scenario and played again.
+ * The interface of the playground, where a user steps through a simulated cluster by hand. It defines the user's
+ * commands and the state that the screen shows. Scenario files use the same commands, so a session can be saved as a
+ * scenario and replayed.
  */
 
 import type { TraceRecord } from './trace.js';
 
-/** A node. The playground shows it with the name of a person. */
+/** A node in the playground. Nodes are named after people, such as Amy. */
 export type PlayNode = {
   readonly name: string;
   readonly processState: 'up' | 'gone' | 'paused';
@@ -33,12 +34,18 @@ export type PlayBallotProgress = {
    */
   readonly promisedBy: readonly string[];
   readonly acceptedBy: readonly string[];
-  /** Accepted proposals that the promises report, such as "1.Amy = Oppenheimer by Cal". */
+  /**
+   * The earlier votes that acceptors have reported in their promises. For example, "1.Amy = Oppenheimer by Cal" means
+   * that Cal accepted the value "Oppenheimer" in ballot 1.Amy.
+   */
   readonly proposalsInPromises: readonly string[];
   readonly value: string;
 };
 
-/** A message that is in flight, or that its receiver holds. Each `...Command` field is a scenario command for it. */
+/**
+ * A message that is in flight, or held back at its receiver. Each `...Command` field is the scenario command that
+ * performs that action on the message.
+ */
 export type PlayMessage = {
   readonly from: string;
   readonly to: string;
@@ -57,9 +64,9 @@ export type PlayTimer = { readonly node: string; readonly description: string; r
 
 export type PlayedCommand = {
   readonly command: string;
-  /** What the command did, for readers who do not know the language of scenarios. */
+  /** What the command did, in plain English. */
   readonly sentence: string;
-  /** The comment lines that precede this command in the scenario file. Empty during free play. */
+  /** The comment lines that precede this command in the scenario file. Empty if the user entered the command. */
   readonly comment: readonly string[];
   readonly explanation: readonly string[];
   /** The result of the command as a scenario file records it, without an explanation. */
@@ -68,10 +75,13 @@ export type PlayedCommand = {
   readonly eventCount: number;
 };
 
-/** A value that a quorum has accepted, and the names of the nodes that know this. */
+/** A chosen proposal, and the names of the nodes that have learned it. */
 type PlayChosenValue = { readonly proposal: string; readonly learnedBy: readonly string[] };
 
-/** How far the user has played a scenario. Available only until the user plays a command that deviates from it. */
+/**
+ * The user's position in a scenario file. Progress is tracked until the user plays a command that deviates from the
+ * file.
+ */
 export type ScenarioProgress = {
   /** Number of commands that were played. `commandCount` is the number of all commands. */
   readonly playedCount: number;
@@ -90,7 +100,7 @@ export type PlayState = {
   readonly acceptorCount: number;
   readonly friends: readonly PlayNode[];
   readonly messages: readonly PlayMessage[];
-  /** The timers, without those that no longer have an effect. */
+  /** The pending timers that would still have an effect if they fired. */
   readonly timers: readonly PlayTimer[];
   readonly playedCommands: readonly PlayedCommand[];
   readonly scenarioProgress: ScenarioProgress | null;
@@ -102,14 +112,15 @@ export type PlayState = {
    */
   readonly verdict: {
     /**
-     * The verdict on a broken version of Paxos is 'withheld' until two values are chosen or the scenario ends. Before
-     * that, the student cannot see any harm.
+     * 'withheld' hides the verdict while a student plays a deliberately broken version of Paxos. The checker would
+     * report the violation before the student can see any harm. The verdict appears once two values are chosen or the
+     * scenario ends.
      */
     readonly state: 'holds' | 'violated' | 'unknown' | 'withheld';
     readonly property: string;
     readonly text: string;
   };
-  /** In a riddle, the name of the bug that the user must find; otherwise empty. No screen shows this name. */
+  /** In a riddle, the name of the bug that the user must find. No screen shows this name. Empty outside riddles. */
   readonly hiddenBug: string;
   readonly canUndo: boolean;
   readonly canRedo: boolean;
@@ -124,16 +135,16 @@ export type Playground = {
   /** Returns all records since the cluster was created. The first one is the `run` record. */
   records(): readonly TraceRecord[];
   /**
-   * Plays a command and returns null. If the command is impossible, nothing changes, and the result is a sentence with
-   * the reason.
+   * Plays a command. Returns null on success. If the command is impossible, changes nothing and returns an error
+   * message.
    */
   playCommand(command: string): string | null;
-  /** Plays the next command of the scenario. The result is the same as that of `playCommand`. */
+  /** Plays the next command of the scenario. Returns null or an error message, like `playCommand`. */
   playNextStep(): string | null;
   /** Undoes the last `commands` commands, or only the last one if the number is absent. */
   undo(commands?: number): boolean;
   redo(): boolean;
-  /** Returns all moves as the text of a scenario, with their results. */
+  /** Returns the session as the text of a scenario file: every command played so far, with its output. */
   scenarioText(): string;
   /** Records that the current scenario was written to a file. */
   markSaved(): void;

@@ -1,7 +1,9 @@
 /**
- * Creates fast checks from schemas. A fast check only reads a value, while the schema builds a copy. A fast check
- * returns true only if the schema would accept the value and return it unchanged. If the result is false, ask the
- * schema, since the value may still be valid. For example, it may lack a field that has a default.
+ * Compiles Valibot schemas into fast checks. Valibot copies every value that it validates, whereas a fast check only
+ * reads the value.
+ *
+ * True means that Valibot would accept the value and return it unchanged. False means "unknown", so the caller must
+ * then run Valibot. For example, a valid value gets false if it omits a field that has a default.
  */
 import type { GenericSchema } from 'valibot';
 import { nodeId } from '../paxos/ballot.js';
@@ -123,7 +125,10 @@ function withPipeAction(check: FastValidator, rule: PipeAction): FastValidator {
   return isBrandTransform(rule) ? check : rejectAll;
 }
 
-/** Whether the rule only adds a brand. Brands exist only for the compiler and do not change the number. */
+/**
+ * Whether the rule is the `nodeId` transform. That transform only casts to a branded type and leaves the number
+ * unchanged.
+ */
 const isBrandTransform = (rule: PipeAction): boolean => rule.type === 'transform' && rule.operation === nodeId;
 
 function objectCheck(fields: ReadonlyMap<string, FieldCheck>): FastValidator {

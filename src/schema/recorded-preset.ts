@@ -1,4 +1,4 @@
-/** The shape of the preset at the beginning of a recording, and of planned faults. */
+/** Schemas that validate the preset stored at the beginning of a recording, including its planned faults. */
 import * as v from 'valibot';
 import { type ClusterLayout, hasVoters } from '../paxos/configuration.js';
 import { allAppNames } from '../paxos/app.js';

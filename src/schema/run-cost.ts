@@ -1,6 +1,6 @@
 /**
- * The cost of a run of hosted programs, in messages and latency. These figures appear in a note at the end of the
- * recording, and in the reports of the `host` command.
+ * The cost of a run of hosted programs (external programs that run as nodes): message counts and latencies. These
+ * figures appear in a note at the end of the recording, and in the reports of the `host` command.
  */
 import * as v from 'valibot';
 
@@ -12,8 +12,8 @@ export const runCost = v.object({
   messagesPerRequest: figure,
   answers: timeDistribution,
   /**
-   * How long an added value takes to become visible on all nodes. It is measured from the acknowledgement to the start
-   * of the last read that lacks the value. Null if the workload adds no values.
+   * How long a written value takes to become visible on all nodes. The time runs from the acknowledgement of the write
+   * to the start of the last read that missed the value. Null if the workload adds no values.
    */
   shownByAll: v.nullable(timeDistribution),
 });

@@ -7,8 +7,9 @@ import type { Socket } from 'node:net';
 
 const pingIntervalMs = 2_000;
 /**
- * The link is closed after this many unanswered pings. We count pings instead of elapsed time, so that a process that
- * resumes after a pause can first read the data that arrived meanwhile.
+ * The link is closed after this many unanswered pings in a row. We count pings instead of elapsed time because our own
+ * process may have been paused. After a pause, a time limit would expire before we could read the data that arrived
+ * meanwhile.
  */
 const unansweredPingsMax = 5;
 

@@ -2,8 +2,8 @@
 import { getSystemErrorMap } from 'node:util';
 
 /**
- * Returns the reason for a system error, without the file or address. Use it if your message already names them. Any
- * other error yields its own message.
+ * Describes a system error, such as "permission denied", without naming the file or address. Use it if your own message
+ * already names the file or address. For other errors, returns `error.message`.
  */
 export function errorReason(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
@@ -13,7 +13,7 @@ export function errorReason(error: unknown): string {
   return words ?? error.message;
 }
 
-/** Like `errorReason`, but appends the file or address in parentheses. Use it if your message does not name them. */
+/** Like `errorReason`, but appends the file or address in parentheses. */
 export function errorReasonWithPath(error: unknown): string {
   const { errno, path, address, port } = error as NodeJS.ErrnoException & { address?: string; port?: number };
   const place = path ?? (port === undefined ? address : `${address}:${port}`);

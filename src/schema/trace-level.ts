@@ -20,9 +20,8 @@ import type { TraceLevel } from './preset.js';
 type WithoutRecordHeader<Kind> = Omit<Kind, 'node' | 'incarnation' | 'sequence' | 'atMs'>;
 
 /**
- * A report of a real or simulated node: a delivery fault, a refused datagram, a disk sync, or the node's current state.
- * The node sends its state when a dashboard attaches. That report has the format of a `StepRecord`, but is not a real
- * step.
+ * Something that a node reports besides its steps: a delivery fault, a refused datagram, a disk sync, or a dump of its
+ * current state. A node dumps its state when a dashboard attaches. The dump borrows the format of a `StepRecord`.
  */
 export type NodeObservation =
   | WithoutRecordHeader<DeliveryFaultRecord>
@@ -48,8 +47,9 @@ export const activityCountsIntervalMs = 250;
 const batchedEventsMax = 256;
 
 /**
- * Creates a reducer. Events wait for at most `batchDelayMs`, so that several events can share one record. Call `tick`
- * at that interval. If the process is killed meanwhile, waiting events are lost.
+ * Creates the filter that reduces a node's reports to what the trace level requires. Protocol events are buffered for
+ * up to `batchDelayMs`, so that several can share one record. Call `tick` at that interval. Buffered events are lost if
+ * the process is killed.
  */
 export function createTraceReducer(
   { level, self, batchDelayMs }: { readonly level: TraceLevel; readonly self: NodeId; readonly batchDelayMs: number },
@@ -179,7 +179,9 @@ function createOperationStartTimes() {
 
 type LatencyCount = { readonly us: number; readonly count: number };
 
-/** Latencies up to this many microseconds are kept exactly. Longer ones are rounded up by at most 1/32. */
+/**
+ * Latencies up to this many microseconds are kept exactly. Longer ones are rounded up by at most 1/32 of their value.
+ */
 const exactMicrosecondsMax = 64;
 
 export type LatencyCounter = {
@@ -191,8 +193,8 @@ export type LatencyCounter = {
 export function createLatencyCounter(): LatencyCounter {
   let counts = new Map<number, number>();
   /**
-   * The latest latency, and how many operations in a row had it. Operations often begin and end together, so adding the
-   * whole streak to `counts` at once saves work.
+   * Run-length encoding of the most recent latencies: the last `count` operations all took `us` microseconds.
+   * Operations often begin and end together, so one update of `counts` can cover many of them.
    */
   const row = { us: 0, count: 0 };
   const count = (): void => {

@@ -1,4 +1,4 @@
-/** Checks trace records from files, which may have any origin. */
+/** Validates trace records that are read from files. The files are untrusted input. */
 import * as v from 'valibot';
 import { groupNames } from '../paxos/groups.js';
 import {
@@ -46,7 +46,10 @@ function schemaOf(shape: RecordedShape): v.GenericSchema {
 
 type Layouts = { readonly [code: number]: { readonly [name: string]: Encoding<unknown> } };
 
-/** Returns a schema for each type, with the names that recordings use. Fields added later are optional. */
+/**
+ * Returns a schema for each type of message or disk record in `table`, with the names that recordings use. A field that
+ * an older layout of the type lacks is optional.
+ */
 function schemasOf(kind: 'message' | 'record', table: object): readonly v.GenericSchema[] {
   return Object.entries(table as { readonly [type: string]: Layouts }).map(([type, layoutsByCode]) => {
     const layouts = Object.values(layoutsByCode);
@@ -203,7 +206,10 @@ const headerFields = { incarnation, sequence: count, atMs: milliseconds };
 const nodeHeaderFields = { ...headerFields, node };
 const supervisorHeaderFields = { ...headerFields, node: v.null() };
 
-/** A line of a recording. The published schema is generated from it, for people who write their own recordings. */
+/**
+ * The schema of one line of a recording. We also generate a published schema from it, for people whose own programs
+ * write recordings.
+ */
 export const traceRecordSchema = v.variant('kind', [
   v.object({
     kind: v.literal('step'),
@@ -291,10 +297,13 @@ export const traceRecordSchema = v.variant('kind', [
   v.object({ kind: v.literal('end'), ...supervisorHeaderFields, reason: text }),
 ]);
 
-/** The fast check (quick-check.ts). It is compiled on first use, since most paxos-tui commands read no records. */
+/**
+ * A faster validator that is tried before Valibot (quick-check.ts). It is compiled on first use, since most paxos-tui
+ * commands read no records.
+ */
 let traceRecordValidator: FastValidator | null = null;
 
-/** Returns the record, or a sentence about the mistake in it: the place, the expected value and the actual value. */
+/** Validates a record. On failure, `reason` names the invalid field, the expected value and the actual value. */
 export function parseTraceRecord(value: unknown): { ok: true; record: TraceRecord } | { ok: false; reason: string } {
   traceRecordValidator ??= compileValidator(traceRecordSchema);
   if (traceRecordValidator(value)) return { ok: true, record: toCurrentRecord(value as ReleasedRecord) };
@@ -310,8 +319,8 @@ export function parseTraceRecord(value: unknown): { ok: true; record: TraceRecor
 }
 
 /**
- * Casts a parsed record to `ReleasedRecord`, whose ids have branded types. The brands must be the only difference
- * between the two types; otherwise this fails to compile.
+ * Casts a parsed record to `ReleasedRecord`, whose ids have branded types. The parameter's type is a compile-time check
+ * that the two types differ only in these brands.
  */
 function toBrandedRecord(
   output: SameShape<ParsedRecord, ReleasedRecord> extends true ? ParsedRecord : never,

@@ -24,7 +24,10 @@ export function loadUserModule(file: string): unknown {
   }
 }
 
-/** Registers the state machine in the file as the app `custom` of this process. Errors have a one-sentence message. */
+/**
+ * Loads a user's state machine from the file, and registers it under the app name `custom`. Throws an error with a
+ * one-sentence message on failure.
+ */
 export function loadStateMachine(file: string): void {
   const stateMachine = loadUserModule(file);
   const problem = stateMachineProblem(stateMachine);

@@ -1,12 +1,16 @@
 /**
- * Decodes text files of users: UTF-8 or UTF-16, with or without a byte-order mark, and with any line ends. Older
- * encodings cannot be recognised. They are read as Windows-1252, the most common one, and reported as a guess.
+ * Decodes text files that users supply: UTF-8 or UTF-16, with or without a byte-order mark, and with any line endings.
+ * Legacy encodings cannot be told apart, so we guess the most common one, Windows-1252. The result lists the lines for
+ * which we guessed.
  */
 
 export type DecodedText = {
   /** The text without a byte-order mark. All lines end in \n. */
   readonly text: string;
-  /** Lines that are not UTF-8. Their characters beyond ASCII were read as Windows-1252 and may be wrong. */
+  /**
+   * The lines that were not valid UTF-8 and were decoded as Windows-1252 instead. Their non-ASCII characters may be
+   * wrong.
+   */
   readonly windows1252Lines: readonly string[];
 };
 

@@ -1,7 +1,7 @@
 /**
- * Finds events of a long run. `DecreeIndex` finds the events that explain one decree: the events around the decree, and
- * the earlier events that still matter. So the whole run need not be processed again. `Milestones` finds the important
- * events, so that users can jump from one to the next.
+ * Two indexes over the events of a long run. `DecreeIndex` finds the events that explain one decree, without a replay
+ * of the whole run: the events around the decree, and the earlier events that still matter. `Milestones` finds the
+ * important events, so that users can jump from one to the next.
  */
 import type { Decree } from '../paxos/ballot.js';
 import type { StepRecord, TraceRecord, ProcessEvent } from '../schema/trace.js';
@@ -11,7 +11,7 @@ import { keepNewest } from '../paxos/update.js';
 
 /** Number of events between two index entries. */
 const defaultIndexSpacing = 8_000;
-/** How many recent decrees are remembered, so that we can show why they were decided. */
+/** How many recent decrees to read when the user asks for the explanation of a decision without naming a decree. */
 const latestDecreesMax = 512;
 /** Maximum number of remembered events that changed the cluster's state. Bounds memory in a run of several days. */
 const clusterStateEventsMax = 10_000;
@@ -52,8 +52,8 @@ export class DecreeIndex {
   }
 
   /**
-   * Drops the index entries up to `event`. Returns the old events that the caller must keep, since they changed the
-   * cluster's state.
+   * Drops the index entries before `event`. Returns the events up to `event` that changed the cluster's state, such as
+   * node starts. The caller must keep the records of these events.
    */
   discardUpTo(event: number): readonly number[] {
     this.#entries = this.#entries.filter((mark) => mark.event >= event);
@@ -81,18 +81,18 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the older events that a caller needs in order to start reading after `begin`:
-   * - every change of the cluster's state
+   * Returns the events that a caller must process first in order to start reading the trace after `begin`:
+   * - every change of the cluster's state up to `begin`
    * - the latest event of each running process
    *
-   * The second group is included only if `begin` comes from `indexedEventBefore`. It is not stored for other events.
+   * The latest events are stored only at index entries. To get them, pass a result of `indexedEventBefore` as `begin`.
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);
     return [...new Set([...lasting, ...(this.#entryAt(begin)?.lastEventsOfProcesses ?? [])])].sort((a, b) => a - b);
   }
 
-  /** Finds the decree that was current at `event`, and returns the event at which it began: 0 for the first decree. */
+  /** Returns the event that opened the decree in progress at `event`. Returns 0 for the first decree. */
   decreeOpeningEvent(event: number): number {
     return this.#openings.findLast((each) => each <= event) ?? 0;
   }
@@ -141,7 +141,7 @@ function highestDecreeIn(record: TraceRecord): number {
 // - In a log: campaigns, new leaders, membership changes and installed snapshots.
 
 export class Milestones {
-  /** The latest election whose START message is known. */
+  /** The number of the latest election whose result (the 'start' message) has been seen. */
   #started = -1;
   /** The number of the newest known configuration of a replicated log. */
   #configured = -1;

@@ -21,8 +21,8 @@ const promiseTypes: readonly Message['type'][] = ['promise', 'slot-promise'];
 const voteTypes: readonly Message['type'][] = ['accepted', 'slot-accepted', 'broadcast-accepted'];
 
 /**
- * Whether a leader proposes because of a client's request. That request is left out of a violation's evidence, since it
- * says nothing about whether the proposal is safe.
+ * Whether this step receives a client's request and proposes a value. A violation's evidence leaves out such a request,
+ * since the request has no bearing on whether the proposal is safe.
  */
 export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   input.type === 'message' &&
@@ -30,9 +30,9 @@ export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   effects.some(({ type }) => type === 'propose');
 
 /**
- * Returns a predicate that finds the records of the quorum replies related to `step`:
- * - If `step` sends a vote, the predicate matches the records that send a vote in the same ballot.
- * - If `step` proposes, the predicate matches the records that send a promise for its ballot.
+ * Returns a predicate that finds the steps of the quorum behind `step`:
+ * - If `step` sends a vote, the predicate matches the steps that send a vote in the same ballot.
+ * - If `step` proposes a value, the predicate matches the steps that send a promise for the proposal's ballot.
  *
  * Returns null for any other step.
  */

@@ -41,9 +41,9 @@ const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpoint
 
 export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOptions } = {
   /**
-   * Only the newest `recordsMax` records stay in memory; the recording has all of them. The timeline's checkpoints for
-   * that many records use about 400 MB. Checkpoints are far apart, since creating them often would slow a busy
-   * dashboard.
+   * For a live cluster, only the newest `recordsMax` records stay in memory; the recording has all records. The
+   * timeline's checkpoints for that many records use about 400 MB. Checkpoints are far apart, since frequent
+   * checkpoints would slow a busy dashboard.
    */
   live: { isTimeOrdered: false, isCompleteWhenQuiet: true, recordsMax: 200_000, checkpointSpacing: 8_000 },
   recorded: { ...keepAllRecordsOptions, isTimeOrdered: false, isCompleteWhenQuiet: false },
@@ -63,7 +63,9 @@ export const storedRecordsOptions = (recordStore: StoredRecords): FeedOptions =>
 export class RecordFeed {
   /** This view processes records as they arrive, so that the present is shown without delay. */
   readonly cluster: UpdatableClusterView = createClusterView();
-  /** These views process records in the order of time, so that their rows do not move later. */
+  /**
+   * These views get the records sorted by time, so that a late record does not shift the rows that are already shown.
+   */
   readonly messages: MessagesView;
   readonly eventLog: EventLog;
   readonly turns: TurningPoints;
@@ -249,8 +251,8 @@ const windowMaxMs = 1_500;
 const windowGrowth = 1.5;
 const windowDecay = 0.98;
 /**
- * Minimum time between two scans of the buffer, measured by the run's clock. The workers' batches arrive one by one,
- * and a scan after each batch would be wasteful.
+ * Minimum time between two scans of the reorder buffer, measured by the records' timestamps. Each worker sends its own
+ * batches, and a scan after every batch would be wasteful.
  */
 const releaseIntervalMs = 40;
 

@@ -1,4 +1,4 @@
-/** Finds moments in a run that is too long to read as a whole. */
+/** Searches for an event, such as a slot's decision or a crash, in a run that is too long to scan completely. */
 import { decreeNumber } from '../paxos/ballot.js';
 import { findMoment } from '../views/diagram/moments.js';
 import type { Timeline } from './timeline.js';
@@ -8,15 +8,15 @@ type SearchedTimeline = Pick<
   'total' | 'discarded' | 'timeOf' | 'eventOf' | 'recordsUntil' | 'recordsOfDecree' | 'clusterStateRecords'
 >;
 
-/** Normally, a slot is decided within this number of events. */
+/** Limits the search for a slot. A slot is normally decided within this many events. */
 const slotEventsMax = 25_000;
 
 /**
- * Returns the event that a text such as "slot 7", "1.r0" or "crashed" refers to, or null.
+ * Returns the event that matches a search text such as "slot 7", "1.r0" or "crashed", or null.
  *
- * For a slot, it searches only the events around that slot. For other text, it first searches the changes of the
- * cluster's state, starting after `event` and wrapping around. If that fails, it searches the oldest `eventsMax` events
- * that are still kept.
+ * For a slot, the search covers the events around that slot. For other text, the search first covers the changes of the
+ * cluster's state, starting after `event` and wrapping around. If nothing matches there, it covers the oldest
+ * `eventsMax` events that are still kept.
  */
 export function findMomentOfLongRun(
   timeline: SearchedTimeline,

@@ -18,7 +18,10 @@ export type PastRecords = {
   add(record: TraceRecord, place: number): void;
   /** Returns a record. The result is null if the record was dropped, or does not exist yet. */
   recordAt(event: number): TraceRecord | null;
-  /** Like `recordAt`, but does not read the whole page of records. */
+  /**
+   * Like `recordAt`, but for an isolated old record. Avoids loading a whole page from disk, and also finds the records
+   * that `discardUpTo` kept.
+   */
   singleRecordAt(event: number): TraceRecord | null;
   /** Returns the first event after this time, or null if there is none. */
   firstEventAfter(atMs: number): number | null;
@@ -27,8 +30,8 @@ export type PastRecords = {
 };
 
 /**
- * When old records are dropped, those that later events depend on are spared. At most this many are spared, plus the
- * first record of the run.
+ * When old records are dropped, we keep those that later events depend on, such as node starts. This is the maximum
+ * number of such records, not counting the first record of the run.
  */
 const clusterStateRecordsMax = 2_000;
 
@@ -68,8 +71,8 @@ export class MemoryRecords implements PastRecords {
 }
 
 /**
- * Number of pages in the cache. Only a few places are read: the event on the screen, and the checkpoint from which its
- * state is computed.
+ * Number of cached pages of records. A few pages suffice, since reads go to two places: the event on the screen, and
+ * the checkpoint before that event.
  */
 const cachedPagesMax = 3;
 /**
@@ -140,8 +143,8 @@ export class DiskRecords implements PastRecords {
   }
 
   /**
-   * Reads a page. Records of different nodes are slightly out of order in the file, so the range that is read may also
-   * contain records of neighbouring pages.
+   * Reads a page of records from the file. Pages are sorted by time, but the file is only roughly in that order. So we
+   * read the whole range that the page spans, and pick out the page's records.
    */
   #read(index: number, length: number): readonly TraceRecord[] {
     const places = this.#places[index]?.subarray(0, length) ?? new Uint32Array();
@@ -155,9 +158,9 @@ export class DiskRecords implements PastRecords {
   }
 }
 
-// Verdicts. A record is pending while the checker waits for other records that it depends on. On a live cluster, the
-// number of pending records changes with almost every event. So this number is stored separately from the rest of the
-// verdict.
+// Stores the checker's verdict for each event. A verdict includes the number of pending records, which the checker
+// cannot check until other records arrive. On a live cluster, this number changes with almost every event, so it is
+// stored separately from the rest of the verdict.
 
 /** A verdict, and the first event to which it applies. */
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
@@ -214,7 +217,7 @@ const isSameVerdict = (one: Verdict, other: Verdict): boolean =>
   one.unknown.length === other.unknown.length &&
   one.unknown.every((reason, index) => reason === other.unknown[index]);
 
-// Checkpoints: the state of all views at one event, from which they can continue.
+// A checkpoint is a snapshot of all views at one event. The views can be restored from it to replay the later records.
 
 /** The state of the views at one event. */
 export type FoldedViews = {
@@ -237,8 +240,8 @@ export type Checkpoint = {
 };
 
 /**
- * Creates a checkpoint in memory. It shares unchanged parts with later checkpoints. Without `hasLists`, log lines and
- * messages are left out.
+ * Creates a checkpoint in memory. It shares unchanged parts with later checkpoints. If `hasLists` is false, the
+ * checkpoint omits log lines and messages.
  */
 export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = true): Checkpoint {
   const kept = hasLists

@@ -76,16 +76,16 @@ export type TimelineOptions = {
 
 const checkpointsMax = { held: 128, shelved: 192 } as const;
 /**
- * Users often step back one event at a time. To make this fast, an extra checkpoint is kept this many events before the
- * event that they requested last.
+ * Users often step back one event at a time. To make this fast, the timeline keeps an extra checkpoint this many events
+ * before the last requested event.
  */
 const nearCheckpointDistance = 100;
 const nearCheckpointSpacing = 4_000;
 const nearCheckpointsMax = 8;
 const explanationEventsMax = 50_000;
 /**
- * Number of events that `recordsAround` reads before the time range. They tell the statistics which operations were
- * already pending.
+ * Number of events that `recordsAround` reads before its time range, so that statistics can include the operations that
+ * were already pending. Also limits the backward search for the requests and quorum replies in a violation's evidence.
  */
 const lookBackEventCount = 10_000;
 const lateReportMaxMs = 5_000;
@@ -110,7 +110,10 @@ export class Timeline {
   #checkpoints: Checkpoint[];
   #nearCheckpoints: readonly Checkpoint[] = [];
   #milestoneEvents: number[] = [];
-  /** The checker's verdict at each event. `momentAt` recomputes the field `stuck` (why nothing is decided). */
+  /**
+   * The checker's verdict at each event. The stored field `stuck`, which says why the cluster makes no progress, is not
+   * used: `momentAt` recomputes it.
+   */
   readonly #verdicts = new PastVerdicts();
   #judgeStamp: string | number;
   /** Number of log lines before the newest event, and so the id of that event's first line. */
@@ -368,9 +371,9 @@ export class Timeline {
   /**
    * Returns the records up to `event` that show how a decree was decided. A null `decree` means the latest decrees.
    *
-   * Reading starts a little before the decree began. `marks` is the size of this margin, in `DecreeIndex` entries. The
-   * limit is twice `eventsMax` records; `isComplete` is false if records were left out. The result also includes the
-   * older records that are needed to interpret the rest.
+   * The range starts `marks` entries of the `DecreeIndex` before the decree began, and has at most 2 * `eventsMax`
+   * records. `isComplete` is false if the range had to be cut. The result begins with the older records that the range
+   * depends on, such as node starts.
    */
   recordsOfDecree(
     decree: Decree | null,

@@ -22,8 +22,8 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * A decree's records are read with a margin before its start. If the small margin misses some, such as a much earlier
- * client request, the large margin is tried. The unit is the distance between two `DecreeIndex` entries.
+ * How far before a decree's start to begin reading, counted in `DecreeIndex` entries. We try the small margin first. If
+ * a needed record is missing, such as a much earlier client request, we try the large margin.
  */
 const lookBackIndexEntries = [1, 12] as const;
 

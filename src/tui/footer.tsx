@@ -16,8 +16,8 @@ import { truncate, widthOf } from './terminal/width.js';
 type Props = { readonly state: State; readonly facts: RunFacts };
 
 /**
- * The bottom rows of the screen. The available keys may change with every decree, which is too fast to read. So the
- * footer is updated only when `state` changes: after a key press, and once a second.
+ * The bottom rows of the screen. The available keys may change with every decree, and hints that changed so fast would
+ * be unreadable. So the footer is redrawn only when `state` changes: after a key press, and once a second.
  */
 export function Footer({ state, facts }: Props) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: `facts` is left out so that the hints stay readable.
@@ -51,14 +51,14 @@ function FooterContent({ state, facts }: Props) {
 }
 
 /**
- * Selects the key hints that fit. If room is short, the last hints are dropped, but never the one for help. The
- * playground and the step-by-step guides are for beginners, so they also never drop the hints "home", "evidence" and
- * `]` (next question).
+ * Selects the key hints that fit into the footer, in order of priority. The hint for help is always shown. The
+ * playground and the step-by-step guides are for beginners, so from 60 columns on they also always show "home",
+ * "evidence" and `]` (next question).
  */
 function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   const bindings = availableBindings(state, facts);
-  // At a past event or in a simulation, the time-travel hints move to the front, unless a list page is open and needs
-  // the room for its own keys.
+  // The hints for moving through time come first if the user views a past event or a simulation. An open list page is
+  // the exception, since it needs the room for its own hints.
   const goesOver = currentListPage(state) === null && (facts.viewedEvent !== null || facts.kind === 'simulated');
   const ofTime = !goesOver ? [] : bindings.filter(({ heading }) => heading === timeKeys.heading);
   // After a decision, the keys that explain it or open the next decree move to the front.

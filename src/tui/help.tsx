@@ -45,7 +45,10 @@ export function Help({ query, offset, screen, scopes, columns, rows, glyphs }: H
 
 const keyColumnWidth = (columns: number): number => (columns < 60 ? 8 : 22);
 
-/** Wraps a line into as many rows as it needs. Keys that are too wide for their column stand above their text. */
+/**
+ * Wraps a help entry into as many rows as it needs. If the key names are too wide for their column, they get rows of
+ * their own above the description.
+ */
 function wrappedHelpLine({ keys, text }: HelpLine, columns: number): readonly HelpLine[] {
   if (keys === '') return [{ keys, text }];
   const width = keyColumnWidth(columns);
@@ -315,8 +318,9 @@ export function helpLines(
 }
 
 /**
- * The groups of keys that each screen's help lists. They include the keys of views that open from that screen. The
- * playground lists only its own keys, since pages give many of them a second meaning. Questions name their own keys.
+ * For each screen, the groups of key bindings that its help lists, including those of the views that open from the
+ * screen. The playground's help omits the group 'pages', which reuses many of the playground's keys. The keys of yes/no
+ * prompts are omitted too, since each prompt shows its own keys.
  */
 const keyScopesByScreen = {
   home: ['home', 'everywhere'],
@@ -345,7 +349,7 @@ const typingHelp: HelpSection = {
   ],
 };
 
-/** The views that open from a run, and give some keys another meaning. */
+/** The help's labels for the views in which some keys have a different meaning than on the main screen of a run. */
 const viewNames: { readonly [Scope in KeyScope]?: string } = {
   faults: 'In the faults panel',
   held: 'In the list of held messages',
@@ -355,8 +359,8 @@ const viewNames: { readonly [Scope in KeyScope]?: string } = {
 };
 
 /**
- * The keys of a screen, each in one line. If a key has other meanings in other views, its line lists them too. The keys
- * of the views in `first` come first.
+ * Builds the help lines for a screen's keys, one line per binding. If a key has other meanings in other views, its line
+ * lists those meanings too. The keys of the views in `first` come first.
  */
 function keySections(screen: State['screen'], first: readonly KeyScope[]): readonly HelpSection[] {
   const scopes: readonly KeyScope[] = keyScopesByScreen[screen === 'home' || screen === 'play' ? screen : 'run'];
@@ -393,7 +397,7 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
   const keys = keySections(screen, first);
   const terms = {
     heading: 'Words of Paxos',
-    // The places that the glossary names are those of a run. The playground has other panes and keys.
+    // The playground's help omits "Where to see it", since those hints refer to the panes and keys of the run screen.
     lines: [...glossary, ...propertyTerms].map((term) => ({
       keys: term.word,
       text: screen === 'play' ? term.text : glossaryText(term),

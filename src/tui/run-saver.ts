@@ -37,8 +37,8 @@ export type RunSaver = (
     /** Passes all records of the run to `take`, in order. If `take` returns a promise, the next records wait for it. */
     readonly readAllRecords: (take: (records: readonly TraceRecord[]) => unknown) => Promise<void>;
     /**
-     * The in-memory records from which the file is written (see `recordsToSave`). A file that contains the whole run
-     * gets its records from `readAllRecords` instead.
+     * The in-memory records to write to the file (see `recordsToSave`). To save the whole run, use `readAllRecords`
+     * instead.
      */
     readonly records: readonly TraceRecord[];
     readonly userRequests: readonly UserRequest[];
@@ -79,7 +79,7 @@ export function readFirstRecords(
       if (left <= 0) return undefined;
       const waits = take(batch.slice(0, left));
       if (told < total) return waits;
-      queueMicrotask(() => unsubscribe()); // `take` may be called before `unsubscribe` is assigned.
+      queueMicrotask(() => unsubscribe()); // Deferred, since this callback may run before `subscribe` returns.
       resolve();
       return undefined;
     });
@@ -101,8 +101,8 @@ export function visibleTimeRange(store: Store): TimeRange {
 }
 
 /**
- * Saves the lines of the log that match its filter, up to the event on the screen. The pane keeps only the latest lines
- * of a long run, so the older lines are computed again.
+ * Saves the event log lines that match the current filter, up to the event on the screen. In a long run the pane keeps
+ * only the latest lines, so the older lines are recomputed.
  */
 export async function saveEventLog(
   store: Store,
@@ -183,7 +183,8 @@ export function clipboardText(store: Store): { readonly text: string; readonly d
 
 const shownItems = <Item>({ items, itemsBelow }: WindowPage<Item>): readonly Item[] => [...items, ...itemsBelow];
 
-// Copies text under tmux, which by default does not pass on a program's clipboard sequence (OSC 52).
+// Copying under tmux needs its own code. By default, tmux does not forward the escape sequence with which programs set
+// the clipboard (OSC 52).
 
 /** Copies the text to tmux's buffer and, if tmux can, to the terminal's clipboard. Resolves to false outside tmux. */
 export async function copyToTmux(text: string, { TMUX = '' } = process.env): Promise<boolean> {

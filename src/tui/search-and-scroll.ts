@@ -18,7 +18,7 @@ import type { Direction } from './state/list-window.js';
 import type { Timeline } from '../timeline/timeline.js';
 import { findFirstAfter, findLastBefore, type ReadItems, type RunSearch } from './state/whole-run.js';
 
-/** Number of rows on a page of the pane. In the playground the diagram has fewer rows than in a run. */
+/** Number of rows that PgUp and PgDn scroll in the pane. The playground has its own layout, with a shorter diagram. */
 function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
   const { playView } = state;
   if (playView === null || facts.playState === null) return panePageRows(currentLayout(state, facts), pane);
@@ -26,10 +26,10 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 }
 
 /**
- * Scrolls a pane or searches in it. Returns false if a search fails; the caller then searches the whole run.
+ * Scrolls a pane or searches in it. Returns false if a search finds nothing; the caller then searches the whole run.
  *
- * At a past event, a search in the message pane always fails on purpose. The reason is that the pane knows only each
- * message's state at that event: a search for "lost" would miss messages that are lost later.
+ * While a past event is shown, a search in the message pane always returns false, to force the whole-run search. The
+ * pane knows only each message's state at that event, so a search for "lost" would miss messages that are lost later.
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
@@ -50,7 +50,7 @@ export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolea
   else if (scroll.by === 'row') window.moveCursorToRow(scroll.row, rows);
   else if (scroll.by === 'id') window.moveCursorToId(scroll.id, rows);
   else if (scroll.by === 'end' && scroll.direction === 1) window.follow();
-  // A moving cursor also scrolls the page.
+  // The other keys move the cursor, and the page scrolls to follow.
   else window.moveCursor(scroll.direction * { line: 1, page: rows, end: Number.MAX_SAFE_INTEGER }[scroll.by], rows);
   store.dispatch({ type: 'followed', pane, follow: window.follows });
   return true;
@@ -75,8 +75,8 @@ function findMatchInPane(store: Store, pane: LivePane, direction: Direction): bo
   }
 }
 
-// Searches the whole run for lines and messages that the pane has dropped. On a match, the screen jumps to the event
-// that produced the match.
+// Searches the whole run, to find lines and messages that are no longer in the pane. On a match, the screen jumps to
+// the event that produced the line or message.
 
 /** The plan of a search: which items to read, at which event to start, and how to show a match. */
 type RunSearchPlan<Item> = {
@@ -86,7 +86,7 @@ type RunSearchPlan<Item> = {
   show(item: Item): void;
 };
 
-/** Continues a search in the events that the pane has dropped. */
+/** Continues a text search beyond the lines in the pane. A pane holds only a limited part of a long run. */
 export async function searchWholeRun(
   store: Store,
   timeline: Timeline | undefined,
@@ -169,7 +169,10 @@ function planLineSearch(
   };
 }
 
-/** Returns the event at which to start searching the lines that the pane does not hold. Null if there are none. */
+/**
+ * Returns the event at which a search continues once the pane's own lines are exhausted. Null if nothing is left to
+ * search.
+ */
 function lineSearchStart(
   { state, panes }: Store,
   timeline: Timeline,
@@ -200,8 +203,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   updateLogAndMessages(panes, state, facts);
   const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
-  // If the user views a past event and has selected no message, `from` is just the last visible message. It has not
-  // been checked for a match yet, so a backward search must include it.
+  // While the user views a past event with no message selected, `from` is the last visible message. That message may
+  // itself be a match, so a backward search includes `from`.
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;
@@ -221,8 +224,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
 }
 
 /**
- * Selects a message in its pane. Returns false if the pane has dropped the message, or if its text in the pane does not
- * contain `words`.
+ * Selects message `id` in the message pane. Returns false if the pane has dropped the message, or if the message's text
+ * lacks `words`.
  */
 function selectFoundMessage(store: Store, id: number, words: string): boolean {
   const { state, facts, panes } = store;
@@ -239,8 +242,8 @@ function selectFoundMessage(store: Store, id: number, words: string): boolean {
 const progressIntervalMs = 200;
 
 /**
- * Shows the progress of a search in the footer. `end` hides the progress again, and returns false if the user had
- * cancelled the search.
+ * Shows the progress of a search in the footer. The returned `end()` hides the progress, and returns false if the user
+ * has cancelled the search.
  */
 export function startBackgroundSearch(store: Store, timeline: Timeline, text: string): RunSearch & { end(): boolean } {
   const id = (store.state.backgroundSearch?.id ?? 0) + 1;

@@ -175,7 +175,8 @@ function missingRoleSentence(view: ClusterView): string | null {
   if (proposers.every((node) => unavailableReason(node, true) !== null)) {
     return `no proposer can propose: ${unavailableNodesText(proposers, true)}`;
   }
-  // Clients can ask the proposers for the decision. So stopped learners block a decree only if no client is running.
+  // Losing all learners blocks the decree only if all clients are unavailable, too. A running client can get the
+  // decision directly from the proposers.
   const isSilent = (node: NodeView): boolean => unavailableReason(node, false) !== null;
   return nodesWithRole(view, 'client').every(isSilent) ? noLearnerSentence(view) : null;
 }
@@ -247,8 +248,8 @@ const nodesWithRole = (view: ClusterView, role: Role): readonly NodeView[] =>
   [...view.nodes.values()].filter((node) => node.roles.includes(role));
 
 /**
- * Returns the reason why a node is unavailable, or null. With `needsSeat`, a node that has lost its disk is
- * unavailable, too, since it neither votes nor proposes.
+ * Returns why a node is unavailable, or null if it is available. Set `needsSeat` if the node must vote or propose. A
+ * node that has lost its disk then counts as unavailable, too.
  */
 function unavailableReason(node: NodeView, needsSeat: boolean): string | null {
   if (node.processState === 'paused') return 'paused';

@@ -30,25 +30,28 @@ import { forkInto } from '../../views/trace/fork.js';
 /** A duel of leaders is reported after this number of pre-emptions without an applied slot. One or two are normal. */
 const duelPreemptionsMin = 4;
 
-/** Describes a member whose disk is not the one listed in the configuration. */
+/** Status text for a member that has lost its disk: its current disk id differs from the id in the configuration. */
 const wrongDiskText = 'unable to vote (disk lost)';
 
 type BlockedEffect = Extract<Effect, { type: 'blocked' }>;
 
 export class LogBlockedReason {
   /**
-   * All known configurations, in ascending order. Old configurations are kept: if all replicas that applied a slot are
-   * down, the members of that slot's configuration have to decide it again.
+   * All known configurations, oldest first. An old configuration can be needed again: if every replica that applied a
+   * slot is down, that slot must be decided again by the members of its own configuration.
    */
   private configurations: readonly MemberConfiguration[] = [];
   /** Replicas that do not know the cluster's members yet, each with the nodes that it waits for. */
   private waitingToBootstrap = new Map<NodeId, readonly NodeId[]>();
   /**
-   * The latest incomplete membership change. Some new members (`nodes`) have not received the log yet. Until they have,
-   * the removed members (`leaving`) must keep running.
+   * The latest membership change that is waiting for new members (`nodes`) to receive the log. The removed members
+   * (`leaving`) must keep running until then.
    */
   private incompleteChange: BlockedEffect | null = null;
-  /** A membership change that the leader does not propose yet, because too many of the new members are silent. */
+  /**
+   * A membership change that the leader is delaying, because the new configuration lacks a quorum of responsive
+   * members.
+   */
   private blockedChange: BlockedEffect | null = null;
   /** The first slot that no replica has applied, according to the records. */
   private nextSlot = 0;
@@ -62,8 +65,8 @@ export class LogBlockedReason {
   /** Clients with an unanswered request, by session and sequence number. */
   private pendingRequests = new Map<string, NodeId>();
   /**
-   * A change of this count resets the inactivity timer. Every answer counts. A request counts only if no other request
-   * is pending.
+   * Incremented to reset the inactivity timer. This happens on every answer to a client, and on a request that starts
+   * while no other request is pending.
    */
   activityCount = 0;
 
@@ -88,8 +91,8 @@ export class LogBlockedReason {
 
   waitingText({ nodes }: ClusterView): string | null {
     const all = [...nodes.values()];
-    // A node that does not report might be the cause of the wait. So a wait counts as unexplained only if all nodes
-    // report.
+    // Suppresses the stall warning while any node is not reporting to the dashboard, since that node might be the cause
+    // of the wait.
     if (all.some(({ processState }) => processState === 'unheard')) return null;
     const clients = new Set(this.pendingRequests.values());
     const waiting = all.filter(({ node, processState }) => clients.has(node) && processState === 'up');
@@ -125,7 +128,7 @@ export class LogBlockedReason {
     );
   }
 
-  /** Names the silent members that prevent a membership change. */
+  /** Says that the leader is delaying a membership change, and names the unresponsive members that cause the delay. */
   #blockedChangeSentence(view: ClusterView): string | null {
     const { nodes: silent = [], change } = this.blockedChange ?? {};
     if (change === undefined || silent.length === 0 || this.changes.size === 0) return null;
@@ -195,7 +198,7 @@ export class LogBlockedReason {
   #applied(slot: number): void {
     if (slot < this.nextSlot) return;
     this.nextSlot = slot + 1;
-    this.hasLeader = true; // Only a leader can decide a slot, so there was one, even if its own report is lost.
+    this.hasLeader = true; // An applied slot proves that a leader was elected, even if the trace lacks the election.
     this.preemptions = 0;
     this.ballots = 0;
     this.rivals.clear();
@@ -207,8 +210,8 @@ export class LogBlockedReason {
   }
 
   /**
-   * Returns the first slot that no running replica has applied. Stopped replicas are ignored, even if they are further
-   * ahead. They cannot pass on their decisions, so the running replicas need a quorum to decide those slots again.
+   * Returns the first slot that no running replica has applied. A stopped replica may be further ahead, but cannot
+   * share its decisions. So the running replicas need a quorum to decide those slots again.
    */
   #nextOf({ nodes }: ClusterView): number {
     const living = [...nodes.values()].filter(({ processState, lossRatio }) => processState === 'up' && lossRatio < 1);
@@ -401,18 +404,18 @@ const partitionCause = ({ groups }: FaultSettings): string =>
   groups.length > 0 ? 'the partition separates' : 'cut links separate';
 
 /**
- * Returns the adjective for the nodes that are known to work. Normally it is "available". If some node is not
- * reporting, that node might be available too, so the others are only called "reporting".
+ * Chooses the word for the working nodes in a status sentence: "available" or "reporting". We say "reporting" if some
+ * node sends no reports to the dashboard, since that node might be available, too.
  */
 const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Says which members must come back for a quorum, as the end of a sentence: ", so r1 must come back". If no member has
- * lost its disk, any missing member will do, and the text is empty.
+ * Returns the end of a sentence that names the members needed for a quorum, such as ", so r1 must come back". The text
+ * is empty if all missing members still have their disks, since any of them will do.
  *
- * Only members that still have their disks can help. If there are too few, the text says that the log cannot continue.
- * Replacing the members that lost their disks is no way out, since a membership change itself needs a quorum.
+ * A member that has lost its disk cannot help. If too few disks are left for a quorum, the text says that the log
+ * cannot continue. Even replacing members is then impossible, since a membership change itself needs a quorum.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

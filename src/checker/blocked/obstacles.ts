@@ -14,7 +14,7 @@ export const obstacleWords = {
   noQuorum: 'a quorum needs',
 } as const;
 
-/** Whether `sentence` is about this obstacle. */
+/** Whether `sentence`, which explains why the cluster is blocked, names the given cause. */
 export const isObstacle = (sentence: string | null, obstacle: keyof typeof obstacleWords): boolean =>
   sentence?.includes(obstacleWords[obstacle]) === true;
 

@@ -100,15 +100,16 @@ class BroadcastChecker {
       this.#readClientEffects(record, senderLost);
       return;
     }
-    // If the client's own record is lost, the message shows what the client submitted. A message from a proposer is
-    // skipped, since the proposer only forwards what it has received from the client.
+    // If the client's trace record of a submission is lost, we reconstruct the submission from the client's `submit`
+    // message. Copies that a proposer forwards are skipped, since they add nothing new.
     const isHeard = senderLost && input.type === 'message' && isClient(input.from);
     if (isHeard && input.message.type === 'submit') {
       const { session, commands } = input.message;
       this.#submissions.inferSubmissions(input.from, session, commands, record);
     }
     const isOfAnotherRun = senderLost && this.#isFromUnknownDisk(record);
-    // Configurations from another run are not checked.
+    // Skips the configuration checks if the message came from a process outside this recording, such as one from
+    // another run.
     if (!isOfAnotherRun) this.#readConfigurations(record);
     const isProposal = input.type === 'message' && input.message.type === 'slot-accept';
     readStep(this.#logProperties, record, senderLost && !(isOfAnotherRun && isProposal));

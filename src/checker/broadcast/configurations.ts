@@ -1,12 +1,11 @@
 /**
- * Checks the configurations of an atomic broadcast. A configuration lists acceptors, each with one disk.
+ * Checks the configurations of an atomic broadcast. A configuration lists acceptors, each with its disk id.
  *
- * - A quorum has more than half of all possible acceptors, not only of those that are running.
+ * - A quorum is a majority of the maximum number of acceptors, however few of them are running.
  * - A configuration becomes active only after a quorum of its members has stored it.
- * - Each configuration that an acceptor stores has a higher number than the one before.
- * - An acceptor remembers the latest configuration that it knows to be active. It stores a new configuration only if
- *   the new one keeps all members of that active one. So once a quorum knows that a configuration is active, its
- *   members can never be removed.
+ * - An acceptor stores configurations in the order of their numbers.
+ * - An acceptor remembers the latest active configuration, and refuses to store a successor that drops a member. So
+ *   once a quorum knows that a configuration is active, no member of that configuration can ever be removed.
  */
 import { groupOf, type MulticastSettings } from '../../paxos/groups.js';
 import { noDisk } from '../../paxos/broadcast/configurations.js';
@@ -52,8 +51,8 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Notes which configuration an acceptor has just stored. The disk record is either [latest] or, if the acceptor knows
-   * an active configuration, [active, latest]. So the last entry is the newly stored one.
+   * Notes which configuration an acceptor has just stored, and checks it against the previous one. The disk record
+   * lists a configuration twice if the acceptor knows it to be active, and otherwise once.
    */
   recordPersistedConfigurations(
     node: NodeId,
@@ -81,8 +80,8 @@ export class ConfigurationChecker {
   ): void {
     const heeded = this.#latestActive.get(acceptor);
     const left = heeded === undefined || isInForce ? [] : membersMissingIn(heeded, configuration);
-    // A new configuration normally needs a higher number. The exception: the acceptor stored a configuration that never
-    // became active. The active configuration with the same number may then replace it.
+    // A newly stored configuration needs a higher number than the previous one. There is one exception: an active
+    // configuration may replace a rival with the same number, since that rival never became active.
     const isLater =
       configuration.number > before.configuration.number ||
       (isInForce && configuration.number === before.configuration.number);
@@ -102,8 +101,8 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Notes that a node treats a configuration as active. With `isCausal`, also checks whether enough acceptors had
-   * already stored it; this needs a trace of level `steps`.
+   * Notes that a node treats a configuration as active. If `isCausal` is set, also checks that a quorum of acceptors
+   * stored the configuration beforehand. That check needs trace level `steps`.
    */
   recordActiveConfiguration(
     node: NodeId,
@@ -125,8 +124,8 @@ export class ConfigurationChecker {
       );
     };
     if (!this.#inForce.has(configuration.number)) {
-      // Only the first configuration with this number is checked here. `Configurations` in log/acceptors.ts reports a
-      // second one that differs.
+      // Validates each configuration number only once. Two different configurations with the same number are caught by
+      // `Configurations` in log/acceptors.ts.
       this.#inForce.set(configuration.number, configuration);
       const flaw = this.#flawOf(configuration);
       if (flaw !== null) charge(flaw);

@@ -1,6 +1,6 @@
 /**
- * Computes from the decided log which lines the learners of an atomic broadcast must print. If a value was decided
- * twice, learners print it only once, at its first slot. The latest lines are kept as text, and all lines as digests.
+ * Computes the expected output of an atomic broadcast's learners from the decided log. A submission that was decided in
+ * two slots is printed only for the first slot. We keep a digest of every line, and the text of the latest lines.
  */
 import { commandsOf } from '../../paxos/command.js';
 import { digestOfText } from '../../paxos/digest.js';
@@ -13,10 +13,12 @@ export type DeliveredLine = { readonly value: string; readonly slot: number; rea
 /** The first occurrence of a value in the log. */
 export type DeliveredValue = DeliveredLine & { readonly session: number; readonly sequence: number };
 
-/** Decided sequence numbers of a client: all up to `allDecidedUpTo`, and those in `outOfOrder`. */
+/**
+ * The sequence numbers of one client's decided values: every number up to `allDecidedUpTo`, plus those in `outOfOrder`.
+ */
 type DecidedSequences = { allDecidedUpTo: number; readonly outOfOrder: Set<number> };
 
-/** Values are kept for this many of the most recent lines. */
+/** Number of recent lines whose text is kept. Of older lines, only a digest remains. */
 const recentLinesMax = 4_096;
 /** Maximum number of values that are remembered as decided while an earlier slot is still undecided. */
 const outOfOrderValuesMax = 100_000;

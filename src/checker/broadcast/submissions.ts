@@ -65,8 +65,8 @@ export class SubmittedValues {
   }
 
   /**
-   * Records that a client received an answer. `senderLost` is true if the sender was killed before it reported the
-   * message.
+   * Records that a client received an acknowledgement, and checks that the value is really decided. The check is
+   * skipped if `senderLost` is set: the acknowledging node was killed before it could report that step.
    */
   recordAnswer(session: number, sequence: number, origin: EvidenceRecord, senderLost: boolean): void {
     const submission = this.#sessions.get(session)?.get(sequence);
@@ -117,8 +117,8 @@ export class SubmittedValues {
   }
 
   /**
-   * Whether a killed client might have submitted a value without reporting it. If so, adds a reason for an 'unknown'
-   * verdict. The reason begins with `found`, such as 'slot 7 contains "42"'.
+   * Whether a value with no known submission might come from a client that was killed before it could report. If so,
+   * the verdict becomes 'unknown'. `found` begins the explanation, for example 'slot 7 contains "42"'.
    */
   isSubmitterUnknown(found: string): boolean {
     if (!this.#wasClientKilled) return false;

@@ -1,4 +1,6 @@
-/** Turns a certificate into plain sentences, for terminal and dashboard. */
+/**
+ * Turns a certificate (the evidence of why a value was chosen) into plain sentences for the terminal and the dashboard.
+ */
 import { type Ballot, type NodeId, type BallotFormatter, compareBallots } from '../../paxos/ballot.js';
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import {
@@ -16,9 +18,13 @@ import { compactValue } from '../single/acceptors.js';
 import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';
 
 type CertificateNames = {
-  /** Returns a node's label. Also accepts the member ids in a log's ballots, such as 103 for node 3. */
+  /**
+   * Returns a node's label. Also accepts a member id from a ballot: node 3, removed and added again, has member id 103.
+   */
   readonly nodeLabel: (node: NodeId) => string;
-  /** Returns a client's label. Unlike `nodeLabel`, it never mistakes a large id, such as 103, for a member id. */
+  /**
+   * Returns a client's label. Do not use `nodeLabel` for clients: it would take client 103 for a member id of node 3.
+   */
   readonly clientLabel: (node: NodeId) => string;
   readonly ballotText: BallotFormatter;
   readonly value: (value: string) => string;
@@ -26,7 +32,10 @@ type CertificateNames = {
 };
 
 type ProtocolWording = Pick<CertificateNames, 'value' | 'operation'> & {
-  /** Converts the proposer id in a ballot to a node id. The two differ in a log, where ballots contain member ids. */
+  /**
+   * Converts the proposer id in a ballot to a node id. In a replicated log the two can differ: node 3, removed and
+   * added again, proposes as 103.
+   */
   nodeOf(node: NodeId): NodeId;
 };
 
@@ -91,8 +100,8 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
     const where = `in ballot ${certificateNames.ballotText(ballot)}, and a quorum needs ${quorum.phase2}`;
     return `${value} was reported as decided in ${place}, but ${some} ${where}.`;
   }
-  // If the acceptor that completed the quorum was killed before it reported its vote, we know only an upper bound for
-  // the vote's time.
+  // `last` is the vote that completed the quorum. If the acceptor was killed before reporting this vote, we learn of
+  // the vote only when it is recovered from disk. `atMs` is then just an upper bound.
   const time = last.isRecovered === true ? `before ${secondsText(last.atMs)}` : `at ${secondsText(last.atMs)}`;
   const voters = `a quorum (${quorum.phase2} of ${formatQuantity(acceptors.length, 'acceptor')})`;
   const [were, them] = (certificate.commands?.length ?? 1) > 1 ? ['were', 'them'] : ['was', 'it'];
@@ -232,7 +241,10 @@ function proposalSentence(
   return `${opening} ${who} ${because}${over}. The promises came from ${heard}.`;
 }
 
-/** Example: "a2 reported 1.p0 = x". */
+/**
+ * Describes the accepted proposals that acceptors reported in their promises. Example: "a2 reported 1.p0 = x", where
+ * 1.p0 is the ballot and x the value.
+ */
 function promiseReportsText(promises: readonly ReceivedPromise[], certificateNames: CertificateNames): string {
   const texts = new Map<string, string[]>();
   for (const { acceptor, report } of promises) {

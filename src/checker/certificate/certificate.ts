@@ -1,7 +1,10 @@
 /**
- * Answers "Why was this chosen?" with a certificate for each decided value. It shows the ballot, the quorum, each
- * acceptor's earlier promises, and the value's path from the client through the ballots that adopted it. Certificates
- * only describe what happened, so they also work for broken clusters. Records may come in any order.
+ * Builds a certificate for each decided value: an answer to "Why was this chosen?". A certificate shows the ballot, the
+ * quorum, and each acceptor's earlier promises. It also traces the value from the client through the ballots that
+ * adopted the value.
+ *
+ * Certificates only describe what happened, so they also work for broken clusters. Trace records may arrive in any
+ * order.
  */
 import {
   type Ballot,
@@ -53,8 +56,8 @@ export type Certificate = VoterSet & {
   /** The chosen proposal, then the earlier proposal from which it took its value, and so on. */
   readonly chain: readonly ProposalOrigin[];
   /**
-   * Tells who submitted the value: the client whose request led to the oldest proposal in `chain`. If this client is
-   * unknown, the first client that submitted the value. Null if no submission is known.
+   * The client submission that led to the oldest proposal in `chain`. If that link is unknown, falls back to the first
+   * submission of the same value. Null if no submission is known.
    */
   readonly submission: ClientSubmission | null;
   /**
@@ -81,8 +84,7 @@ export class DecisionCertifier {
   #events: DecreeEventsFold | SlotEventsFold;
   readonly #order = new CausalOrder({
     deliver: (record, senderLost) => this.#events.observeRecord(record, senderLost),
-    // Missing causes do not matter here: a certificate shows the records that exist, and the checker reports missing
-    // records.
+    // Ignores gaps in the trace. A certificate shows whatever records exist; reporting the gaps is the checker's job.
     onGap: () => {},
     onMissingCause: () => {},
   });
@@ -103,7 +105,7 @@ export class DecisionCertifier {
         decrees: () => new DecreeEventsFold(latest, new Set(configuration.acceptors)),
         log: ofSlots,
         broadcast: ofSlots,
-        // Hosted programs have no certificates, so this is never used.
+        // Placeholders: these two modes run the user's own programs, for which there are no certificates.
         guests: () => new DecreeEventsFold(latest),
         course: () => new DecreeEventsFold(latest),
       });

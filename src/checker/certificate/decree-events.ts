@@ -1,4 +1,6 @@
-/** Collects the steps of each decree in causal order. They are the input for a certificate, the proof of a decision. */
+/**
+ * Collects the steps of each decree in causal order, as input for the certificate that explains why a value was chosen.
+ */
 import {
   type Ballot,
   type Decree,
@@ -35,7 +37,7 @@ export type Vote = {
    * own record is lost.
    */
   readonly promised: Ballot | null;
-  /** Set if the acceptor did not find that promise on its disk when it restarted. */
+  /** Set if the acceptor restarted and its promise for ballot `promised` was missing from its disk. */
   readonly isPromiseForgotten?: true;
   /** The node that received the vote. Set only if the acceptor's trace record of the vote is lost. */
   readonly heardBy: NodeId | null;
@@ -124,8 +126,8 @@ export class DecreeEvents {
   }
 
   /**
-   * Records a vote, at most once for each acceptor. If the acceptor's own trace record is lost, the vote is known only
-   * from the nodes that received it. In that case the earliest receipt stands for the vote.
+   * Records a vote, at most once for each acceptor. If the acceptor's own trace record is lost, we use the earliest
+   * time at which another node received the vote.
    */
   recordVote(proposal: Proposal, vote: Vote): void {
     const { votes } = this.proposal(proposal);
@@ -282,7 +284,7 @@ export class DecreeEventsFold {
   }
 }
 
-/** The sender's trace record is lost, so this infers what the sender did from the message that arrived. */
+/** Reconstructs a submission or a vote from a received message. Used when the sender's own trace record is lost. */
 function inferLostReport(
   events: DecreeEvents,
   { node, atMs }: StepRecord,

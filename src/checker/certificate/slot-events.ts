@@ -1,6 +1,7 @@
 /**
- * Collects the steps of each slot in causal order, for the certificate that explains why its value was chosen. One
- * promise covers many slots, so we store promises by ballot, and look them up when that ballot proposes a value.
+ * Collects the steps of each slot in causal order, as input for the certificate that explains why a value was chosen.
+ * One promise covers many slots. So promises are stored by ballot, and looked up whenever a value is proposed in that
+ * ballot.
  */
 import {
   type Ballot,

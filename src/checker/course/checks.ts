@@ -1,7 +1,7 @@
 /**
- * Checks the files of proposed and learned values from a run of the university course's assignment. The course's own
- * harness has three checks, but even programs without consensus can pass them. So this file runs those three and adds
- * further checks.
+ * Checks solutions to a university course's atomic broadcast assignment, by comparing the files of proposed and learned
+ * values. This file implements the course's own three checks. It adds further checks, since a program can pass those
+ * three without implementing consensus.
  */
 import { quoteBytes } from '../../views/words/byte-words.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
@@ -359,8 +359,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
   const good = `each value was learned exactly as often as proposed, ${lines} in all`;
-  // Checks 2 and 3 have listed the missing values and those that were never proposed, so this check does not list them
-  // again.
+  // Fails this check if a value is missing or was never proposed, but does not list such values. The course's checks 2
+  // and 3 already list them.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const others = 'some values were not learned as often as they were proposed; see checks 2 and 3';
   const bad =

@@ -1,6 +1,6 @@
 /**
- * Checks programs written for the university course while they run. It looks only at the values that clients are given
- * and that learners print. It ignores the programs' messages, since each implementation has its own protocol.
+ * Checks solutions to a university course's atomic broadcast assignment while they run. The checker sees only the
+ * clients' input and the learners' output. Messages are ignored, since each solution has its own protocol.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { groupOf } from '../../paxos/groups.js';
@@ -18,8 +18,8 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * How often this value had been submitted when a quorum of acceptors was last running. Later submissions cannot have
-   * been decided, so a learner may print the value at most this many times.
+   * Upper limit on how often a learner may print this value: the number of its submissions up to the last moment at
+   * which a quorum of acceptors was running. Later submissions cannot have been decided.
    */
   countWithQuorum: number;
 };
@@ -71,8 +71,8 @@ export class CourseRunChecker {
     const { subject, event } = record;
     if (event.type === 'spawned') this.#printed.delete(subject);
     if (groupOf(subject) !== 'acceptors') return;
-    // An acceptor counts as running as soon as its process is spawned. It may already be voting by the time we see that
-    // it is listening.
+    // An acceptor counts as running as soon as its process is spawned, since it may vote before we notice its open
+    // socket.
     if (event.type === 'spawned' || event.type === 'resumed') this.#acceptors.add(subject);
     else if (event.type === 'exited' || event.type === 'paused') this.#acceptors.delete(subject);
     else return;

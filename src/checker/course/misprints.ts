@@ -14,7 +14,7 @@ const outputMistakePatterns: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** Returns advice for a line with a wrong format. Returns null if the line contains no submitted value. */
+/** Returns advice if the line is a submitted value in a wrong format, such as b'1' for 1. Otherwise returns null. */
 export function outputMistakeAdvice(line: string, isSubmitted: (value: string) => boolean): string | null {
   for (const [pattern, advice] of outputMistakePatterns) {
     const [, first, second] = pattern.exec(line) ?? [];
@@ -67,8 +67,8 @@ const formatProblems: readonly FormatProblem[] = [
 ];
 
 /**
- * Explains why files may differ although their values are the same. The result is empty if all files have the same
- * format.
+ * Describes formatting problems that affect some files but not all, such as Windows line endings. Such problems make
+ * equal values look different.
  */
 export function fileFormatDifferences(files: readonly ValueFile[]): readonly string[] {
   const filled = files.filter(({ values }) => values.length > 0);

@@ -1,6 +1,7 @@
 /**
- * The expectation of a hosted run: the programs answered requests, none exited by itself, and all answered again after
- * the faults. Without this expectation, a program that does nothing would pass, since it violates no property.
+ * Liveness check for the user's own programs ("hosted" programs). They must answer requests, must not exit on their
+ * own, and must all answer again once the faults end. Without this check, a program that does nothing would pass, since
+ * it violates no safety property.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { labelOf } from '../../paxos/configuration.js';
@@ -48,8 +49,8 @@ export class HostedAnswerTracker {
         });
         continue;
       }
-      // A client records both error replies and timeouts as errors. The step's input tells them apart: it is 'act' for
-      // a timeout, and a message if the program answered.
+      // A client records both error replies and timeouts as errors. We tell them apart by `input.type`: 'act' means a
+      // timeout, and 'message' means a reply.
       const outcome = requestOutcomeOf(effect.result, input.type === 'act');
       this.#outcomeCounts[outcome]++;
       const asked = this.#pendingRequests.get(id);
@@ -87,7 +88,7 @@ export class HostedAnswerTracker {
 
   /**
    * Checks that the programs work again after all faults have ended. Each node must answer its final request, and at
-   * least one node must carry it out. Returns the problem, or null if there is none.
+   * least one of these requests must succeed. Returns the problem, or null.
    */
   #problemOfEnd(label: (node: NodeId) => string): string | null {
     const finals = [...this.#finalOutcomes];
@@ -103,7 +104,7 @@ export class HostedAnswerTracker {
   }
 }
 
-/** Judges the outcome of a protocol that the user wrote. Either all nodes must decide, or no node. */
+/** Judges the outcome of a user-written protocol. The run fails if some nodes decided and others did not. */
 export const decidedNodesState = (decided: number, nodes: number): ExpectationState => ({
   state: decided === 0 || decided === nodes ? 'held' : 'failed',
   text: decided === 0 ? 'no node decided anything' : `${decided} of ${nodes} nodes decided`,

@@ -55,7 +55,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
     const label = (node: NodeId): string => this.violations.label(node);
     for (const { read, acknowledgedOperation: other, text } of this.findReadProblems()) {
       if (errorCodeOf(read) === timeoutErrorCode) {
-        this.violations.addUnknownReason(text); // This proves nothing: the node may be slow, and still have all data.
+        this.violations.addUnknownReason(text); // A timeout is no proof of data loss: the node may just be slow.
         continue;
       }
       const last = evidence(read.completion?.origin ?? read.callOrigin, `the final read at ${label(read.node)}`, {
@@ -175,7 +175,10 @@ export class ElementSetChecker extends FinalReadChecker {
   }
 }
 
-/** If there are more possible sums than this, only the lowest and the highest one are checked. */
+/**
+ * Limit on the number of possible counter values that are enumerated. Beyond this limit, any value between the lowest
+ * and the highest possible sum is accepted.
+ */
 const possibleSumsMax = 20_000;
 
 export class CounterChecker extends FinalReadChecker {

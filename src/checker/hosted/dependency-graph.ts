@@ -1,16 +1,16 @@
 /**
- * Dependencies between transactions as a directed graph, and the shortest cycles in it. An edge from one transaction to
- * another means that the first one comes earlier in every order that explains the reads.
+ * A directed graph of the dependencies between transactions, with a search for its shortest cycles. An edge T1 -> T2
+ * means that T1 comes before T2 in every order that explains the reads.
  */
 
 /**
  * The reasons why a transaction T1 comes before a transaction T2.
  *
  * - `write`: T2 wrote the key after T1.
- * - `openWrite`: the same, but one of the two got no answer.
+ * - `openWrite`: like `write`, but T1 or T2 got no answer, and so may have been aborted.
  * - `read`: T2 read what T1 had written.
  * - `overwrite`: T2 replaced what T1 had read (anti-dependency).
- * - `staleRead`: T1 read an older value than the one that T2 wrote. Only the times of the operations show this.
+ * - `staleRead`: T1 read an older version than T2 wrote. The order of the two versions is known only from real time.
  */
 export const dependencyKinds = { write: 0, openWrite: 1, read: 2, overwrite: 3, staleRead: 4 } as const;
 export type DependencyKind = (typeof dependencyKinds)[keyof typeof dependencyKinds];
@@ -23,8 +23,9 @@ export type Dependency = {
 };
 
 /**
- * Decides whether a path may continue with an edge of this kind. Returns null if it may not. Otherwise returns the new
- * value of `memory`, the rule's one bit of state about the previous edge.
+ * A two-state automaton that restricts which edges a path may follow. Returns the next state (`memory`), or null if an
+ * edge of this kind is forbidden here. For example, snapshot isolation uses the state to remember whether the previous
+ * edge was an anti-dependency.
  */
 export type PathRule = (memory: 0 | 1, kind: DependencyKind) => 0 | 1 | null;
 
@@ -46,8 +47,8 @@ export class DependencyGraph {
   }
 
   /**
-   * Returns the edges of a cycle that follows the rule. This is the shortest cycle, unless the search for it takes too
-   * long. Returns null if there is no cycle.
+   * Returns the edges of a cycle that `rule` permits, or null if there is none. The cycle is the shortest one, unless
+   * finding the shortest takes too long.
    */
   findCycle(rule: PathRule): readonly Dependency[] | null {
     const { component, memberCount } = this.#components(rule);
@@ -61,12 +62,13 @@ export class DependencyGraph {
   }
 
   /**
-   * Finds a path that contradicts real time: the path's last transaction was answered before its first one began.
-   * Returns the edges of the path, or null if the search finds no such path.
+   * Finds a path of dependencies that contradicts real time: the path leads from T1 to T2, but T2 was answered before
+   * T1 began. Returns the edges of the path, or null.
    *
-   * The search may miss a path if the graph has a cycle, but then `findCycle` reports the cycle. A longer
-   * contradiction, with several steps back in time, always contains one with a single step. So we look only for a
-   * single step.
+   * Such a path plus one real-time edge forms a cycle. Cycles with several real-time edges need no search, since they
+   * always imply a cycle with just one.
+   *
+   * If the dependencies alone form a cycle, this search may miss a path, but `findCycle` then reports that cycle.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);

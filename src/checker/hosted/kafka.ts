@@ -1,7 +1,6 @@
 /**
- * Checks the workload `kafka`. Each key has an append-only log, and a client polls for the messages from a given offset
- * onwards. A poll may omit the latest messages. So a message counts as lost only if a poll skipped it and returned a
- * later one.
+ * Checks the workload `kafka`. Each key has an append-only log, which clients poll from a given offset. A poll may omit
+ * the latest messages. So a message counts as lost only if a poll skips over it and returns a higher offset.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { shortenedText, evidence, type Violations } from '../verdict/violations.js';
@@ -24,7 +23,7 @@ class KeyLog {
   readonly messages = new Map<number, SeenMessage>();
   /** Acknowledged messages, sorted by offset. */
   readonly acknowledged: SeenMessage[] = [];
-  /** Gaps in ascending order. No gap contains another, so their starts and their ends both ascend. */
+  /** Gaps in ascending order. No gap contains another, so the list is sorted by both `after` and `before`. */
   readonly gaps: Gap[] = [];
   /** The highest offset that a poll returned. */
   lastPolled = -1;
@@ -148,10 +147,12 @@ export class KafkaChecker implements WorkloadChecker {
   }
 
   /**
-   * Checks the committed offsets that a program returned. If the highest offset that any client asked to commit is 5,
-   * the program may return at most 6, the next offset to read. Without any commit, it may return at most 0. A higher
-   * offset is a violation, since a client that resumed there would skip messages. An offset that is too low only gets a
-   * remark in the verdict, since this workload allows clients to read messages again.
+   * Checks the committed offsets that a program returned. An offset that is too high is a violation, since a client
+   * that resumed there would skip messages. For example, if clients have asked to commit offsets up to 5, the limit is
+   * 6, the next offset to read. Before any commit, the limit is 0.
+   *
+   * An offset that is too low only gets a remark in the verdict, since this workload allows clients to read messages
+   * again.
    */
   #compareCommitted(operation: HostedOperation, found: readonly (readonly [string, number])[]): void {
     const offsets = new Map(found);
@@ -193,8 +194,8 @@ export class KafkaChecker implements WorkloadChecker {
     const first =
       one === other || one.completion === null ? asked : evidence(one.completion.origin, this.#told(one, key));
     const last = evidence(other.completion.origin, this.#told(other, key));
-    // A message can look invented just because the trace lacks the record of the client that sent it. So this violation
-    // counts only if no records are missing.
+    // If the trace has gaps, the record of the client's send may be missing, and a real message would look invented. So
+    // `nothing-invented` is reported only for a complete trace.
     if (property === 'nothing-invented') this.violations.addNeverReportedEvent(property, sentence, first, last);
     else this.violations.addViolation(property, sentence, first, last);
   }

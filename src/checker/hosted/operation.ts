@@ -28,7 +28,7 @@ export type HostedOperation = {
 export type WorkloadChecker = {
   recordCall(operation: HostedOperation): void;
   recordAnswer(operation: HostedOperation): void;
-  /** Judges each step of the nodes. It is absent if only the observations of clients count. */
+  /** Checks one step of a node. Checkers that look only at the clients' requests and answers omit this method. */
   recordStep?(record: StepRecord): void;
   /** Runs the expensive searches for violations. Called a few times a second. */
   judge?(): void;
@@ -42,7 +42,10 @@ export type WorkloadChecker = {
  */
 export type OperationOutcome = 'done' | 'failed' | 'open';
 
-/** Error codes that mean 'failed'. All others, and silence, leave the operation open. */
+/**
+ * Error codes that guarantee that the operation had no effect. After any other error, or with no answer, the operation
+ * may still take effect.
+ */
 const definiteErrorCodes: ReadonlySet<unknown> = new Set([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 
 export function outcomeOf({ completion }: HostedOperation): OperationOutcome {
@@ -65,8 +68,8 @@ export function canonicalJson(value: unknown): string {
 }
 
 /**
- * Returns the index of the first item for which `isAfter` is true, or the length. `isAfter` must be true for all later
- * items, too.
+ * Binary search: returns the index of the first item for which `isAfter` is true, or the array's length if there is
+ * none. `isAfter` must be true for all later items, too.
  */
 export function firstPlace<Item>(sorted: readonly Item[], isAfter: (item: Item) => boolean): number {
   let [from, to] = [0, sorted.length];

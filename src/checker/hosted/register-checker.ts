@@ -7,9 +7,12 @@ import { type HistoryEvent, LinearizabilitySearch, type SequentialModel } from '
 import { getOrAdd } from '../../paxos/update.js';
 
 type RegisterHistory = {
-  /** Operations on which later ones can still depend. */
+  /**
+   * The recent part of the key's history. Operations are pruned once they can no longer affect the linearizability
+   * check.
+   */
   accesses: Map<HostedOperation, Access>;
-  /** Earlier writes, keyed by value. They are kept only as evidence. */
+  /** Older writes, by value. They are kept so that a counterexample can show the write that a stale read saw. */
   readonly pastWrites: Map<string, Access>;
   uncheckedAnswerCount: number;
   isCheckFinished: boolean;
@@ -69,7 +72,8 @@ export class RegisterChecker implements WorkloadChecker {
       return;
     }
     key.isCheckFinished = true;
-    // A recent operation may have read the value of a write that was already dropped. Such writes are added back.
+    // Adds back any pruned write whose value a recent operation has read, so that the counterexample can show that
+    // write.
     const written = new Set(recent.map(({ writtenValue }) => writtenValue));
     const older = recent.flatMap(({ observedValue }) =>
       observedValue === null || written.has(observedValue) ? [] : (key.pastWrites.get(observedValue) ?? []),
@@ -98,7 +102,8 @@ export class RegisterChecker implements WorkloadChecker {
     }
     const [one, other, ...rest] = told;
     if (one === undefined || other === undefined) return;
-    // This call reports nothing if records are missing, since a lost write could explain the answers.
+    // `addNeverReportedEvent` suppresses the violation if the trace has gaps, since an unrecorded write could explain
+    // the answers.
     this.violations.addNeverReportedEvent(
       'linearizability',
       counterexampleSummary(shortenedText(name), proof, label),
@@ -124,7 +129,8 @@ export class RegisterChecker implements WorkloadChecker {
 type NodeLabel = (node: NodeId) => string;
 
 /**
- * Summarizes a contradiction in one sentence. `proof` has as few operations as possible, in the order of their answers.
+ * Summarizes a linearizability violation in one sentence. `proof` is a minimal set of operations that shows the
+ * violation, sorted by answer time.
  */
 export function counterexampleSummary(key: string, proof: readonly Access[], label: NodeLabel): string {
   const culprit = proof.findLast(({ operation }) => outcomeOf(operation) !== 'open');
@@ -141,8 +147,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // Suppose the read returned the value of a write W. Another write contradicts the read only if that write began after
-  // W was acknowledged.
+  // The read returned the value `seen`, whose write was acknowledged at `writtenAt`. Only an operation that began after
+  // `writtenAt` can prove that the read is stale.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -176,8 +182,8 @@ function describeAccess(access: Access, label: NodeLabel): string {
 }
 
 /**
- * Whether both operations saw the same value and overwrote it. If that value was written only once, this is a
- * contradiction: the second operation could no longer have seen it.
+ * Whether two `cas` operations both replaced the same old value. If that value was written only once, this is a lost
+ * update: only one of the two could have found the value.
  */
 const changedSameValue = (one: Access, other: Access): boolean =>
   one.writtenValue !== null &&
@@ -258,15 +264,15 @@ export function accessOf(operation: HostedOperation): Access | null {
 }
 
 /**
- * Searches for an order that explains all answers. If there is none, `until` is the position of the first answer that
- * fits no order.
+ * Checks whether a register's history is linearizable. If not, `until` is the position of the answer at which the
+ * history stops being linearizable.
  */
 export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' | { readonly until: number } {
   const finding = checkLinearizable(accesses);
   if (finding === null) return searchLinearization(accesses);
   if (finding !== false) return finding === true ? 'fits' : finding;
-  // Finds the first answer that fits no order, by binary search over the prefixes of the history. This works because a
-  // prefix that is not linearizable stays that way when it is extended.
+  // Finds the shortest non-linearizable prefix of the history. Binary search works, since every longer prefix is
+  // non-linearizable, too.
   const ends = accesses.flatMap(({ operation }) => operation.completion?.index ?? []).sort((a, b) => a - b);
   let [from, to] = [0, ends.length - 1];
   while (from < to) {
@@ -278,10 +284,10 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
 }
 
 /**
- * Drops old operations that can no longer affect the check, and returns the rest. The history is cut at a moment when
- * the register's value is certain. This requires that:
+ * Drops old operations that can no longer affect the linearizability check, and returns the rest. The history is cut at
+ * a moment when the register's value is certain:
  * - No operation was running at that moment.
- * - The value was written before that moment, and read after it.
+ * - The value was written before the cut and read after the cut.
  *
  * `pendingFrom` is the position of the earliest call that may still be answered.
  */
@@ -293,8 +299,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // Tries to cut the history just before `spans[at]`, latest cut first. `earliest` is the oldest write that is still
-  // read after the cut, so it must be kept.
+  // Tries each cut point, latest first. A cut falls just before `spans[at]`. `earliest` is the oldest write whose value
+  // is read after the cut; that write must be kept.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -312,13 +318,13 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
 }
 
 /**
- * Cuts the history at the moment `at`, and returns the operations that still matter:
- * - the write of the value that was current at that moment
- * - earlier operations without an answer, since they may still take effect
+ * Cuts the history before index `at`, and returns the operations that still matter:
+ * - the write of the value that was current at the cut
+ * - earlier unanswered operations that may still take effect
  * - all later operations
  *
- * Returns null if the part before the cut has both a failed `cas` and an unanswered operation. The unanswered operation
- * might be the reason why the `cas` failed.
+ * Returns null (no cut here) if the earlier part has both a failed `cas` and such an unanswered operation. The
+ * unanswered operation may already have taken effect and caused the `cas` to fail.
  */
 function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: number): readonly Access[] | null {
   const [past, rest] = [spans.slice(0, at), spans.slice(at)];
@@ -358,9 +364,11 @@ function searchLinearization(accesses: readonly Access[]): 'fits' | 'unknown' | 
 }
 
 /**
- * Shrinks a non-linearizable history: drops operations one by one, as long as the rest stays non-linearizable. An
- * operation is dropped only if it is a read, or a write whose value no other operation saw. Dropping those cannot
- * create a violation. A `cas` may also be turned into a plain write.
+ * Shrinks a non-linearizable history to a small counterexample. Drops operations one by one, as long as the rest stays
+ * non-linearizable. A `cas` may also be simplified to a plain write.
+ *
+ * A write is kept if another operation may have seen its value, since dropping that write could create a false
+ * violation.
  */
 export function shortestCounterexample(accesses: readonly Access[], until: number): readonly Access[] {
   let proof = accessesKnownAt(accesses, until);
@@ -383,8 +391,8 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether `one` may have seen `writtenValue`. For a failed `cas`, returns false if the value was certainly overwritten
- * before the `cas` began.
+ * Whether the result of operation `one` may depend on the given write. A failed `cas` cannot depend on a write that was
+ * certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;
@@ -409,7 +417,7 @@ function accessAsOf(access: Access, until: number): Access {
 }
 
 /**
- * Drops unanswered operations whose values no other operation saw, since it makes no difference whether they took
+ * Drops each unanswered write whose value no other operation saw. We can safely assume that such a write never took
  * effect.
  */
 function withoutUnseenWrites(accesses: readonly Access[]): readonly Access[] {

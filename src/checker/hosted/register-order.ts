@@ -1,8 +1,10 @@
 /**
  * A fast linearizability check for a register in which no value was written twice (Gibbons & Korach 1997). Each value
- * is then current for one period: from its write, through all its reads, to the operation that replaces it. The periods
- * must not overlap, so there is no need to try all orders of operations. Only a failed `cas` (compare-and-set that did
- * not find its expected value) needs a search: it comes either before or after the period of the expected value.
+ * is then current for a single period: from its write, through all its reads, until it is overwritten. It is enough to
+ * check that these periods can be arranged without overlap, rather than to try all orders of operations.
+ *
+ * Only a failed compare-and-set (`cas`) needs backtracking, since it may come either before or after the period of its
+ * expected value.
  */
 
 /** The span of an operation, from its call to its answer. Its end is infinite if there is no answer. */
@@ -30,7 +32,10 @@ type RegisterValue = {
 /** Values linked by successful `cas` operations, such as 1 -> 2 -> 3. No other value can come between them. */
 type ValueChain = readonly RegisterValue[];
 
-/** The search's guesses about the order of operations. Each guess explains why some `cas` failed. */
+/**
+ * The choices made so far in the backtracking search for a linearization. Each choice is a guess about the order of
+ * operations that would explain a failed `cas`.
+ */
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
@@ -160,7 +165,10 @@ function orderChains(
   return order;
 }
 
-/** Returns the time bounds of a `ValueChain`; null if the times of its own operations contradict its order. */
+/**
+ * Returns the latest call time and the earliest answer time among the operations of a `ValueChain`. Returns null if the
+ * order of the chain's values contradicts real time.
+ */
 function boundsOf(
   valueChain: ValueChain,
   { earliestWriteTimes, latestWriteTimes }: OrderAssumptions,
@@ -181,11 +189,11 @@ function boundsOf(
 
 /**
  * Tries to place each failed `cas` in `order`, at a point where the register does not hold the expected value. Returns
- * null on success. Otherwise returns the `cas` whose failure the search should try to explain next.
+ * null on success. Otherwise returns the `cas` on which the backtracking search should branch next.
  *
- * Normally this is the first `cas` that cannot be placed. If its failure already has an assumed explanation
- * (`decided`), an earlier, non-overlapping `cas` may be in the way. So we prefer an earlier one that has no
- * explanation yet.
+ * Normally that is the first `cas` that cannot be placed. But the search may have branched on that `cas` already (see
+ * `decided`). The cause may then be the placement of an earlier failed `cas`. So we return an earlier `cas` that is not
+ * in `decided`, if there is one.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -212,8 +220,8 @@ function firstUnplacedAccess(
 }
 
 /**
- * Returns all assumptions that explain why the failed `cas` did not find its expected value. The likeliest one comes
- * last, since the search tries the last one first.
+ * Returns the branches of the backtracking search for a failed `cas`: one for each way in which the register could have
+ * held an unexpected value. The likeliest branch comes last, since the search pops branches from a stack.
  */
 function assumptionsFor(
   access: RegisterAccess,
@@ -255,8 +263,9 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // Picks the unanswered writes to try. `told` has every write whose value some failed `cas` expected. The rest are
-    // interchangeable, since no operation mentions their values. So we try only the earliest, `first`.
+    // Picks the unanswered writes that the search will try. If some failed `cas` expected a write's value, that write
+    // is always tried (`told`). The other writes are interchangeable, since no operation mentions their values, so only
+    // the earliest is tried (`first`).
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

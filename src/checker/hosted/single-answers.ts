@@ -1,6 +1,6 @@
 /**
- * Checks the workloads in which each answer is judged by itself: `echo`, `unique-ids` and `consensus`. For `protocol`
- * (a simulation of the user's own protocol), it checks the nodes' decisions and invariants.
+ * Checks the workloads that need no search of the history: `echo`, `unique-ids` and `consensus`. Also checks the
+ * decisions and invariants in `protocol`, a simulation of the user's own protocol.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import {

@@ -23,8 +23,8 @@ type Step = {
   readonly isWrite: boolean;
   readonly key: KeyHistory;
   /**
-   * The value that was read or written; null if there is none. For a list, only the last element is kept: lists are
-   * append-only and elements are unique, so it identifies the whole list.
+   * The value that was read or written; null if there is none. For a list, this is just the last element. That element
+   * identifies the whole list, since lists are append-only and elements are unique.
    */
   readonly value: string | null;
   /** Describes a contradiction between the read and this transaction's own earlier steps. Absent if there is none. */
@@ -76,15 +76,15 @@ type Anomaly = {
 };
 
 /**
- * The whole history is checked again each time that it has grown by this share (0.5 means by half). The checks thus
- * become rarer as the history grows, and their total time stays linear.
+ * The whole history is checked again whenever it has grown by this fraction (0.5 means 50 %). With such geometric
+ * spacing, the total time of all checks stays linear.
  */
 const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
 /**
- * Maximum number of edges from one read in the dependency graph. A read needs an edge to the next write of its key. If
- * it is unknown which write comes next, the read gets an edge to several candidates.
+ * Caps the anti-dependency edges of one read. Normally a read needs a single edge, to the next write of its key. If the
+ * order of the writes is unknown, the read gets an edge to each of up to this many candidates.
  */
 const unorderedWritesMax = 8;
 
@@ -323,8 +323,8 @@ export class TransactionChecker implements WorkloadChecker {
     const models = consistencyModels.slice(0, consistencyModels.indexOf(this.#model) + 1);
     const graph = this.#createGraph();
     const found = this.#findWrongReads().filter(({ model }) => models.includes(model));
-    // A cycle that a weaker model forbids is also forbidden by the requested model. So if the requested model finds no
-    // cycle, the weaker models need not be tried.
+    // Checks the requested consistency model first, since it forbids every cycle that a weaker model forbids. The
+    // weaker models are tried only if that search finds a cycle.
     if (graph.findCycle(cycleRules[this.#model]) !== null) {
       for (const model of models) {
         const cycle = graph.findCycle(cycleRules[model]);
@@ -392,8 +392,8 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Adds a dependency from the writer of each list element to the writer of the next. The writers of `unread` elements
-   * go at the end of this chain.
+   * Adds the write-write edges for a list: from the writer of each element to the writer of the next element. `unread`
+   * holds the transactions whose appends no read has returned. Their appends come after all elements that were read.
    */
   #linkList(key: KeyHistory, unread: readonly Transaction[], link: LinkFunction): void {
     if (!this.hasLists) return;
@@ -401,9 +401,9 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // An unanswered transaction may have been aborted, and `read-uncommitted` forbids write cycles only among
-      // committed transactions. So edges of an unanswered transaction get their own kind, `openWrite`, and the check
-      // for `read-uncommitted` ignores them.
+      // An edge to or from an unanswered transaction gets the kind `openWrite`, since that transaction may have been
+      // aborted. The check for `read-uncommitted` ignores these edges: that model forbids write cycles only among
+      // committed transactions.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -455,8 +455,8 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Returns the anomalies that need no search for cycles, such as reading a value of an aborted transaction. One read
-   * or two transactions are enough to prove each of them.
+   * Returns the anomalies that can be found without a cycle search, such as a read of an aborted transaction's write,
+   * or a lost update.
    */
   #findWrongReads(): readonly Anomaly[] {
     const found = new Map<string, Anomaly>();
@@ -518,9 +518,9 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Reports two reads of one list that show different orders. If the reads disagree about the elements of committed
-   * transactions, this violates even `read-uncommitted`. If they differ only because of aborted or unanswered
-   * transactions, it violates `read-committed`.
+   * Reports two reads that show the same list in different orders. If committed appends are ordered differently, this
+   * violates even `read-uncommitted`. If the difference involves only aborted or unanswered appends, the weakest
+   * violated model is `read-committed`.
    */
   #judgeConflict(key: KeyHistory, reader: Transaction, elements: readonly string[], report: ReportAnomaly): void {
     const longest = key.order.map(({ element }) => element);

@@ -37,13 +37,13 @@ export type ReportedSnapshot = {
 };
 
 /**
- * The reference state for a slot: later reports are compared with it. A state that the checker computed itself takes
- * priority; otherwise the first reported state is used. For a computed state, `origin.node` is null. So is `text`,
- * which could be long.
+ * A snapshot of the app's state, kept for comparison with other snapshots of the same slot. It comes from a replica or
+ * from the checker's own replay of the log. For the checker's snapshots, `origin.node` is null, and `text` is null to
+ * save memory.
  */
 type ReportedState = Pick<ReportedSnapshot, 'digest' | 'text'>;
 
-/** Reported states are kept for this many of the latest slots, to compare them with the states of other replicas. */
+/** How many recent snapshots are kept, one per slot, for comparison with the snapshots of other replicas. */
 const reportedStatesMax = 16;
 
 export class AppliedSlots {
@@ -59,15 +59,15 @@ export class AppliedSlots {
   ) {}
 
   /**
-   * Records the start of a replica, which continues after the snapshot on its disk. The replica may apply some slots a
-   * second time. All slots in the snapshot count as applied, even if the replica was killed before it reported them.
+   * Records the start of a replica. The replica resumes from the snapshot on its disk, so it may apply later slots a
+   * second time. Slots in the snapshot count as applied, even if a kill kept the replica from reporting them.
    */
   recordBoot(node: NodeId, nextSlot: Slot, origin: EvidenceRecord): void {
     this.#byNode.set(node, { nextSlot, origin });
     this.#raiseHighestApplied(nextSlot - 1);
   }
 
-  /** Records an applied slot. Returns the history of the slot, or null if the checker has already dropped it. */
+  /** Records that a replica applied a slot. Returns the slot's history, or null if that history was already dropped. */
   recordAppliedSlot(
     node: NodeId,
     slot: Slot,

@@ -37,7 +37,7 @@ type ExecutedLog = Pick<
   | 'isRepeatedEnd'
 >;
 
-/** Maximum number of answered operations whose position in the log is unknown. */
+/** Limit on the operations that have an answer but no known position in the log. */
 const answersWithoutSlotMax = 100_000;
 
 const unknownPositionText = 'the recording does not show where in the log the operation took effect';
@@ -49,7 +49,7 @@ export class ClientChecker {
   readonly #sessions = new Map<number, Map<number, ClientOperation>>();
   /** Answered operations that have no known position in the log yet. */
   readonly #unplacedAnswers = new Set<ClientOperation>();
-  /** Reads whose answers cannot be checked yet: our replay of the log has not reached the state that they saw. */
+  /** Reads that cannot be checked until our replay of the log reaches the slot at which they were served. */
   readonly #readsAhead = new Set<ClientOperation>();
   /** The sessions of each client. A client begins a new session at each start. */
   readonly #sessionsOf = new Map<NodeId, number[]>();
@@ -61,7 +61,7 @@ export class ClientChecker {
   #total: string | null = null;
   readonly #unknownReasons = new Set<string>();
 
-  /** Calls `onUnreportedCall` with each operation whose call was not reported. */
+  /** `onUnreportedCall` receives each operation that is missing from its client's trace records. */
   constructor(
     private readonly violations: Violations,
     private readonly replay: ExecutedLog,
@@ -113,8 +113,9 @@ export class ClientChecker {
   }
 
   /**
-   * Judges this client's commands that were executed before `origin`, its latest reported step, but have no reported
-   * call. A client reports its steps in order, so those calls can no longer arrive.
+   * Checks this client's executed commands that still have no matching call in the trace. `origin` is the client's
+   * latest reported step. Only commands executed before that step are checked: a client reports in order, so their
+   * calls can no longer arrive.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -178,8 +179,8 @@ export class ClientChecker {
     before: string,
     origin: EvidenceRecord,
   ): void {
-    // A membership command names the joining node's disk id. Two leaders may have seen different disks on that node, so
-    // the command may be decided twice with different ids. That is still one operation.
+    // Disk ids are ignored in this comparison. The leader adds the joining node's disk id to a membership command, and
+    // two leaders may have seen different disks. So one request can be decided twice with different ids.
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
     const text = `slot ${slot} contains "${now}", but the client had already used that request number for "${then}"`;
@@ -212,7 +213,7 @@ export class ClientChecker {
     this.#judgeAnswer(asked, false);
   }
 
-  /** Ends the trace. Judges the decided commands whose call is still unreported. */
+  /** Called at the end of the trace. Checks the commands and answers that were still waiting for more records. */
   endTrace(): void {
     for (const executed of this.#commandsWithoutCall.takeAll(() => true)) this.#judgeCommandWithoutCall(executed);
     for (const asked of [...this.#unplacedAnswers]) this.#judgeAnswer(asked, true);
@@ -406,8 +407,8 @@ const withoutDiskIds = (operation: string): string =>
     : operation;
 
 /**
- * Whether the decided operation is the one that the client requested. The two may differ in one way only: in a
- * membership change, the leader adds the disk id of each joining node ("add 3" becomes "add 3:DISK").
+ * Whether the decided operation is the one that the client requested. One difference is allowed: in a membership
+ * change, the leader adds the disk id of each joining node ("add 3" becomes "add 3:DISK").
  */
 function matchesInvokedOperation(invoked: string, decided: string): boolean {
   if (invoked === decided) return true;
@@ -474,8 +475,8 @@ class CommandsWithoutCall {
   }
 }
 
-// Checks a read whose replica was killed before it reported which state the read saw. The answer must match some state
-// that the decided log had after the client's call.
+// Checks reads whose replica was killed before reporting the slot at which it served the read. The answer must match
+// some state that the app had after the client's call.
 
 const noOperations: readonly ClientOperation[] = [];
 
@@ -495,9 +496,9 @@ export class ReadsOfKilledReplicas {
   }
 
   /**
-   * Checks that the answer of a read matches some state that the read could have seen. If none matches, the checker may
-   * just not know the right state yet. So the check waits until the log contains an operation that began after the
-   * answer. By then all possible states are known, and a mismatch is a violation.
+   * Checks that a read's answer matches some state that the read could have seen. A mismatch may only mean that the
+   * checker has not computed that state yet. So the check waits until the log contains an operation that began after
+   * the read was answered. By then all possible states are known, and a mismatch is a violation.
    */
   judgeRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): 'settled' | 'waits' | 'unknown' {
     const { operation, origin, client } = asked;

@@ -1,8 +1,7 @@
 /**
- * Checks linearizability for each key separately. This check ignores the replicated log, and uses only the clients'
- * calls and answers. It works for apps in which each operation uses one key. Calls and answers are ordered by a
- * monotonic clock, so a violation found here is certain. If the search for a key takes too long, the key is skipped.
- * The checks that use the log still cover that key.
+ * Checks linearizability key by key, for apps in which each operation uses one key. The check uses only the clients'
+ * calls and answers, not the replicated log. These events are ordered by a monotonic clock, so there are no false
+ * alarms. If the search for a valid order takes too long, the key is skipped here and left to the log-based checks.
  */
 import type { AppName } from '../../paxos/app.js';
 import { startApp } from '../../paxos/log/state-machine.js';
@@ -15,12 +14,12 @@ import { getOrAdd, update } from '../../paxos/update.js';
 type TimedEvent = { readonly event: HistoryEvent; readonly origin: EvidenceRecord };
 
 type KeyHistory = {
-  /** Name of the clock that all events of the key have in common. Times of two clocks cannot be ordered. */
+  /** The clock that timed this key's events. All must use the same clock, or their times could not be compared. */
   readonly clockName: string;
   readonly search: LinearizabilitySearch;
   /**
-   * Events that the search has not processed yet, sorted by time. They wait, since earlier events may still be
-   * reported.
+   * Events waiting for the linearizability search, sorted by time. They are buffered because the record of an earlier
+   * event may still arrive.
    */
   pendingEvents: TimedEvent[];
   searchedUntilMs: number;
@@ -28,25 +27,28 @@ type KeyHistory = {
 };
 
 /**
- * A client's record may arrive up to this much later than the records of other clients. If a record is delayed for
- * longer, the key of its operation is no longer checked.
+ * How long events are buffered so that late records can still be put in time order. If a record arrives even later, the
+ * linearizability search gives up on that record's key.
  */
 const reportDelayMaxMs = 1_000;
 
 /**
- * The budget of the search: it gives up after trying this many operations. The count restarts whenever all calls are
- * answered.
+ * The linearizability search gives up after trying this many operations. The count is reset whenever all calls have
+ * been answered.
  */
 const triedOperationsMax = 20_000;
 
-/** Maximum length of a state. Keys with longer values are not checked. */
+/** The linearizability search gives up on a key whose serialised state grows longer than this. */
 const stateLengthMax = 4_000;
 
 export class KeyHistories {
   #model: SequentialModel | null;
   readonly #keys = new Map<string, KeyHistory>();
   readonly #pendingCalls = new Map<string, { readonly id: number; readonly key: string; readonly operation: string }>();
-  /** For each client, the time of its latest answer, and the ids of all its operations answered at that time. */
+  /**
+   * For each client, the time of the latest answer that it received, and the ids of all operations answered at that
+   * time.
+   */
   readonly #lastAnswers = new Map<NodeId, { readonly atMs: number; readonly ids: number[] }>();
   #ids = 0;
   #nowMs = 0;
@@ -81,7 +83,10 @@ export class KeyHistories {
     this.#add(client, asked.key, { event: { type: 'answer', id: asked.id, result }, origin });
   }
 
-  /** Stops checking the key of this operation. The operation's call was not reported, so its start time is unknown. */
+  /**
+   * Stops checking the key that this operation uses. Needed when the record of the call is lost, since the operation's
+   * start time is then unknown.
+   */
   stopJudgingKey(operation: string): void {
     const key = this.#model === null ? null : keyOf(operation);
     if (key === null || this.#model === null) return;
@@ -204,15 +209,17 @@ function createAppModel(app: AppName): SequentialModel {
   };
 }
 
-// Checks linearizability without looking at the replicated log. The question is whether a single object, executing one
-// operation at a time, could have given these answers. The algorithm is Wing & Gong (1993), with Lowe's just-in-time
-// linearization (2017).
+// Checks linearizability without looking at the replicated log: could a single object, executing one operation at a
+// time, have given these answers? The algorithm is Wing & Gong (1993), with Lowe's just-in-time linearization (2017).
 //
-// An unanswered operation may take effect at any time, or never. So the search keeps all possible states of the object.
-// Each state notes which unanswered operations it includes. Whenever all operations are answered, the search drops the
-// earlier events and continues from these states.
+// An unanswered operation may take effect at any time, or never. So the search tracks every state that the object could
+// be in, along with the unanswered operations that have taken effect in that state. Whenever all operations are
+// answered, the search keeps only these states and forgets the earlier events.
 
-/** An object that executes one operation at a time. A state is a text, and equal states have equal texts. */
+/**
+ * An object that executes one operation at a time. States are serialised as strings, and equal states must give equal
+ * strings.
+ */
 export type SequentialModel = {
   readonly initialState: string;
   apply(state: string, operation: string): { readonly state: string; readonly result: string };
@@ -220,13 +227,16 @@ export type SequentialModel = {
 
 export type HistoryEvent =
   /**
-   * A call. A client may receive an answer and make its next call at the same timestamp, so times alone do not show
-   * their order. `after` therefore lists the client's operations that were answered just before this call.
+   * A client's call. `after` lists the client's operations that were answered before this call but at the same
+   * timestamp. The timestamps alone would not show that order.
    */
   | { readonly type: 'call'; readonly id: number; readonly operation: string; readonly after?: readonly number[] }
   | { readonly type: 'answer'; readonly id: number; readonly result: string };
 
-/** One possible course of events: a state, and the results of operations that took effect and have no answer yet. */
+/**
+ * One possible linearization so far: the resulting state, and the results of the unanswered operations that it
+ * includes.
+ */
 type SearchState = { readonly state: string; readonly pendingResults: ReadonlyMap<number, string> };
 
 /** The result of the search. 'unknown' means that the search has spent its budget. */
@@ -290,13 +300,13 @@ export class LinearizabilitySearch {
     if (left.size === 0) this.finding = 'violated';
   }
 
-  /** Returns the search states after one more open operation has taken effect. */
+  /** Returns the successors of a search state: one for each unanswered operation that could take effect next. */
   #extended({ state, pendingResults }: SearchState): SearchState[] {
     const extended: SearchState[] = [];
     for (const [id, { operation, after }] of this.#open) {
       if (pendingResults.has(id)) continue;
-      // The list `after` contains operations that must take effect first. Operations that are no longer open have
-      // already taken effect.
+      // Skip this operation until all operations in `after` have taken effect. An operation has taken effect if it has
+      // left `#open` or has a pending result.
       if (after?.some((each) => this.#open.has(each) && !pendingResults.has(each)) === true) continue;
       this.#spent++;
       const next = this.model.apply(state, operation);

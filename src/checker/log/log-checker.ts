@@ -25,8 +25,8 @@ class ReplicaLogChecker {
   readonly #clients: ClientChecker;
   readonly #histories: KeyHistories;
   /**
-   * Ids of all replicas. Every other node counts as a client, since the preset does not list clients that were started
-   * by hand.
+   * Ids of all replicas. Any other node is treated as a client. We cannot list the clients instead, since users may
+   * start clients that the preset does not name.
    */
   readonly #replicaNodes: ReadonlySet<NodeId>;
   readonly #app: AppName;
@@ -107,8 +107,8 @@ class ReplicaLogChecker {
       this.#clients.inferCalls(input.from, input.message.session, input.message.commands, record);
     }
     if (input.type === 'boot') {
-      // This replica was running before this dashboard attached. Commands from that time may have changed any key, so
-      // the histories of the clients prove nothing.
+      // This replica has data from before the dashboard attached. Commands that we never saw may have changed any key,
+      // so the per-key linearizability check could raise false alarms.
       if (this.runChecker.isByHand && !this.#booted.has(node) && input.recovered.length > 0) {
         this.#histories.stopJudging();
         const state = latestSnapshotState(input.recovered, this.#app);

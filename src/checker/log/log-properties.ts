@@ -1,7 +1,7 @@
 /**
- * Checks the properties of a replicated log. The inputs are node starts, promises, votes, proposals and applied slots.
- * step-reader.ts extracts these inputs from the trace. It reads steps at trace level `steps`, and protocol events at
- * trace level `decisions`. The checks are the same for both levels.
+ * Checks the properties of a replicated log, given the nodes' starts, promises, votes, proposals and applied slots.
+ * step-reader.ts extracts these facts from the trace: from whole steps at trace level `steps`, and from protocol events
+ * at trace level `decisions`. The checks are the same for both levels.
  */
 import type { Ballot, NodeId, Slot } from '../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
@@ -23,7 +23,7 @@ import { ChosenValues, type Candidate, recordValueText, type SlotHistory, SlotLe
 import { PhaseOne } from './phase-one.js';
 import { AppliedSlots, type ReportedSnapshot } from './applied-slots.js';
 
-/** Some checks cannot finish until more reports arrive. They are retried once per this many reports. */
+/** Some checks must wait for more trace records. These checks are retried once per this many records. */
 const reportsPerReview = 16;
 
 type LogPropertiesOptions = {
@@ -31,8 +31,8 @@ type LogPropertiesOptions = {
   readonly clocks: Clocks;
   readonly logSettings: LogSettings;
   /**
-   * Whether the log belongs to an atomic broadcast. The members of a broadcast do not follow from commands in the log,
-   * and its learners are not acceptors.
+   * Whether this is an atomic broadcast rather than a replicated state machine. A broadcast has no membership commands
+   * in its log, and its learners are separate from its acceptors.
    */
   readonly isBroadcast: boolean;
   /** Called when the value of a slot is chosen, and again if the votes of the slot are counted again. */
@@ -164,7 +164,10 @@ export class LogProperties {
     if (history.firstAppliedBy !== null) this.#judgeSeat(history, candidate, acceptor, origin);
   }
 
-  /** Records an applied slot. `isCausal` is true if the causes of the record were processed before it. */
+  /**
+   * Records that a replica applied a slot. `isCausal` means that the checker has already processed the records that led
+   * to this step, such as the votes.
+   */
   recordAppliedSlot(
     node: NodeId,
     slot: Slot,
@@ -288,9 +291,8 @@ export class LogProperties {
   }
 
   /**
-   * Checks that every voter in a slot is a member of the slot's configuration. That configuration is not certain until
-   * the slot is applied. So this function runs at that point, on the votes so far. Later votes are checked as they
-   * arrive.
+   * Checks that every voter so far is a member of the slot's configuration. Runs when the slot is first applied, since
+   * only then is its configuration certain. Later votes are checked as they arrive.
    */
   #judgeSeats(history: SlotHistory): void {
     for (const candidate of history.candidates) {
@@ -301,8 +303,8 @@ export class LogProperties {
   #judgeSeat(history: SlotHistory, { ballot, digest }: Candidate, acceptor: Acceptor, origin: EvidenceRecord): void {
     if (this.isBroadcast) return;
     const configuration = this.configurations.configurationAt(history.slot);
-    // Only node ids are compared, not disks. A member that votes with a new disk causes no violation here, since no
-    // node counts its vote.
+    // Compares only node ids. A vote from a member with a replaced disk never counts towards a quorum, and
+    // `recordAccepted` checks the disk.
     if (configuration === null || configuration.members.some(({ node }) => node === acceptor.node)) return;
     const label = this.violations.label(acceptor.node);
     const value = batchOrDigestText(digest, valueTextOf(history, digest));

@@ -1,7 +1,7 @@
 /**
- * Contains the checks that must wait for the records of other nodes. The protocol events of different nodes arrive in
- * no particular order. For example, a leader may report that it counted a promise before the acceptor's own report of
- * that promise arrives. The check then waits until the acceptor has sent a record with a later timestamp, or has ended.
+ * Some checks have to wait for trace records from other nodes, since the records of different nodes arrive in any
+ * order. For example, a leader's "I counted this promise" may arrive before the acceptor's "I made this promise". The
+ * check then waits until the acceptor has sent a record with a later timestamp, or has exited.
  *
  * `ReportTimes` tracks the time up to which each node has reported everything.
  */
@@ -21,7 +21,7 @@ const eventReportDelayMaxMs = 1_000;
 export class ReportTimes {
   /** The latest report of each node. If a node has exited, `#lastSupervisorReport` is used instead. */
   readonly #lastReports = new Map<NodeId, EvidenceRecord>();
-  /** Incarnations that ended and have no successor yet. */
+  /** Nodes that have exited and not yet restarted, each with the incarnation that exited. */
   readonly #gone = new Map<NodeId, number>();
   #lastSupervisorReport: EvidenceRecord | null = null;
 
@@ -40,24 +40,24 @@ export class ReportTimes {
   }
 
   /**
-   * Whether the node's process has ended and has not been restarted. That process may not have reported its last steps.
-   * The checker learns of those steps only when the next process reads the disk.
+   * Whether the node has exited and not yet restarted. Its last steps may then be missing from the trace until a
+   * restart reveals what is on its disk.
    */
   hasExited(node: NodeId): boolean {
     return this.#gone.has(node);
   }
 
   /**
-   * Records a report of the supervisor. A node whose process has ended counts as having reported everything up to the
-   * time of this report.
+   * Notes the latest record of the supervisor, which watches the node processes. An exited node sends no more records,
+   * so we treat its trace as complete up to the time of this record.
    */
   recordSupervisorReport(origin: EvidenceRecord): void {
     this.#lastSupervisorReport = origin;
   }
 
   /**
-   * Whether the node has reported well after the given record, so that no older step can still arrive. False if the
-   * report and the record were timed by clocks that cannot be compared.
+   * Whether all of the node's records up to the time of `before` have arrived. We assume so once the node has sent a
+   * record more than `eventReportDelayMaxMs` newer. False if the two clocks cannot be compared.
    */
   hasReportedSince(node: NodeId, before: EvidenceRecord): boolean {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;
@@ -65,8 +65,8 @@ export class ReportTimes {
   }
 }
 
-// Checks that each promise which a leader claims to have counted was really given: the acceptor must have reported that
-// promise, too. Used at trace level `decisions`.
+// Cross-checks leaders against acceptors: if a leader reports that it counted a promise, the acceptor must have
+// reported making that promise. Used at trace level `decisions`.
 
 type CountedPromise = {
   readonly leader: NodeId;
@@ -106,9 +106,9 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * For each promise that a leader counted, checks again whether the acceptor has reported making it. A missing report
-   * may just be late. It counts as a violation only if the acceptor has reported all its steps up to the time of the
-   * count, or if the trace has ended (`isOver`).
+   * Retries the promises that a leader counted but the acceptor has not reported yet. The acceptor's report may just be
+   * late. A missing report becomes a violation once the acceptor's trace has passed the time of the count, or the whole
+   * trace has ended (`isOver`).
    */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
@@ -144,9 +144,9 @@ export class PromiseCrossCheck {
   }
 }
 
-// Learned-means-chosen: a replica may apply a value only if a quorum has accepted it. If records of the votes are still
-// missing, the check waits. At trace level `decisions`, it waits until each possible voter has reported a later event.
-// If an acceptor was killed before it could report, the record of its vote might be lost, and the result is unknown.
+// Learned-means-chosen: a replica may apply a value only if a quorum has accepted that value. The records of the votes
+// may arrive late, so at trace level `decisions` the check waits until each possible voter has reported a later event.
+// If a killed acceptor may have cast a missing vote without reporting it, the verdict is unknown.
 
 type PendingQuorum = {
   readonly history: SlotHistory;
@@ -156,8 +156,9 @@ type PendingQuorum = {
 };
 
 /**
- * Maximum number of checks that may wait for votes. Further slots are not checked. A bug that applies many slots
- * without a quorum is still found: the first of these slots is reported long before the limit is reached.
+ * Limit on the applied slots that wait for their votes to be reported. Slots beyond the limit skip the quorum check. A
+ * bug that applies many slots without a quorum is still found, since the first such slot is reported long before the
+ * limit is reached.
  */
 const pendingQuorumsMax = 10_000;
 
@@ -191,7 +192,10 @@ export class PendingQuorums {
     return this.#unproven.values();
   }
 
-  /** Adds a check. `isCausal` means that all causes of the record have already been processed or are lost. */
+  /**
+   * Adds a check that a quorum accepted the applied value. With `isCausal`, the check runs at once, since the records
+   * of the votes have already been processed or are lost.
+   */
   addPendingQuorum(
     history: SlotHistory,
     digest: number,
@@ -212,8 +216,8 @@ export class PendingQuorums {
   }
 
   /**
-   * Retries the waiting quorum checks. A check waits for the members whose votes are missing, until they have reported
-   * all their steps up to the time when the slot was applied. With `isOver`, the trace has ended, and no check waits.
+   * Retries the waiting quorum checks. Each check waits until every member with a missing vote has reported past the
+   * time when the slot was applied. `isOver` means that the trace has ended, so the checks stop waiting.
    */
   reviewPendingQuorums(isOver: boolean): void {
     for (const claim of this.#pending.values()) this.#judgeQuorum(claim, isOver);

@@ -20,7 +20,7 @@ export type DiskContent = {
   readonly accepted: Map<number, Proposal>;
   /** Decided values by slot. */
   readonly decided: Map<number, string>;
-  /** The slot below which all accepted values are decided. */
+  /** All slots below this one are decided, according to the `log-known` records. */
   decidedBelow: number;
   /** Slots below this one are covered by a snapshot. */
   snapshotBelow: number;
@@ -47,7 +47,7 @@ export function diskContentOf(written: readonly PersistRecord[]): DiskContent {
   return held;
 }
 
-/** Adds one record to the state that the disk must contain. */
+/** Notes a persisted promise or configuration in `binding`, the state that must survive a restart. */
 export function updateDurableState(binding: DurableState, record: PersistRecord): void {
   if (record.type === 'log-promised') binding.promised = higherBallot(binding.promised, record.ballot);
   if (record.type === 'log-members') binding.configurations = record.configurations;
@@ -101,8 +101,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // The disk of a hand-started node is not checked. Its boot record may be only a state dump for a newly attached
-  // dashboard, and a dump may omit persisted records.
+  // Skip the check for lost promise and configuration records if a user started the node by hand. Such a node may send
+  // a dump of its state as the boot record when a dashboard attaches, and the dump may omit records that are on disk.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -125,8 +125,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
 }
 
 /**
- * Checks that the disk contains everything that the acceptor reported as written. If the disk has a snapshot, the
- * configurations need no record of their own, since the snapshot contains them.
+ * Checks that the promise and configuration records that the acceptor wrote are still on its disk. A snapshot includes
+ * the configurations, so it can replace their record.
  */
 function judgeDurableState(
   { violations }: LogProperties,
@@ -137,8 +137,8 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // Losing a persisted promise record is a violation, even if a vote on the disk has an equal or higher ballot and so
-  // implies the promise.
+  // The promise record itself must survive. Losing it is a violation even if a vote on the disk implies the same or a
+  // higher promise.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost the record of promise ${violations.ballotText(before)}`;
@@ -156,8 +156,8 @@ function judgeDurableState(
 }
 
 /**
- * Checks a checkpoint, which replaces all earlier records on the disk. It must contain the acceptor's promise, and
- * every vote that its snapshot does not cover.
+ * Checks a checkpoint, which replaces all earlier records on the disk. The checkpoint must keep the acceptor's promise,
+ * and the votes in all slots after the snapshot.
  */
 export function judgeCheckpoint(
   logProperties: LogProperties,

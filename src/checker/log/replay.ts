@@ -1,7 +1,7 @@
 /**
- * Executes the decided log independently of the replicas, so that the checker can compare the results with the answers
- * to clients. The replay has client sessions of its own, since a command that was decided twice must be executed only
- * once. To check a read from an earlier state, the replay can execute the latest slots again.
+ * The checker's own execution of the decided log. Its results are compared with the answers that clients received. Like
+ * a replica, the replay keeps client sessions, so that a command decided twice is executed only once. To check a read
+ * against an earlier state, the replay can re-execute recent slots.
  */
 import type { NodeId, Slot } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/app.js';
@@ -27,7 +27,7 @@ export type ReplayedCommand = {
    * not be applied yet.
    */
   readonly isReported: boolean;
-  /** The replica that first applied the slot. `origin` is its record. */
+  /** The replica that first applied the slot. `origin` is the trace record of that step. */
   readonly node: NodeId;
   readonly origin: EvidenceRecord;
 };
@@ -43,7 +43,7 @@ export type ReplayListener = {
   onExecuted(executed: ReplayedCommand): void;
   /** Called after the last command of a slot. Reads see only the state between two slots. */
   onSlotExecuted(): void;
-  /** Called if the text of the slot is not a batch of commands. No replica executes anything then. */
+  /** Called if the slot's value cannot be parsed as a batch of commands. Replicas execute nothing for such a slot. */
   onMalformedSlot(slot: number, origin: EvidenceRecord): void;
   /** Called if the sequence number was used for another operation before. */
   onReusedNumber(slot: number, command: Command, before: string, origin: EvidenceRecord): void;
@@ -60,7 +60,7 @@ type ReplayedSession = {
   readonly operations: Map<number, string>;
 };
 
-/** Number of operations that are remembered in each session, in case they are sent again. */
+/** How many recent operations each session remembers, to detect a sequence number reused for a different operation. */
 const operationsPerSessionMax = 1_024;
 
 /** Minimum number of slots that the replay can go back. */
@@ -79,15 +79,15 @@ export class LogReplay {
   #isOver = false;
   /** Configurations that the executed commands created. */
   readonly createdConfigurations: MemberConfiguration[] = [];
-  /** The sum of a bank's balances before the first command. */
+  /** For the bank app: the sum of all balances before the first command. */
   initialBankTotal: string;
   /** Slots below this one are executed. */
   nextSlot = 0;
   /** The history hash of all executed slots. */
   #history = emptyHistoryHash;
   /**
-   * Up to two saved states of the app, the older one first. Each is stored with the operations of all later slots, so
-   * that the replay can recompute the state before any of these slots.
+   * Up to two snapshots of the app, the older one first. Each comes with the operations of all later slots, so that the
+   * state before any of these slots can be recomputed.
    */
   #pastStates: { readonly slot: number; readonly savedState: string; readonly operations: (readonly string[])[] }[];
 
@@ -148,8 +148,9 @@ export class LogReplay {
   }
 
   /**
-   * Whether the operation ended a session for the second time, and got the expected answer. Such a request gets its
-   * answer without taking a slot. It occurs because version 0.1.0 let a user end a session twice.
+   * Whether this is an "end-session" request for a session that had already ended, with the expected answer. Such a
+   * request is answered without entering the log. It occurs in recordings of version 0.1.0, which let a user end a
+   * session twice.
    */
   isRepeatedEnd(session: number, operation: string, result: string): boolean {
     return operation === endSessionOperation && result === sessionEndedResult && this.#ended.has(session);
@@ -176,7 +177,7 @@ export class LogReplay {
   }
 
   /**
-   * Whether the read gives this result at any point from just before slot `from` until now. Returns null if the stored
+   * Whether the read returns `result` in any state from just before slot `from` up to now. Returns null if the stored
    * states do not reach back that far.
    */
   couldReadReturn(from: number, operation: string, result: string): boolean | null {
@@ -200,8 +201,8 @@ export class LogReplay {
     const history = this.slots.findHistory(this.nextSlot);
     if (history === null) return null;
     const { slot, firstAppliedBy, chosen } = history;
-    // The checker normally executes a slot once a replica reports that it applied the slot. That report is lost if the
-    // replica is killed first. So a chosen slot is also executed once a later slot was applied, or when the trace ends.
+    // Normally we execute a slot once a replica reports having applied it. But a replica may be killed before it
+    // reports. So we also execute a chosen slot once a later slot has been applied, or when the trace ends.
     const mayPass = this.#isOver || slot < this.highestAppliedSlot();
     const isPassed = firstAppliedBy === null && chosen !== null && mayPass;
     const decided = isPassed ? { ...chosen, node: nodeOfMemberId(chosen.ballot.node) } : firstAppliedBy;

@@ -1,6 +1,7 @@
 /**
- * The common part of the checkers for logs and broadcasts. It puts the records into causal order, knows which nodes
- * exist, measures fault-free time, and keeps track of missing records. Each protocol adds its own checks.
+ * The shared base of the log checker and the atomic broadcast checker. It sorts the trace records into causal order,
+ * and tracks nodes and missing records. For the progress check, it measures how long the cluster has been free of
+ * faults. Each protocol adds its own checks.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
@@ -25,8 +26,8 @@ import { breaksPaxos } from '../../views/faults/node-fault-kinds.js';
 
 type ProtocolChecker = {
   /**
-   * Called with each record in causal order. `senderLost` is true if the sender of the message was killed before it
-   * reported the message.
+   * Called with each record in causal order. `senderLost` is true if the record shows a received message whose sender
+   * was killed before reporting the send.
    */
   observeRecord(record: NodeRecord, senderLost: boolean): void;
   /** Called with each process record, before `SlotRunChecker` handles it. */
@@ -53,7 +54,10 @@ type SlotRunCheckerOptions = {
   readonly isClient: (node: NodeId) => boolean;
   readonly chosen?: (history: SlotHistory) => void;
   readonly protocolChecker: ProtocolChecker;
-  /** Whether the checks still work if this dashboard attached in the middle of the run and missed earlier events. */
+  /**
+   * Whether the checks stay meaningful for a dashboard that attached mid-run and missed the earlier events. If so, the
+   * user sees "no violation seen" instead of "unknown".
+   */
   readonly ignoresEventsBeforeTrace: boolean;
 };
 
@@ -182,7 +186,7 @@ export class SlotRunChecker {
     if (event.type === 'reporting') this.#found(subject, subjectIncarnation);
     if (event.type !== 'exited' && event.type !== 'not-reporting') return;
     this.logProperties.reportTimes.recordProcessExit(subject, subjectIncarnation);
-    // After a clean exit, none of the node's reports are lost.
+    // A node that exits cleanly has reported all its steps.
     if (event.type === 'exited' ? event.code === 0 : event.how === 'left') return;
     this.logProperties.acceptors.recordKill(subject, subjectIncarnation);
     if ((this.#latestJudged.get(subject) ?? 0) >= subjectIncarnation) this.#protocolChecker.observeKill(subject);
@@ -194,18 +198,23 @@ export class SlotRunChecker {
   }
 
   /**
-   * For a hand-started node: whether this is the first incarnation that the dashboard has seen. We learn which one was
-   * first from the `reporting` record, which may arrive late. Until then, every incarnation counts as the first.
+   * Whether the node was started by hand, and this is its first incarnation that the dashboard has seen. The node's
+   * `reporting` record names that incarnation, but may arrive late. Until it arrives, every incarnation counts as the
+   * first.
    */
   #isFirstLife(node: NodeId, incarnation: number): boolean {
     return this.isByHand && (this.#firstIncarnations.get(node) ?? incarnation) === incarnation;
   }
 
-  /** Handles a `reporting` record: the dashboard has found a hand-started node, whose earlier starts it missed. */
+  /**
+   * Called when a hand-started node begins reporting to the dashboard. If the node has restarted before, its earlier
+   * incarnations were not recorded, so the verdict becomes unknown.
+   */
   #found(node: NodeId, incarnation: number): void {
     if (this.#firstIncarnations.has(node)) return;
     this.#firstIncarnations.set(node, incarnation);
-    if (incarnation === 1) return; // There is no earlier incarnation. `onGap` reports missing steps of this one.
+    // No earlier incarnation exists. `onGap` reports any missing steps of this incarnation.
+    if (incarnation === 1) return;
     const label = this.violations.label(node);
     const text =
       `the dashboard connected late, when ${label} had already been started ${incarnation} times. ` +
@@ -222,13 +231,13 @@ type ServingNodes = {
   /** Describes the nodes that serve the clients, such as "3 replicas". */
   readonly nodesText: string;
   isClient(node: NodeId): boolean;
-  /** Whether enough members for both quorums are running with their disks. */
+  /** Whether enough members still have their registered disks to form a phase-1 and a phase-2 quorum. */
   hasQuorums(): boolean;
 };
 
 class ProgressChecker {
   readonly #waiting = new Map<string, WaitingOperation>();
-  /** Fault-free time in which clients waited and none got an answer. */
+  /** How long clients have been waiting without any answer while the cluster was free of faults. */
   #faultFreeMs = 0;
   #isCharged = false;
 
@@ -248,7 +257,7 @@ class ProgressChecker {
     else this.#faultFreeMs = 0;
   }
 
-  /** Forgets the requests of a client that has ended, since it waits for nothing. */
+  /** When a client exits, forgets its unanswered requests, so that they do not count as a stall. */
   #process({ subject, event }: ProcessRecord): void {
     if (event.type !== 'exited' && event.type !== 'not-reporting') return;
     if (!this.servingNodes.isClient(subject)) return;
@@ -286,15 +295,15 @@ class ProgressChecker {
   }
 }
 
-// Tracks whether the cluster is free of faults: all nodes are up and not paused, and the network works. Also measures
-// the time between records. A long pause between two records is capped, since the computer may have been asleep.
+// Tracks whether the cluster is free of faults: every node is running and unpaused, and the network works. Also
+// measures the time between records. Long gaps are capped, since the computer may have been asleep.
 
 /**
- * The longest time that a client may wait for an answer; a slower pace setting stretches it. An election with all
- * resends takes only a small part of this time.
+ * How long clients may wait for an answer in a fault-free cluster before progress counts as violated. The limit grows
+ * when the user slows the run down. An election, including all resends, takes only a small part of this time.
  */
 const operationWaitMaxMs = 30_000;
-/** Each record adds at most this much to the measured time, however long ago the previous record was. */
+/** A longer gap between two records counts as only this long, since the computer may have been asleep. */
 const recordGapMaxMs = 500;
 
 export class FaultFreeTime {
@@ -306,7 +315,7 @@ export class FaultFreeTime {
 
   constructor(
     preset: Pick<Preset, 'rules' | 'groups' | 'pace'>,
-    /** Tells clients from other nodes, since a client's exit does not count as a fault. */
+    /** Identifies clients, since a client's exit does not count as a fault. */
     private readonly isClient: (node: NodeId) => boolean,
   ) {
     this.#isNetworkWhole = hasNoNetworkFaults({ seed: 0, rules: preset.rules, groups: preset.groups });

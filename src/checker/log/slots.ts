@@ -1,7 +1,7 @@
 /**
- * Stores what the records show about each slot. For the latest slots, everything is kept. For older slots, only the
- * digest of the value and the history hash remain, which are enough to check a replica that applies these slots late.
- * The oldest slots are forgotten, so that memory is bounded.
+ * Stores what the trace shows about each slot. Recent slots keep everything. Older slots keep only the value's digest
+ * and the history hash (a hash of the log up to that slot). That is enough to check a lagging replica. The oldest slots
+ * are forgotten, to bound memory.
  */
 import { type Ballot, type NodeId, type Slot, compareBallots } from '../../paxos/ballot.js';
 import { emptyHistoryHash } from '../../paxos/digest.js';
@@ -24,13 +24,19 @@ export type Candidate = {
   readonly digest: number;
   readonly origin: EvidenceRecord;
   readonly voters: Acceptor[];
-  /** The vote that completed the quorum. Without a quorum, the latest vote, or null if there is none. */
+  /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
   lastVote: EvidenceRecord | null;
-  /** The length of `voters` when `lastVote` was counted. The evidence leaves out later voters. */
+  /** How many acceptors had voted up to and including `lastVote`. A violation message names only these voters. */
   votesAtLastVote: number;
-  /** Whether we have checked that the leader's phase 1 allows this value. Also true if we cannot check it. */
+  /**
+   * Whether the check of this value against the leader's phase-1 promises is done. Also true if the check is
+   * impossible.
+   */
   isProposalJudged: boolean;
-  /** Set once this value was reported as a second chosen value, so that a recount does not report it again. */
+  /**
+   * Set once this value's conflict with the slot's chosen value has been reported, so that a recount does not repeat
+   * the violation.
+   */
   isConflictReported?: true;
 };
 
@@ -52,21 +58,18 @@ export type SlotHistory = {
   otherValueTexts: Map<number, string> | null;
 };
 
-/** The remaining data of a slot whose history was dropped. */
+/** What we keep of an old slot after its proposals and votes are dropped. */
 type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 
 /** Full histories are kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * A slot may be applied before the records of its votes arrive. Its full history is then kept for this many extra
- * slots. Even the fastest log needs a few seconds to grow that much.
+ * If a slot is applied but has no known quorum yet, the records of its votes may just be late. So we keep its full
+ * history until the log has grown by this many more slots. Even the fastest log needs a few seconds to grow this much.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
-/**
- * Maximum number of chunks with the digests and history hashes of older slots. They cover about a million slots and
- * take about 9 MB.
- */
+/** Digests and history hashes of older slots are stored in at most this many chunks: about a million slots, or 9 MB. */
 const retiredChunksMax = 1_024;
 
 type RetiredSlots = {
@@ -180,14 +183,17 @@ export function valueTextOf(history: SlotHistory, digest: number): string | null
   return history.otherValueTexts?.get(digest) ?? null;
 }
 
-// Finds the chosen value of each slot: a value that a phase-2 quorum of the slot's configuration accepted in one
-// ballot. Agreement (R1): no slot has two chosen values. C1: no ballot has two values in one slot. C2: once a value is
-// chosen, no higher ballot has another value in this slot.
+// Finds the chosen value of each slot: the value that a phase-2 quorum of the slot's configuration accepted in one
+// ballot. Checks three invariants in "Paxos Made Moderately Complex":
+//
+// - R1 (agreement): a slot has at most one chosen value.
+// - C1: a ballot has at most one value per slot.
+// - C2: once a value is chosen, all higher ballots have the same value in that slot.
 
 export class ChosenValues {
   /**
-   * For every slot below this number, we know which configuration applies. The number is `window` slots ahead of the
-   * applied log, since a membership change takes `window` slots to come into effect.
+   * The configuration is known for every slot below this one. This limit is `window` slots ahead of the applied log,
+   * since a membership change takes effect `window` slots later.
    */
   #configurationsKnownBelow = 0;
 
@@ -205,8 +211,8 @@ export class ChosenValues {
   }
 
   /**
-   * Returns the ballot's proposal with its voters (a `Candidate`), and creates it if necessary. Returns null if the
-   * ballot already has another value, since votes for two different values must not be added up.
+   * Returns the ballot's proposal and voters in this slot, creating the entry if necessary. If the ballot already has a
+   * different value, reports a violation and returns null, so that votes for the two values are not added up.
    */
   getOrAddCandidate(history: SlotHistory, ballot: Ballot, digest: number, origin: EvidenceRecord): Candidate | null {
     const known = candidateAt(history, ballot);
@@ -264,7 +270,7 @@ export class ChosenValues {
     return true;
   }
 
-  /** Recounts the votes for each proposal, since some may have arrived before the slot's configuration was known. */
+  /** Recounts the votes for each proposal, since votes may have arrived before the slot's configuration was known. */
   recheckCandidates(history: SlotHistory): void {
     for (const candidate of history.candidates)
       if (history.chosen !== candidate) this.markChosenIfQuorum(history, candidate);

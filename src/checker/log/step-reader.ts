@@ -1,6 +1,7 @@
 /**
- * Reads the steps of a replicated log's nodes in causal order: everything that a node received, wrote and sent. At
- * trace level `decisions`, nodes report protocol events instead of steps. The second part of the file reads those.
+ * Passes the steps of a replicated log's nodes to the checks, in causal order. A step shows everything that a node
+ * received, wrote and sent. At trace level `decisions`, nodes report only protocol events; the second part of the file
+ * reads these events.
  */
 import { type Ballot, type Proposal, type Slot, compareBallots, formatBallot, slotPlus } from '../../paxos/ballot.js';
 import type { Effect, PersistRecord } from '../../paxos/effect.js';
@@ -37,8 +38,7 @@ export function readStep(logProperties: LogProperties, record: StepRecord, sende
     }
     if (message.type === 'decisions') recordDecisionTexts(logProperties, message.first, message.proposals);
   }
-  // Persisted records are read before all other effects, since they are on disk before any message of this step is
-  // sent.
+  // Handle the step's disk writes first, since they complete before any of its messages is sent.
   for (const effect of effects)
     if (effect.type === 'persist') readPersistedRecord(logProperties, record, effect.record);
   for (const effect of effects) readEffect(logProperties, record, effect);
@@ -174,8 +174,8 @@ function judgePromiseSent(
 }
 
 /**
- * Checks the votes that a promise lists. A promise may be split into several messages. Each must list only votes that
- * this acceptor cast, and together they must list all its votes from the promise's first slot on.
+ * Checks the votes listed in a promise, which may be split into several messages. Every listed vote must be one that
+ * the acceptor cast. Together, the messages must list all of the acceptor's votes in the slots that the promise covers.
  */
 function judgePromiseReport(
   logProperties: LogProperties,
@@ -220,7 +220,10 @@ function judgePromiseReport(
   if (whole !== null) judgeHiddenVotes(logProperties, acceptor, message, whole, sent);
 }
 
-/** Returns the content of all parts of a promise; null while some are missing. */
+/**
+ * Adds one part of a promise that is split into several messages. Returns the votes of the whole promise, or null while
+ * parts are missing.
+ */
 function joinPromiseParts(
   acceptor: Acceptor,
   { ballot, stateVersion, part, parts }: LogMessage & { type: 'slot-promise' },
@@ -265,15 +268,15 @@ function judgeHiddenVotes(
 }
 
 /**
- * Whether a promise may leave out this vote. In atomic broadcast, an acceptor that promises a ballot may omit the votes
- * it cast in that same ballot, since that ballot's leader knows its own proposals.
+ * Whether a promise may leave out this vote. In an atomic broadcast, a promise for ballot b may omit votes cast in b
+ * itself, since b's leader knows its own proposals.
  */
 const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate, promised: Ballot): boolean =>
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
 /**
- * Whether `value` is the value chosen in this slot of a broadcast. In a broadcast, a promise may include a decided
- * value that the acceptor never voted for. A replicated log does not allow that, so there the result is always false.
+ * Whether this is an atomic broadcast and `value` is the slot's chosen value. Only in a broadcast may a promise list a
+ * decided value that the acceptor never voted for.
  */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
@@ -308,8 +311,8 @@ function judgeVoteSent(
 }
 
 /**
- * Reconstructs what a sender did from the message that it sent. This is needed if the sender's own trace record is
- * lost. It does not matter in which order the messages are passed in.
+ * Infers a sender's promises, votes and proposals from a received message, when the sender's own trace record is lost.
+ * Messages may be passed in any order.
  */
 function inferLostReport(
   logProperties: LogProperties,
@@ -352,15 +355,19 @@ function inferLostReport(
   }
 }
 
-/** Returns the slot below which everything is decided according to the message. */
+/**
+ * According to the message, all slots below the returned one are decided. Returns 0 if the message says nothing about
+ * decisions.
+ */
 function decidedBelowIn(message: Message): number {
   if (message.type === 'slot-accept' || message.type === 'heartbeat') return message.decided;
   return message.type === 'decisions' ? message.first + message.proposals.length : 0;
 }
 
 /**
- * Records that `receiver` knows of decisions up to slot `below` (exclusive). Used when the node that counted the votes
- * has lost its trace. The checker may not have seen those votes yet, since the acceptors' reports can arrive later.
+ * Notes that `receiver` may apply the slots before `below` although the checker has not seen their votes yet. This
+ * happens when the records of the node that counted the votes are lost; the acceptors' own records may still arrive
+ * later.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;
@@ -377,8 +384,8 @@ function recordDecisionTexts(logProperties: LogProperties, first: Slot, proposal
 
 export function readProtocolEvents(logProperties: LogProperties, record: ProtocolEventsRecord): void {
   const { facts } = record;
-  // When a node starts, its record lists the content of its disk as events. These were already checked when the node
-  // wrote them.
+  // A node's first record after a start repeats the events stored on its disk. These events were already checked when
+  // they first happened.
   const isStart = facts.some(({ type }) => type === 'booted');
   for (const fact of facts) readProtocolEvent(logProperties, record, fact, isStart);
 }

@@ -1,6 +1,8 @@
 /**
- * Stores what the records show about each decree.
- * - Votes and promises are kept for the latest 512 decrees. A restart is not checked against older promises.
+ * Stores what the trace shows about each decree (one instance of single-decree Paxos).
+ *
+ * - Votes and promises are kept for the latest 512 decrees. So a restarted node's disk is checked only for these
+ *   decrees.
  * - Decided values are kept for the latest 100,000 decrees, so agreement and integrity are checked even in a long run.
  */
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
@@ -29,8 +31,8 @@ export type AcceptorHistory = {
     readonly origin: EvidenceRecord;
   } | null;
   /**
-   * The latest step in which the acceptor lowered its promise on disk, which is a violation. The same step may also
-   * send the lowered promise. We remember the step so that this message does not count as a second violation.
+   * The latest step in which the acceptor wrote a lower promise to disk. That write is a violation. If the same step
+   * also sends the lower promise, this field prevents a second report of the same bug.
    */
   lastViolatingStep: EvidenceRecord | null;
 };
@@ -51,8 +53,8 @@ export type BallotHistory = {
   /** The vote that completed the quorum; null before that. */
   quorumCompletedBy: EvidenceRecord | null;
   /**
-   * Whether the proposer itself reported the proposal. Such a proposal was checked against the promises that the
-   * proposer had received.
+   * Whether we know the proposal from the proposer's own trace record. If so, the proposal has been checked against the
+   * promises that the proposer received.
    */
   readonly isReportedByProposer: boolean;
 };
@@ -74,7 +76,7 @@ export type DecreeHistory = {
 
 const liveDecreesMax = 512;
 const retiredDecreesMax = 100_000;
-/** If a value is longer than this, old decrees keep only its beginning, its length and its hash. */
+/** When an old decree is compacted, a value longer than this is reduced to a prefix, its length and its hash. */
 const compactValueLength = 64;
 
 export class DecreeHistories {
@@ -130,8 +132,8 @@ export class DecreeHistories {
 }
 
 /**
- * Shortens a long value. Equal values give equal texts. Different values give the same text only if they have the same
- * beginning, length and hash.
+ * Shortens a long value to a prefix, its length and its hash. The result can still be used to compare values, barring a
+ * hash collision.
  */
 export function compactValue(value: string): string {
   if (value.length <= compactValueLength) return value;
@@ -147,9 +149,11 @@ export function compactValue(value: string): string {
 export const ballotKey = (ballot: Ballot): number => ballot.round * 0x20_0000 + ballot.node;
 
 // Checks two properties of an acceptor.
-// - Promise-monotone: it never lowers its promise, even across a restart. After losing its disk, it never votes again.
-// - Accept-respects-promise: it accepts nothing below its promise, and sends a vote only for a proposal that it has
-//   accepted.
+//
+// - Promise-monotone: the acceptor never lowers its promise, even across a restart. After losing its disk, it never
+//   votes again.
+// - Accept-respects-promise: the acceptor accepts no ballot below its promise. It sends a vote only after accepting the
+//   proposal.
 
 export function acceptorHistoryOf(history: DecreeHistory, node: NodeId): AcceptorHistory {
   return getOrAdd(history.acceptors, node, () => ({
@@ -202,7 +206,7 @@ export function judgePromiseSent(
   }
 }
 
-/** Checks that the proposal which an acceptor stored is not below the acceptor's promise. */
+/** Checks that an accepted proposal's ballot is at least as high as the acceptor's promise. */
 export function judgeAcceptance(
   violations: Violations,
   acceptor: AcceptorHistory,
@@ -292,8 +296,8 @@ export function judgeRecovery(
 }
 
 /**
- * Checks a promise or vote of an acceptor that was killed before it could report the step. Other nodes received the
- * message.
+ * Handles a promise or vote that we know only from its receiver, because the acceptor was killed before reporting it.
+ * After the acceptor restarts, its disk must contain this ballot or a higher one.
  */
 export function judgeUnreportedBallot(
   violations: Violations,
@@ -344,8 +348,8 @@ const loweredPromiseText = (violations: Violations, origin: EvidenceRecord, ball
   `it promised ${violations.ballotText(promised)}`;
 
 /**
- * Creates the evidence for a promise. By default, the acceptor is the node that wrote the trace record. If the
- * promise's receiver wrote the record, pass the acceptor as `node`.
+ * Creates the evidence for a promise. `node` is the acceptor, and defaults to the author of the trace record. Pass
+ * `node` explicitly if the record comes from the promise's receiver.
  */
 function promisedEvidence(
   violations: Violations,

@@ -76,13 +76,17 @@ const decidedEvidence = (
 const labelOrSupervisor = (violations: Violations, node: NodeId | null): string =>
   node === null ? 'the supervisor' : violations.label(node);
 
-// One-value-per-ballot: in one ballot of one decree, no two different values are proposed, accepted or decided. Two
-// further rules are checked here: no two quorums accept different values, and once a quorum has accepted a value, no
-// higher ballot has another value. These checks work even if the proposer was killed before it reported its proposal.
+// One-value-per-ballot: within a decree, each ballot carries a single value, whether proposed, accepted or decided. Two
+// further rules are checked here:
+//
+// - All quorums accept the same value.
+// - Once a quorum has accepted a value, all higher ballots carry that value.
+//
+// These checks work even if the proposer was killed before reporting its proposal.
 
 /**
- * Returns the history of the ballot. Returns null if the ballot already has another value, since votes for two
- * different values must not be added up.
+ * Returns the ballot's history. If the ballot already has a different value, reports a violation and returns null, so
+ * that votes for the two values are not added up.
  */
 export function judgeBallot(
   violations: Violations,
@@ -133,8 +137,8 @@ export function countVote(
     for (const other of history.ballots.values()) judgeHigherBallot(violations, history, ballot, other);
   } else if (chosen.proposal.value !== proposal.value) {
     const values = `${chosen.proposal.value} and ${proposal.value}`;
-    // `reportDisagreement` uses the same text. So the violation reads the same whether the votes or the decisions are
-    // reported first.
+    // Keep this text the same as in `reportDisagreement`. Either place may detect the violation first, depending on
+    // whether the votes or the decisions arrive first.
     const text = `two values are decided in decree ${history.decree}: ${values}`;
     const first = quorumEvidence(violations, history.decree, chosen);
     violations.addViolation('agreement', text, first, quorumEvidence(violations, history.decree, ballot));
@@ -172,9 +176,11 @@ function quorumEvidence(
   );
 }
 
-// Chosen-means-quorum: a proposer may treat a proposal as chosen only if a phase-2 quorum accepted it in this ballot.
-// Learned-means-chosen has two parts. A learner that counts votes needs a phase-2 quorum, too. A node may learn a
-// decision from a message only if another node already knew the decision.
+// Checks that every decision rests on a quorum.
+//
+// - Chosen-means-quorum: a proposer may treat a proposal as chosen only if a phase-2 quorum accepted it in this ballot.
+// - Learned-means-chosen: a learner that counts votes needs a phase-2 quorum, too. A node that is told of a decision
+//   needs another node to have known that decision first.
 
 export function judgeQuorum(
   violations: Violations,
@@ -299,8 +305,8 @@ function compareReports(a: Proposal | null, b: Proposal | null): number {
 }
 
 /**
- * Whether the received promises allow this value. They do if they contain a quorum in which either no acceptor has
- * accepted anything, or the accepted proposal with the highest ballot has this value.
+ * The rule for choosing a value in phase 2. The value is allowed if some quorum of the promises reports no accepted
+ * proposal, or if the highest-ballot proposal of some quorum has this value.
  */
 function isProposalAllowed(promises: ReadonlyMap<NodeId, Proposal | null>, value: string, quorum: number): boolean {
   let cut: Proposal | null = null;
@@ -363,5 +369,5 @@ export class ValidityChecker {
   }
 }
 
-/** Limit on the listed values without a known submitter. Even one such value makes the verdict 'unknown'. */
+/** At most this many values without a known submitter are listed. One is enough to make the verdict 'unknown'. */
 const untraceableValuesMax = 16;

@@ -35,7 +35,7 @@ import { DecreeHistories, type DecreeHistory } from './acceptors.js';
 
 type BootInput = Extract<Input, { type: 'boot' }>;
 
-/** The latest processed start of a node. */
+/** A node's latest start, among the records processed so far. */
 type NodeStart = { readonly record: StepRecord; readonly canVote: boolean };
 
 export class DecreeStepReader {
@@ -56,7 +56,10 @@ export class DecreeStepReader {
     return this.#validity.changeCount;
   }
 
-  /** Reads a record. `senderLost` means that the step received a message whose sending was never reported. */
+  /**
+   * Checks one trace record. `senderLost` is true if the step received a message, and the sender's record of that
+   * message is lost.
+   */
   readStep(record: NodeRecord, senderLost: boolean): void {
     if (record.kind !== 'step') return;
     const { input, cause, effects } = record;
@@ -68,8 +71,7 @@ export class DecreeStepReader {
         if (history !== null) recordReceivedPromise(this.violations, history, record.node, input.from, input.message);
       }
     }
-    // Persisted records are read before all other effects, since they are on disk before any message of this step is
-    // sent.
+    // Handle the step's disk writes first, since they complete before any of its messages is sent.
     for (const effect of effects) if (effect.type === 'persist') this.#persist(record, effect.record);
     for (const effect of effects) this.#effect(record, effect);
   }
@@ -114,8 +116,8 @@ export class DecreeStepReader {
   #persist(record: StepRecord, written: PersistRecord): void {
     if (written.type !== 'promised' && written.type !== 'accepted') return;
     const history = this.#decreeHistories.historyOf(written.decree);
-    // Skips a node that has lost its original disk. Any promise or vote that it sends is a violation, which `#send`
-    // reports.
+    // Ignore the writes of a node that has lost its original disk. If such a node sends a promise or vote, `#send`
+    // reports the violation.
     if (history === null || !this.#canVote(record.node)) return;
     const acceptor = promises.acceptorHistoryOf(history, record.node);
     if (written.type === 'promised') {
@@ -199,8 +201,8 @@ export class DecreeStepReader {
   }
 
   /**
-   * Reconstructs what a sender did from the message that it sent. This is needed if the sender's own trace record is
-   * lost. The messages may be passed in any order.
+   * Infers what a sender did from a received message, when the sender's own trace record is lost. Messages may be
+   * passed in any order.
    */
   #inferFromMessage(record: StepRecord, cause: MessageKey, message: Message): void {
     if (!('decree' in message)) return;
@@ -248,7 +250,8 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // At its restart the node reported no record of this decree, so its disk contained none.
+      // The node has restarted since sending the message, and recovered nothing for this decree. So its disk held no
+      // promise.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });

@@ -1,14 +1,15 @@
 /**
- * Puts the nodes' records into causal order. They arrive out of order: a learner's record may come 50 ms before the
- * record of the acceptor whose vote the learner counted.
+ * Puts the nodes' trace records into causal order. Records arrive out of order: a learner's record of counting a vote
+ * may come 50 ms before the acceptor's record of sending that vote.
  *
- * - The records of one incarnation are ordered by sequence number. A missing number is a gap.
+ * - The records of one incarnation (one process of a node) are ordered by sequence number. A missing number is a gap.
  * - The record of receiving a message waits for the record of sending it.
- * - The first record of a restarted node waits for the end of the previous incarnation, unless the two overlap.
- * - A killed process loses its last records. Once it is known to have exited, the steps that were waiting for those
- *   records are delivered with `senderLost`. The received message is then the only evidence of what was sent.
- * - `nodeOfLostCause` says whether a record depends on a lost one, through any number of steps, messages and restarts.
- *   For such a record, a missing earlier event is no proof of a bug: the lost record may have contained the event.
+ * - The first record of a restarted node waits until the previous incarnation has ended, except if both ran at the same
+ *   time.
+ * - A killed process loses its last records. Once its exit is known, the steps that received its unreported messages
+ *   are delivered with `senderLost`. The received message is then the only evidence of what was sent.
+ * - `nodeOfLostCause` says whether a record depends on a lost record, through any number of steps, messages and
+ *   restarts. If so, a missing earlier event does not prove a bug, since the event may have been in the lost record.
  * - If a node was started by hand, we wait for its records only as long as it keeps reporting.
  */
 import type { NodeId } from '../../paxos/ballot.js';
@@ -18,8 +19,8 @@ import type { NodeRecord, StepRecord, TraceRecord } from '../../schema/trace.js'
 
 export type CausalOrderListener = {
   /**
-   * Called with each record in causal order. `senderLost` is true if the record is about a received message, and the
-   * sender's record of sending it will never arrive.
+   * Called with each record in causal order. `senderLost` is true if the record shows a received message, and the
+   * sender's record of that message will never arrive.
    */
   deliver(record: NodeRecord, senderLost: boolean): void;
   /** Called after the first record of an incarnation. */
@@ -28,7 +29,10 @@ export type CausalOrderListener = {
   onGap(node: NodeId | null, incarnation: number, from: number, to: number): void;
   /** Called once for a hand-started node that never reports, although others receive its messages. */
   onNotReporting?(node: NodeId): void;
-  /** Called with the number of records that were delivered although their causes never arrived. */
+  /**
+   * Called when records are delivered without the records that caused them. `waiting` is how many were delivered that
+   * way.
+   */
   onMissingCause(waiting: number): void;
 };
 
@@ -46,8 +50,8 @@ type IncarnationRecords = {
   /** Whether the process ended gracefully, after it had reported everything. */
   isFullyReported: boolean;
   /**
-   * Whether a record of a later incarnation was delivered. Further records of this incarnation are dropped, since they
-   * would come in the wrong order.
+   * Whether a record of a later incarnation has been delivered. Late records of this incarnation are then dropped,
+   * since they would be out of order.
    */
   isSuperseded: boolean;
   /**
@@ -59,18 +63,21 @@ type IncarnationRecords = {
   readonly sequenceGaps: { readonly from: number; readonly to: number }[];
   /** Incarnations whose next record waits for a record of this incarnation. */
   blockedIncarnations: IncarnationRecords[];
-  /** The first record (`sequence`) that depends on a lost step of `node`, or null. All later records do, too. */
+  /**
+   * Set once this incarnation depends on a step of `node` whose record is lost. All records from `sequence` on are
+   * affected.
+   */
   lostCause: { readonly sequence: number; readonly node: NodeId } | null;
 };
 
-/** The records that a node reported as persisted: their number, and the last one. */
+/** A summary of what a node reported writing to disk: the number of records, and the last record. */
 type PersistedRecords = { readonly count: number; readonly lastRecord: PersistRecord | null };
 
 const noPersistedRecords: PersistedRecords = { count: 0, lastRecord: null };
 
 /**
- * Maximum number of records that are held back until their causes arrive, say from a paused node. Above this limit, all
- * of them are delivered at once, and the verdict is unknown.
+ * Limit on the records that wait for their causes, for example for the records of a paused node. Above this limit, all
+ * waiting records are delivered at once, and the verdict is unknown.
  */
 const waitingRecordsMax = 100_000;
 
@@ -158,7 +165,7 @@ export class CausalOrder {
 
   #receive(record: NodeRecord, node: NodeId, incarnation: number, sequence: number, cause: MessageKey | null): void {
     const stream = this.#stream(node, incarnation);
-    // The record was reported twice, or too late.
+    // Drop a duplicate, or a record that arrives too late to be delivered in order.
     if (sequence < stream.nextArrivalSequence || stream.isSuperseded) return;
     if (sequence > stream.nextArrivalSequence) {
       const gap = { from: stream.nextArrivalSequence, to: sequence - 1 };
@@ -231,8 +238,8 @@ export class CausalOrder {
   }
 
   /**
-   * Checks whether the state that a restarted node recovered from its disk depends on an unreported step. Only the disk
-   * matters, since nothing else survives a restart. Returns the node that took the unreported step, or null.
+   * Returns the node whose lost trace record may have influenced what a restarted node found on its disk, or null. Only
+   * the disk matters, since nothing else survives a restart.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -275,8 +282,8 @@ export class CausalOrder {
   }
 
   /**
-   * Returns the incarnation whose records must be delivered before the next record of `stream`, or null. `cause` is the
-   * message that led to the record.
+   * Returns the incarnation that the next record of `stream` must wait for, or null if that record can be delivered.
+   * `cause` is the message that led to the record.
    */
   #blockerOf(stream: IncarnationRecords, cause: MessageKey | null): IncarnationRecords | null {
     if (stream.nextDeliverySequence === 0) {
@@ -295,8 +302,8 @@ export class CausalOrder {
   }
 
   /**
-   * Yields the node's earlier incarnations, newest first. Stops after the first one that has delivered a record, since
-   * that record has already waited for all older incarnations.
+   * Yields the node's earlier incarnations, newest first. Stops after the first incarnation with a delivered record,
+   * since all older incarnations were waited for before that delivery.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;

@@ -1,6 +1,6 @@
 /**
- * Decides whether the times of two records can be compared. This is possible only if both processes read the same
- * clock, and if nobody can set this clock. Steps of the same process need no clock, since their records are numbered.
+ * Decides whether the timestamps of two records can be compared. They can if both processes read the same monotonic
+ * clock. Steps of the same process need no clock, since their records are numbered.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
@@ -26,8 +26,8 @@ export class Clocks {
   /** Clocks of nodes that were started by hand, keyed by node and incarnation. */
   readonly #clockByIncarnation = new Map<string, NodeClock>();
   /**
-   * The send times of messages, by node and incarnation, then by step. They are kept only if the timestamps come from
-   * the wall clock, to detect that somebody has reset it.
+   * The time of each step, by node and incarnation, then by step number. Kept only for wall-clock timestamps: a message
+   * that arrives before it was sent shows that somebody has reset the clock.
    */
   readonly #sentAtMs = new Map<string, number[]>();
 
@@ -35,7 +35,7 @@ export class Clocks {
   fold(record: TraceRecord): void {
     if (record.kind === 'run') {
       if (record.clock !== undefined) this.#runClock = { name: record.clock, isMonotonic: true };
-      // A run without an address is a simulation, whose clock is virtual.
+      // A run without a URL is a simulation, so its clock is virtual.
       else this.#runClock = record.url === null ? virtualClock : trustedWallClock;
     } else if (record.kind === 'process' && record.event.type === 'reporting' && this.#runClock !== trustedWallClock) {
       const { clock } = record.event;
@@ -48,9 +48,9 @@ export class Clocks {
   }
 
   /**
-   * Detects a change of the wall clock during the run: a message then seems to arrive before it was sent. From then on,
-   * timestamps no longer prove an order. Only recordings of version 0.1.0 need this check, since they contain only
-   * wall-clock times. Steps must be passed in causal order.
+   * Detects that the wall clock was set back during the run, by a message that seems to arrive before it was sent. From
+   * then on, timestamps no longer prove an order. Only recordings of version 0.1.0 need this check, since they have
+   * only wall-clock times. Steps must be passed in causal order.
    */
   recordStep({ node, incarnation, sequence, atMs, cause }: StepRecord): void {
     if (this.#runClock !== trustedWallClock) return;

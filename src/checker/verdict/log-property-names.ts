@@ -15,13 +15,13 @@ type PropertyDescription = {
   readonly paperLabel: string | null;
   /** Whether trace level `decisions` is enough to check the property. All other properties need `steps`. */
   readonly needsOnlyDecisions: boolean;
-  /** Present if the check needs the app's code. If the user wrote the app, recordings do not contain its code. */
+  /** Set if the check has to execute the app. A recording does not include the code of a user-written app. */
   readonly needsAppCode?: true;
   /** The apps for which the property is checked. Absent if it is checked for all. */
   readonly apps?: readonly AppName[];
   /**
-   * Replaces `sentence` in an atomic broadcast. Null means that broadcasts do not check this property. If the field is
-   * absent, `sentence` is used.
+   * The wording for an atomic broadcast, if it differs from `sentence`. Null if the property does not apply to
+   * broadcasts.
    */
   readonly broadcastSentence?: string | null;
   /** Set if only atomic broadcasts have the property. */

@@ -1,7 +1,7 @@
 /**
- * The verdict on a run: the violated properties with their evidence, and whether the preset's expectation holds. This
- * file also lists the checked properties of single-decree Paxos and of hosted programs. Those of a replicated log are
- * in log-property-names.ts.
+ * The verdict on a run: the violated properties with their evidence, and whether the run went as its preset expects.
+ * This file also lists the checked properties of single-decree Paxos and of hosted programs (external programs under
+ * test). The properties of a replicated log are in log-property-names.ts.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import {
@@ -63,18 +63,18 @@ export type Verdict = {
    */
   readonly violations: readonly Violation[];
   readonly violationCount: number;
-  /** Reasons for an unknown verdict, as sentences without a full stop. They are listed even after a violation. */
+  /**
+   * Reasons why some check was inconclusive, as sentences without a full stop. Listed even if the verdict is
+   * 'violated'.
+   */
   readonly unknown: readonly string[];
-  /** Whether the verdict is unknown only because a hand-started cluster ran before this dashboard attached. */
+  /** Whether the only reason for an unknown verdict is that the dashboard attached late and missed earlier events. */
   readonly isOnlyUnwatched: boolean;
   /** Number of records that are held back until the records that caused them arrive. */
   readonly pending: number;
   /** The timestamp (`atMs`) of the oldest record that is held back; null if there is none. */
   readonly pendingSinceMs: number | null;
-  /**
-   * One sentence that explains why the current decree is not decided. Null if it is decided, or if there is no
-   * obstacle.
-   */
+  /** One sentence that explains why the cluster is not deciding. Null if nothing is blocking a decision. */
   readonly stuck: string | null;
   /** The checked properties, in the order in which the output lists them. */
   readonly checked: readonly PropertyName[];
@@ -124,8 +124,8 @@ export const decreePropertyNames = Object.keys(
 ) as readonly (keyof typeof decreePropertySentences)[];
 
 /**
- * Returns the sentence that states each property. The same property name can mean different things in different
- * protocols. So this function first recognises the protocol by its list of checked properties (`checked`).
+ * Returns a one-sentence statement of each property. Some names mean different things in different protocols, so the
+ * protocol is first inferred from its list of properties (`checked`).
  */
 export function propertySentencesOf(checked: readonly PropertyName[]): { readonly [name in PropertyName]: string } {
   const all = {
@@ -153,7 +153,10 @@ export const propertyTerms: readonly GlossaryTerm[] = Object.entries({
   screenLocation: 'header, after VIOLATED',
 }));
 
-/** The properties that programs of the course must have, each as a sentence without a full stop. */
+/**
+ * The properties required of student programs in the multicast course (docs/multicast.md), each as a sentence without a
+ * full stop.
+ */
 const coursePropertySentences = {
   'one-order': 'no two learners printed different values at the same line number',
   'only-submitted': 'learners printed only what a client had submitted',
@@ -165,7 +168,10 @@ export type CoursePropertyName = keyof typeof coursePropertySentences;
 
 export const coursePropertyNames = Object.keys(coursePropertySentences) as readonly CoursePropertyName[];
 
-/** The properties of hosted programs, as sentences without a full stop. The multicast course has its own list. */
+/**
+ * The properties required of hosted programs (docs/hosting.md), as sentences without a full stop. For the multicast
+ * course, see `coursePropertySentences`.
+ */
 const hostedPropertySentences = {
   'well-formed': 'the programs wrote only valid messages to standard output, and each answer had the required format',
   'same-payload': 'each answer echoed what the client had sent',

@@ -10,10 +10,13 @@ import type { MemberConfiguration } from '../../paxos/members.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
 import { getOrAdd } from '../../paxos/update.js';
 
-/** Identifies the record that shows a fact. The other fields of the record are not kept. */
+/** Identifies a trace record, so that a violation can cite it without keeping the whole record. */
 export type EvidenceRecord = Omit<Evidence, 'text' | typeof subject>;
 
-/** Maximum number of violations that are kept. The first one of each property is always kept, and all are counted. */
+/**
+ * Limit on the stored violations. The first violation of each property is stored even beyond the limit. All violations
+ * are counted.
+ */
 const defaultViolationsMax = 20;
 const unknownReasonsMax = 20;
 
@@ -33,7 +36,7 @@ export class Violations {
   readonly acceptors: ReadonlySet<NodeId>;
   readonly quorum: QuorumSizes;
   readonly ballotText: BallotFormatter;
-  /** The properties that can be violated; null means all. */
+  /** The properties that this run checks; null means all. Violations of other properties are ignored. */
   #checked: ReadonlySet<PropertyName> | null = null;
 
   constructor(
@@ -54,7 +57,9 @@ export class Violations {
     this.#checked = new Set(checked);
   }
 
-  /** Adds a violation that is proven by records that contradict each other. No lost record could explain it away. */
+  /**
+   * Adds a violation whose proof is a contradiction between records. The proof stands even if other records are lost.
+   */
   addViolation(
     property: PropertyName,
     text: string,
@@ -85,8 +90,9 @@ export class Violations {
   }
 
   /**
-   * Reports that an event is missing before `second`. Normally this is a violation. The verdict is 'unknown' instead if
-   * the event's record may be lost: the trace has a gap, or `second` depends on an unreported step of a killed process.
+   * Reports that a required event, such as a vote, is missing from the trace before `second`. Normally this is a
+   * violation. But the verdict is 'unknown' if the event's record may just be lost. That is the case if the trace has a
+   * gap, or if `second` depends on an unreported step of a killed process.
    */
   addMissingEvent(property: PropertyName, text: string, first: Evidence, second: Evidence): void {
     const lost = this.#lostCauseOf(second);
@@ -98,8 +104,8 @@ export class Violations {
   }
 
   /**
-   * Adds a violation for an event that should have happened but did not. Call this only after every process that could
-   * report the event has reported all its steps. Does nothing after `addUnknownReason`, since records may be missing.
+   * Adds a violation for a required event that never happened. The caller must first wait for all records that could
+   * show the event. Does nothing once `addUnknownReason` has been called, since the event's record may then be lost.
    */
   addNeverReportedEvent(
     property: PropertyName,
@@ -164,7 +170,7 @@ export function missingReportsText(
   return `${what} of ${who} ${from === to ? 'is' : 'are'} missing`;
 }
 
-/** Returns a sentence for the user: the node's steps before its first report are known only from other nodes. */
+/** Returns a sentence telling the user that the node's first steps were not recorded and had to be inferred. */
 export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
   `the recording lacks the first steps of ${violations.label(node)}, so they are inferred from the messages it sent`;
 
@@ -174,7 +180,7 @@ export const missingCauseText = (waiting: number): string =>
     ? 'a recorded event was caused by an event that is missing from the recording'
     : `${waiting} recorded events were caused by events that are missing from the recording`;
 
-/** Maximum length of a text in a sentence. Longer ones are cut. */
+/** Operations and results are cut to this many characters when a sentence for the user quotes them. */
 const shownLengthMax = 60;
 
 /** Describes a slot's value for the user: its operations, such as "put a 1", or its digest if `text` is unknown. */

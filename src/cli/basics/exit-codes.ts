@@ -1,14 +1,14 @@
 /** The exit codes of the program. docs/commands.md explains them in a table. */
 export const exitCodes = {
-  /** The run went as its preset expects. For some presets, that means that nothing was decided. */
+  /** The run went as its preset expects, even if the preset expects that nothing is decided. */
   success: 0,
   propertyViolated: 1,
   badInput: 2,
   notInTime: 3,
   verdictUnknown: 4,
   /**
-   * Only `check` exits with this code. No property is violated, but the replay diverges from the recording, although
-   * the same version of the program wrote the recording.
+   * Used only by `check`: replaying a recording gave different steps, although this same version of the program
+   * recorded it. No property is violated.
    */
   coreMismatch: 5,
   /** The program had an internal error. */

@@ -11,13 +11,14 @@ export function exitOnFatalError(): void {
   terminalDescriptors = [0, 1, 2].filter(isatty);
   process.on('uncaughtException', exitWithError);
   process.on('unhandledRejection', exitWithError);
-  // Remembers the first error on standard output, since the stream does not keep it. During a run, a second listener
-  // handles the error: it shuts the run down and exits. Without that listener, we exit here.
+  // Remember the first error on standard output, since the stream does not keep it. During a run, a second listener
+  // shuts the run down and exits. If ours is the only listener, we exit here.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     stdoutError ??= error;
     if (process.stdout.listenerCount('error') === 1) exitOnOutputError(error, signalExitCodes.SIGPIPE);
   });
-  // If the reader of stderr has exited, the program continues, since the requested output goes to stdout.
+  // Ignore errors on stderr, such as a closed pipe. The output that the user asked for goes to stdout and can still be
+  // written.
   process.stderr.on('error', () => {});
 }
 
@@ -44,8 +45,8 @@ export function exitWithError(error: unknown): never {
 }
 
 /**
- * Exits with `code`. If the terminal is closed or closing, exits by SIGHUP instead, since Node would abort during a
- * normal exit. All exit listeners run first.
+ * Runs the exit listeners and exits with `code`. If the terminal is closed or closing, the process kills itself with
+ * SIGHUP instead, since Node would abort during a normal exit.
  */
 export function exitProcess(code: number): never {
   process.once('exit', () => {
@@ -63,8 +64,8 @@ export function exitProcess(code: number): never {
  */
 export function exitAfterFlush(code: number): void {
   const { stdout, stderr } = process;
-  // From here on, a signal ends the process at once. That is safe, since all runs have ended. It is needed because the
-  // flush below waits forever if the reader of the pipe has stopped reading.
+  // The flush below blocks forever if the pipe's reader has stopped reading, so let a signal end the process at once.
+  // That is safe, since all runs have ended.
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => exitProcess(signalExitCodes[signal]));
   }
@@ -77,8 +78,8 @@ export function exitAfterFlush(code: number): void {
 }
 
 /**
- * Exits after a write to standard output has failed. If the reader merely closed the pipe, the exit code is
- * `codeUnread`. That happens, for example, in `paxos-tui presets | head -n 1`.
+ * Exits after a write to standard output has failed. If the reader merely closed the pipe, as in `paxos-tui presets |
+ * head -n 1`, the exit code is `codeUnread`.
  */
 export function exitOnOutputError(problem: NodeJS.ErrnoException, codeUnread: number): void {
   if (problem.code === 'EIO' && process.stdout.isTTY) exitProcess(signalExitCodes.SIGHUP);

@@ -7,18 +7,18 @@ export type Installation = PresetsLocation & {
   readonly version: string;
   /** The scenarios that come with the program. */
   readonly scenariosFolder: string;
-  /** One scenario for each deliberately broken version of Paxos. */
+  /** The folder with one scenario for each deliberately broken version of Paxos. */
   readonly galleryFolder: string;
   /** Questions of students, with their answers. */
   readonly questionsFile: string;
   readonly lecturesFolder: string;
-  /** Scripts that start the roles of the multicast course. */
+  /** Scripts that start each Paxos role for the university assignment in docs/multicast.md. */
   readonly courseFolder: string;
   readonly workerPath: string;
-  /** The program that relays multicast datagrams between the processes of a course submission. */
+  /** The program that relays multicast datagrams between the processes of a student's Paxos implementation. */
   readonly relayPath: string;
   readonly guardPath: string;
-  /** The web page into which exported runs are inserted. */
+  /** The HTML template for exporting a run as a web page. */
   readonly pagePath: string;
 };
 

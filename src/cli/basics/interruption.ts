@@ -12,8 +12,8 @@ export type Interruption = {
 };
 
 /**
- * Watches for signals. After the first one, the caller can shut the run down gracefully. A second signal ends this
- * process at once. Then the clean-up process (guard.sh) ends the workers.
+ * Watches for signals. The first signal lets the caller shut the run down gracefully. A second signal ends this process
+ * at once, and leaves it to guard.sh to end the worker processes.
  */
 export function watchForInterruption(): Interruption {
   let happened: EndingSignal | null = null;

@@ -1,4 +1,6 @@
-/** Detects presets whose clients send no requests. A headless run of one would wait in vain for a decision. */
+/**
+ * Detects presets whose clients send no requests. Without a dashboard, such a preset would wait in vain for a decision.
+ */
 import { selectByPaxosProtocol } from '../../paxos/configuration.js';
 import type { AppName } from '../../paxos/app.js';
 import type { Preset } from '../../schema/preset.js';
@@ -6,7 +8,10 @@ import type { Preset } from '../../schema/preset.js';
 type MissingWorkload = {
   readonly reason: string;
   readonly advice: string;
-  /** The setting that makes the first client send a request. Null if no setting can do this. */
+  /**
+   * A preset setting to suggest to the user, which makes the first client send a request. Null if there is no such
+   * setting.
+   */
   readonly suggestedOverride: string | null;
 };
 

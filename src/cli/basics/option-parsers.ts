@@ -23,7 +23,7 @@ export function parseRatio(text: string): number {
   throw new InvalidArgumentError('expected a ratio, such as 5% or 0.05');
 }
 
-/** Parses the number of acceptors. "2" means that 2 of the usual 3 acceptors run, and "2/5" that 2 of 5 run. */
+/** Parses "RUNNING/TOTAL" acceptors: "2/5" starts 2 out of 5. The total defaults to 3. */
 export function parseAcceptors(text: string): { readonly running: number; readonly max: number } {
   const [, running, max = '3'] = /^(\d{1,2})(?:\/(\d{1,2}))?$/.exec(text) ?? [];
   const acceptors = { running: Number(running ?? Number.NaN), max: Number(max) };

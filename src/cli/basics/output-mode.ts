@@ -8,8 +8,8 @@ export function isHeadless(options: RunOptions): boolean {
 }
 
 /**
- * Tells the user that the run has no dashboard because there is no terminal. Call it only after the run has started.
- * That way, a user who gave invalid input sees just the error, without this notice.
+ * Tells the user that there is no terminal, so the run continues without a dashboard. Call this only after the run has
+ * started, so that invalid input produces just an error message.
  */
 export function reportHeadlessFallback({ headless, json }: RunOptions): void {
   if (headless === true || json === true) return;
@@ -28,8 +28,8 @@ export function isColourWanted({ color }: Pick<RunOptions, 'color'>, environment
 }
 
 /**
- * Whether to use only ASCII. --ascii and --no-ascii decide. Without them, ASCII is used if the terminal or the locale
- * may lack box-drawing characters.
+ * Whether to use only ASCII. --ascii and --no-ascii take priority. By default, ASCII is used if the terminal or the
+ * locale may lack box-drawing characters.
  */
 export function isAsciiWanted({ ascii }: Pick<RunOptions, 'ascii'>, environment = process.env): boolean {
   const { TERM = '', LC_ALL, LC_CTYPE, LANG } = environment;

@@ -15,7 +15,7 @@ export function parseBugNames(names: readonly string[]): readonly BugName[] | st
 export const unknownBugText = (name: string): string =>
   `there is no broken version "${name}"${didYouMean(name, bugNames) || '; run "paxos-tui gallery" for a list'}`;
 
-/** Warns that the following run is not correct Paxos. */
+/** Warns the user if the run has deliberate bugs switched on. */
 export function reportBugs({ quirks = [] }: Pick<Preset, 'quirks'>): void {
   if (quirks.length > 0) printNotice(`this Paxos is broken on purpose: ${quirks.join(', ')}`);
 }

@@ -13,9 +13,9 @@ export type RunOptions = {
   readonly pace?: string;
   readonly seed?: string;
   readonly record?: string;
-  /** The state machine that the replicas run: built in, or loaded already from the user's file. */
+  /** The state machine that the replicas run. If it comes from the user's file, that file has already been loaded. */
   readonly app?: AppName;
-  /** Set to `kernel` to let the kernel drop datagrams. By default, this program drops them itself. */
+  /** Who simulates packet loss: `kernel`, or by default this program itself. */
   readonly netem?: string;
   readonly logLevel: SentenceLevel;
   readonly color: boolean;
@@ -23,7 +23,7 @@ export type RunOptions = {
   readonly ascii?: boolean;
 };
 
-/** The options if the command line contains none. */
+/** The options for a command line without flags. */
 export const defaultOptions: RunOptions = { set: [], logLevel: 'info', color: true };
 
 /** Returns all settings for the preset. --pace and --seed win over --set, and --set wins over --app. */
@@ -48,16 +48,19 @@ export type SimOptions = {
   /** The report files whose results are to be added up. */
   readonly merge?: readonly string[];
   readonly swarm?: true;
-  /** Whether to run a random walk (random steps, without a clock) instead of a timed run with random faults. */
+  /**
+   * Whether to test with a random walk: a random sequence of steps, without a clock. The default is a timed simulation
+   * with random faults.
+   */
   readonly strokes?: true;
-  /** Whether to simulate a scaled-down version of the preset. Only for a replicated log. */
+  /** Whether to use few replicas, commands and slots, so that rare cases happen sooner. Only for a replicated log. */
   readonly small?: true;
   readonly keepGoing?: true;
   readonly cores?: number;
   readonly repeatEvery?: number;
-  /** Whether to turn the run of a failing seed into a short scenario. */
+  /** Whether to reduce a failing run to a short scenario that still violates a property. */
   readonly shrink?: true;
-  /** The file for the short scenario. */
+  /** The file to which --shrink writes its scenario. */
   readonly out?: string;
   /** Names of broken versions of Paxos, as the user typed them. They have not been validated yet. */
   readonly quirk?: readonly string[];

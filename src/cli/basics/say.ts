@@ -1,4 +1,4 @@
-/** Prints notices and errors on stderr, one sentence a line. Requested output goes to stdout. */
+/** Prints notices and errors on stderr, one sentence per line. This keeps stdout free for a command's results. */
 import { printable } from '../../views/words/printable.js';
 import { exitCodes } from './exit-codes.js';
 

@@ -94,8 +94,8 @@ async function openSession(
     printNotice(`another dashboard (process ${pid}) already watches this cluster; both will show the same data`);
     return { ...attachment, standaloneSession: null };
   }
-  // If the first dashboard no longer listens at its address, it has exited or is exiting. Then this dashboard takes its
-  // place.
+  // If the first dashboard no longer listens, it has exited or is exiting, and we take over its role. Any other failure
+  // to connect is an error.
   if (!/^no cluster listens/.test(attachment.reason)) {
     return {
       ok: false,
@@ -133,9 +133,7 @@ type LoadClusterResult =
     }
   | { readonly ok: false; readonly reason: string };
 
-/**
- * Loads the configuration file. Its lines show whether the nodes are the replicas of a log or run an atomic broadcast.
- */
+/** Loads the configuration file. Its content determines the kind of cluster: replicated log or atomic broadcast. */
 async function loadCluster(byHand: AttachStandaloneOptions, options: RunOptions): Promise<LoadClusterResult> {
   const { config, key: keyFile, port = 0, f: toleratedFailures = null, app = null, acceptors } = byHand;
   const seed = options.seed === undefined ? randomInt(2 ** 32) : Number(options.seed);

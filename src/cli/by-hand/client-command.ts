@@ -31,7 +31,10 @@ Exit codes:
   130 you quit with ctrl-c
 `;
 
-/** Options of `manual_client.py` (docs/your-files.md), so that scripts for that program also work here. */
+/**
+ * Options accepted for compatibility with `manual_client.py`, the client of a separate Python chat service
+ * (docs/your-files.md).
+ */
 type LegacyClientOptions = ClientOptions & {
   readonly client_id?: number | undefined;
   readonly config_path?: string | undefined;

@@ -25,8 +25,8 @@ import { guardTerminal } from '../dashboard/terminal-guard.js';
 import { parseFields } from '../../paxos/base-36.js';
 
 /**
- * An unanswered request is first mentioned after this time. It is mentioned again whenever its waiting time has
- * doubled.
+ * After this long without an answer, the client tells the user that it is still waiting. The reminder repeats each time
+ * the wait has doubled.
  */
 const firstWaitReminderMs = 2_000;
 
@@ -223,8 +223,7 @@ function createPromptOutput(options: RunOptions) {
   };
 }
 
-// Shows the chat messages of other users. The client regularly asks for all messages after the last one that it has
-// shown.
+// Shows the chat messages of other users, by polling for messages newer than the last one shown.
 
 const chatPollIntervalMs = 500;
 /** Number of earlier chat messages that are shown when the client starts. */
@@ -234,7 +233,9 @@ const messagesAfterPattern = /^messages after (\d+)$/;
 type ChatFollower = {
   /** Handles the answer to an operation that fetches new messages. */
   handleAnswer(operation: string, result: string): void;
-  /** Remembers the number of the user's own message, so that it is not shown again. */
+  /**
+   * Remembers the number of a message that this user posted, so that polling does not show the message a second time.
+   */
   handleOwnMessage(answer: AnsweredRequest): void;
   stop(): void;
 };
@@ -244,9 +245,8 @@ function followChat(client: StandaloneClient, show: (message: string) => void): 
   let lastMessageNumber: number | null = null;
   const ownMessageNumbers = new Set<number>();
   const poll = (): void => {
-    // Does not poll while a request is pending. That request might post a chat message, and we learn the message's
-    // number only from the answer. A poll before that would not recognise the message as the user's own, and would show
-    // it again.
+    // Skip the poll while a request is pending. The request might post a chat message, whose number we learn only from
+    // the answer. Without that number, the poll would show the user's own message as if it were new.
     if (client.requestLog.hasBackgroundRequest || client.requestLog.pendingRequests.size > 0) return;
     client.submitInBackground(lastMessageNumber === null ? 'messages' : `messages after ${lastMessageNumber}`);
   };
@@ -276,6 +276,6 @@ function parseMessages(result: string): readonly string[] {
   try {
     return parseFields(result);
   } catch {
-    return []; // Not an answer from one of our replicas. A later poll asks for these chat messages again.
+    return []; // Ignore a malformed answer. A later poll asks for these chat messages again.
   }
 }

@@ -1,4 +1,4 @@
-/** Sentences about hand-started replicas. */
+/** Helpers for the `client` command: messages for the user, and validation of typed lines. */
 import type { AppName } from '../../paxos/app.js';
 import type { RefusedDatagramRecord } from '../../schema/trace.js';
 import { parseChatLine } from '../../views/words/app-usage.js';
@@ -15,14 +15,14 @@ export function replicaAddressesText({ replicas, hosts }: Pick<StandaloneClient,
 }
 
 /**
- * Whether the line is SHUTDOWN. This word ends the chat, as in `manual_client.py`. "/say SHUTDOWN" sends the word as a
- * message.
+ * Whether the user typed SHUTDOWN, which ends the chat, as in the Python client `manual_client.py`
+ * (docs/your-files.md). To post the word itself, type "/say SHUTDOWN".
  */
 export const isShutdownCommand = (line: string, app: AppName): boolean => app === 'chat' && line.trim() === 'SHUTDOWN';
 
 /**
- * Returns an error for a mistyped slash command, so that it is not sent as a chat message. Returns null for a valid
- * slash command and for ordinary lines.
+ * Catches mistyped slash commands, which would otherwise be sent as chat messages. Returns an error message, or null
+ * for a valid command or an ordinary line.
  */
 export function commandProblem(line: string, app: AppName): string | null {
   const [command = ''] = line.split(' ');

@@ -1,4 +1,7 @@
-/** paxos-tui client: a client of hand-started replicas, in a terminal or at the end of a pipe. */
+/**
+ * paxos-tui client: sends requests to replicas that the user started by hand. Reads the requests from a terminal or a
+ * pipe.
+ */
 import { WorkerFailure } from '../../node/exit-codes.js';
 import { loadClusterWithKey } from '../../by-hand/cluster-key.js';
 import { type ClientListener, type ClientOptions, openClient, type StandaloneClient } from './standalone-client.js';
@@ -76,8 +79,8 @@ async function runPipedClient(open: (listener: ClientListener) => Promise<Standa
 }
 
 /**
- * Maximum length of an input line. It is twice the limit for an operation. So if an operation is a little too long, we
- * still read all of it, and the error can state its exact length.
+ * Maximum length of an input line: twice the limit for an operation. The margin lets us read a slightly too long
+ * operation in full, and state its exact length in the error.
  */
 const lineLengthMax = 2 * operationLengthMax;
 

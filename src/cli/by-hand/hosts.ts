@@ -1,6 +1,6 @@
 /**
- * paxos-tui hosts FILE --print TOOL: reads the replicas and their hosts from FILE, and prints the input for a
- * deployment tool that starts each replica on its host. The command itself starts nothing.
+ * paxos-tui hosts FILE --print TOOL: reads the replicas and their hosts from FILE, and prints a configuration for the
+ * deployment tool TOOL. That tool can then start each replica on its host; this command starts nothing.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -80,8 +80,8 @@ const deploymentTexts: { readonly [tool in DeploymentTool]: (hosts: Deployment) 
 };
 
 /**
- * Returns a shell script. Each `ssh` in the script has an empty input. Otherwise `ssh` would read the rest of the
- * script, which the user pipes into `sh`.
+ * Returns a shell script that the user pipes into `sh`. Each `ssh` in the script has its standard input redirected, or
+ * it would swallow the rest of the script.
  */
 function sshScript({ hosts, configFile, keyFile, app }: Deployment): string {
   const names = [configFile, keyFile].map((file) => path.basename(file)) as [string, string];

@@ -113,7 +113,10 @@ type ReplicaCommandOptions = Omit<ReplicaOptions, 'seed'> & {
   readonly msg_loss?: number | undefined;
 };
 
-/** Converts the options of `manual_replica.py` (docs/your-files.md) to the options of this command. */
+/**
+ * Translates option names such as --replica_id, which we accept for compatibility with the Python script
+ * `manual_replica.py` (see docs/your-files.md).
+ */
 function replaceLegacyOptionNames(own: ReplicaCommandOptions): Omit<ReplicaOptions, 'seed'> {
   const { replica_id: id, config_path: config, log_dir: logDir, skip_slot: skipSlot, msg_loss: loss, ...named } = own;
   return { id, config, logDir, skipSlot, loss, ...named };
@@ -131,7 +134,9 @@ function parseRatio(text: string): number {
   throw new InvalidArgumentError('expected a ratio such as 5% or 0.05');
 }
 
-/** Converts -1 to undefined, since -1 stands for "not set" in `manual_replica.py`. */
+/**
+ * Converts -1 to undefined. We accept the options of the Python script `manual_replica.py`, where -1 means "not set".
+ */
 export const minusOneAsUndefined =
   (parse: (text: string) => number) =>
   (text: string): number | undefined =>

@@ -123,8 +123,8 @@ function startReplica(
     rules: loss === 0 ? [] : [{ ...noFault, lossRatio: loss }],
     report(record) {
       if (record.kind === 'step') print(lines.formatStep(record.input, record.effects));
-      // Replicas with different options refuse each other's datagrams, and would wait forever without saying why. So we
-      // print each such reason, once.
+      // Replicas that were started with different options refuse each other's datagrams, and would hang silently. So we
+      // print each kind of mismatch once.
       if (
         record.kind !== 'refused' ||
         !configurationMismatches.has(record.reason) ||
@@ -205,12 +205,15 @@ export type ReplicaOutput = {
 };
 
 /**
- * The history hash is printed after slots 1, 3, 5 and so on, but not after a no-op. If two replicas print the same hash
- * for a slot, their histories are equal.
+ * A replica prints a hash of its executed commands after every second slot (1, 3, 5, ...), except after a no-op. The
+ * user can compare these hashes to see that the replicas agree.
  */
 const slotsPerHistoryHash = 2;
 
-/** We warn about a replica that has sent this many join requests without answering our bootstrap probe. */
+/**
+ * After this many join requests from a replica that ignores our bootstrap probe, we warn that it may run an older
+ * version.
+ */
 const unansweredJoinsMax = 5;
 
 export function createReplicaOutput(self: NodeId): ReplicaOutput {
@@ -236,7 +239,10 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
         'start all replicas with the same version of paxos-tui',
     ];
   };
-  /** The ballot that this replica last promised. It is reset to null once that ballot's owner is seen to lead. */
+  /**
+   * The ballot that this replica has promised to a candidate. Reset to null once we see that the candidate has won the
+   * election.
+   */
   let candidate: Ballot | null = null;
   /** This replica's disk id; null until it has started. */
   let disk: string | null = null;
@@ -289,8 +295,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     }
   };
   /**
-   * Returns a line that announces a new leader. `candidate` is the ballot that this replica last promised. A heartbeat
-   * or an accept with that ballot shows that its owner has won the election.
+   * Returns a line that announces the winner of an election. `candidate` is the ballot that this replica last promised.
+   * If a heartbeat or an accept message carries that ballot, the candidate has won.
    */
   const newLeaderLines = (input: Input): string[] => {
     if (candidate === null || input.type !== 'message') return [];
@@ -326,8 +332,9 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 }
 
 /**
- * Returns the line that lists the members. `isTold` is false if this replica has just helped to form the cluster. Only
- * then does it know that all members are running. A list from its disk or from another replica does not show that.
+ * Returns the line that lists the members. `isTold` means that the list is second-hand: it came from the disk or from
+ * another replica. Otherwise this replica has just helped to form the cluster, and so knows that all members are
+ * running.
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;
@@ -381,7 +388,10 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
   return rows;
 }
 
-/** Explains `historyLine`, which uses the "message log" format (docs/your-files.md). */
+/**
+ * Tells the user how to read the output of `historyLine`. That format comes from a Python chat service (see
+ * docs/your-files.md).
+ */
 const historyLineLegend =
   'each EXECUTION HISTORY line below shows how many slots were executed (SEQ NUM) and a hash of their commands; ' +
   'replicas that agree print the same hash for the same number of slots';

@@ -135,12 +135,12 @@ async function closeClient(node: StandaloneNode, conversation: ClientRequestLog)
   await node.close();
 }
 
-// Finds the requests of a hand-started client, and their answers, in the steps of its node. Also records which replica
-// answered, and how long it took.
+// Tracks a client's requests and answers by watching the steps of its node. Also records which replica answered each
+// request, and how long the answer took.
 
 /**
- * Refusals that are normal, and so are not reported. After a restart, some datagrams may still be for the previous
- * process. The network may also duplicate a datagram.
+ * Harmless reasons for refusing a datagram, which we do not report: the datagram was meant for the process before a
+ * restart, or it is a duplicate.
  */
 const expectedRefusals: ReadonlySet<DatagramRefusalReason> = new Set(['earlier start', 'repeated']);
 
@@ -164,7 +164,7 @@ export type ClientListener = {
   onRefused(reason: string): void;
   /** Called with the answer to a background request, which the client sent on its own. */
   onBackgroundAnswer(operation: string, result: string): void;
-  /** Called with the first refused datagram for each reason. */
+  /** Called when the client refuses a datagram, at most once per reason. */
   onDatagramRefused(record: RefusedDatagramRecord): void;
 };
 
@@ -207,8 +207,8 @@ export function createClientRequestLog(
   let hasSession = false;
   let quiet: (() => void)[] = [];
   /**
-   * Recognises the operations of a workload that a dashboard has started on this client. The user did not type them, so
-   * they are not shown.
+   * A dashboard can make this client generate load. This filter recognises the generated operations, so that we can
+   * hide them from the user.
    */
   const load = createWorkloadFilter();
 
@@ -273,8 +273,8 @@ export function createClientRequestLog(
 }
 
 /**
- * Creates a filter that distinguishes generated operations from typed ones. While a workload runs, an operation counts
- * as generated unless the user typed it.
+ * Creates a filter that tells generated load from operations that the user typed. While load is being generated, the
+ * filter remembers the typed operations and treats all others as generated.
  */
 function createWorkloadFilter() {
   let isLoaded = false;

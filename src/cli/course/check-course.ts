@@ -72,7 +72,9 @@ async function unreadableReason(name: string): Promise<string | null> {
   }
 }
 
-/** Formats the results. `causes` lists formatting problems that make output files differ despite equal values. */
+/**
+ * Formats the results. `causes` lists format problems that may explain a failed check, such as Windows line endings.
+ */
 export function formatCourseChecks(checks: readonly CourseCheck[], causes: readonly string[]): readonly string[] {
   const width = Math.max(...checks.map(({ name }) => name.length));
   const own = checks.filter(({ number }) => number === null);

@@ -6,7 +6,10 @@ import type { Installation } from '../basics/installation.js';
 import { exitWithUsageError } from '../basics/say.js';
 import { errorReason } from '../../schema/system-reason.js';
 
-/** The first line that the build writes into the kit's main file. An earlier kit is recognised by this line. */
+/**
+ * The first line of the course kit's main file. We look for this line to recognise a folder that holds an earlier kit,
+ * which is safe to overwrite.
+ */
 const courseKitMarker = { file: 'paxos.cjs', opening: '// The course kit of paxos-tui' };
 
 /** Writes the kit. Resolves to the exit code. */
@@ -31,8 +34,8 @@ export async function writeCourseKit(folder: string, { courseFolder }: Installat
 }
 
 /**
- * Returns why the folder cannot be used, or null. Only an empty folder or an earlier kit is accepted, so that no other
- * files are overwritten.
+ * Returns why the kit cannot be written to the folder, or null. The folder must be empty or hold an earlier kit, so
+ * that we never overwrite unrelated files.
  */
 async function folderProblem(folder: string): Promise<string | null> {
   let names: readonly string[];

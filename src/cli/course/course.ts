@@ -58,9 +58,15 @@ export function createValueFeed(options: {
   readonly input: Readable;
   readonly valueBytesMax: number;
   readonly submit: (values: readonly string[]) => void;
-  /** Called if the rest of the input cannot be submitted. All earlier values are decided by then. */
+  /**
+   * Called if the rest of the input cannot be submitted, for example because a line is too long. The call is delayed
+   * until all submitted values are decided.
+   */
   readonly onRefused: (reason: string) => void;
-  /** Warns of input that is probably a mistake. The input is submitted unchanged, since values are arbitrary bytes. */
+  /**
+   * Warns of a likely mistake in the input, such as Windows line endings. We still submit the input unchanged, since a
+   * value may contain any bytes.
+   */
   readonly warn: (sentence: string) => void;
 }): ValueFeed {
   const { input, valueBytesMax, submit } = options;
@@ -138,8 +144,8 @@ const lineTooLongText = (lineNumber: number, lengthMax: number): string =>
 /** Splits bytes into lines. Each line is a string with one character (U+0000 to U+00FF) for each byte. */
 export type LineSplitter = {
   /**
-   * Appends the bytes and returns any lines that are now complete. If `isOverlong`, the next line is too long, and all
-   * further input is ignored.
+   * Adds the bytes and returns the lines that are now complete. `isOverlong` means that the line after the returned
+   * ones is too long. From then on, the splitter ignores all input.
    */
   split(bytes: Buffer): { readonly lines: readonly string[]; readonly isOverlong: boolean };
   /** Returns the text after the last newline, or null if that text is empty. */
@@ -162,7 +168,8 @@ export function createLineSplitter(lengthMax: number): LineSplitter {
   };
 }
 
-// The log of a course program on standard error. Its level determines whether it contains only warnings or all events.
+// The log that a course program writes to standard error. Depending on the log level, it shows only warnings or all
+// events.
 
 export type CourseLog = {
   logRecord(record: NodeRecord): void;
@@ -205,9 +212,9 @@ const noAnswerText = (role: string, request?: string): string =>
   'Check that enough of them are running, and that they use the same version of paxos-tui';
 
 /**
- * The replies that each request expects. A node resends these requests until it gets a reply, and warns its user if
- * none comes. That warning may be the only sign of trouble: a receiver with another version or other multicast groups
- * refuses the request, but says so only in its own terminal.
+ * The expected replies to each type of request. A node resends a request until a reply arrives, and warns the user if
+ * that takes too long. The sender needs its own warning: a receiver with a different version or different multicast
+ * groups refuses the request, but reports this only in the receiver's terminal.
  */
 const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = {
   'acceptor-probe': { replyTypes: ['acceptor-status'], noReplyText: noAnswerText('acceptor') },
@@ -221,8 +228,8 @@ const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = 
 type ExpectedReply = { readonly replyTypes: readonly Message['type'][]; readonly noReplyText: string };
 
 /**
- * Returns a function to call with each step of a node. It returns a warning if a request has waited too long for a
- * reply.
+ * Creates a watcher that must be called with each step of a node. The watcher returns a warning if a request has waited
+ * too long for a reply.
  */
 function createReplyWatcher(): (step: StepRecord) => string | null {
   const askedAtMs = new Map<ExpectedReply, number>();

@@ -8,9 +8,12 @@ import { errorReason } from '../../schema/system-reason.js';
 export type LearnedValuesOutput = {
   /** Writes whole lines, at the latest at the end of this turn of the event loop. */
   write(bytes: Buffer): void;
-  /** Whether a slow reader has let the output pile up. If so, the node should not learn more values. */
+  /**
+   * Backpressure: true while output is piling up because the reading program is slow. The node should then pause
+   * learning.
+   */
   readonly needsDrain: boolean;
-  /** Resolves when everything is written, or after a timeout if no program reads it. */
+  /** Resolves when all output is written, or after a timeout if nobody reads the output. */
   close(): Promise<void>;
 };
 
@@ -68,9 +71,9 @@ const newline = 0x0a;
 const quoteLengthMax = 40;
 
 /**
- * Opens the file of --out. After a restart, a learner learns all values again. The values are compared with the lines
- * in the file, and only the missing ones are appended. A line that was cut off by a crash is completed. If the file
- * contains other values, `fail` is called with the reason, and nothing is written.
+ * Opens the --out file of a learner. A restarted learner learns all values again, so we skip the values that the file
+ * already has and append the rest. This also completes a line that a crash cut off. If the file differs from the
+ * learned values, we call `fail` and stop writing.
  */
 export function openLearnedValuesFile(path: string, fail: (reason: string) => void): OpenValuesFileResult {
   let file: number;

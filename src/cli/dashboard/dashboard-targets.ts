@@ -14,9 +14,12 @@ import { printNotice } from '../basics/say.js';
 
 export type DashboardTargetOpener = {
   open(to: HomeTarget): Promise<OpenTargetResult>;
-  /** If `to` is a preset, returns its overrides (`key=value`) other than pace and seed. Otherwise returns []. */
+  /**
+   * Returns the `key=value` overrides with which the preset `to` is opened, except pace and seed. Returns [] if `to` is
+   * not a preset.
+   */
   runOverridesOf(to: HomeTarget): readonly string[];
-  /** Prints where recordings were saved. Returns the given exit code, unless a recording is incomplete. */
+  /** Prints where recordings were saved. Returns `code`, or an error code if a recording is incomplete. */
   reportRecordings(code: number): number;
 };
 
@@ -91,7 +94,7 @@ export function createTargetOpener(
     const step = findStep(name);
     if (step === null) return { ok: false, reason: `there is no step "${name}"; choose from ${stepNames.join(', ')}` };
     const { setup } = step;
-    // At this pace, the student does not wait long for the first election.
+    // Uses the fast pace, so that the student sees the first election soon.
     if (setup.type === 'preset') return openPreset(setup.name, setup.isSimulated, { defaultOverrides: ['pace=fast'] });
     const { possibleBugs = [] } = setup;
     const riddle = possibleBugs[Math.floor(Math.random() * possibleBugs.length)] ?? null;

@@ -37,7 +37,7 @@ export const showHome = (search: string, options: RunOptions, installation: Inst
 export const showTarget = (to: HomeTarget, options: RunOptions, installation: Installation): Promise<number> =>
   startDashboard({ to }, null, options, installation);
 
-/** Opens a session that continues after the dashboard has closed. */
+/** Shows a session that the dashboard does not own: closing the dashboard leaves the session running. */
 export const showSession = (
   session: Session,
   options: RunOptions,

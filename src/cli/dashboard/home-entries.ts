@@ -229,8 +229,8 @@ export async function loadAllEntries(
 }
 
 /**
- * Returns the home screen's entry for a glossary term. Selecting it opens `shown`, the question that explains the term
- * best. Returns no entry if `shown` is undefined.
+ * Returns the home screen's entry for a glossary term. The entry opens `shown`, the question that best explains the
+ * term. A term without such a question gets no entry.
  */
 function glossaryEntries(term: GlossaryTerm, shown: Question | undefined): readonly HomeEntry[] {
   if (shown === undefined) return [];

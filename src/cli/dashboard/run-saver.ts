@@ -137,7 +137,10 @@ function exportDiagram(
   return { text, note: `the visible diagram (${(fromMs / 1_000).toFixed(3)} s to ${(toMs / 1_000).toFixed(3)} s)` };
 }
 
-/** Converts the steps of the nodes to the commands of a scenario. Runs of a log or a broadcast cannot be converted. */
+/**
+ * Converts a run to a scenario: a script of commands that repeats the nodes' steps. This works only for single-decree
+ * Paxos, not for a replicated log or a broadcast.
+ */
 function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecord[]): ExportResult {
   const { configuration, quirks = [] } = preset;
   if (decisionUnitOf(configuration) === 'slot') {
@@ -156,7 +159,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   }
 }
 
-// Creates a preset with the settings of this run. Faults that the user caused become planned faults.
+// Saves a run as a preset. Each fault that the user injected by hand becomes a scheduled fault in the preset.
 
 const playedTitleSuffix = ', as played';
 
@@ -221,8 +224,8 @@ function writeOverrides(document: Document, changes: readonly string[]): void {
 
 type PresetClock = {
   /**
-   * Converts a record's timestamp to a time in a preset. Preset times start when all nodes are ready, and assume full
-   * speed.
+   * Converts a record's timestamp to the time scale of a preset. On that scale, 0 is the moment when all nodes are
+   * ready, and durations are measured as if the run went at full speed.
    */
   toPresetMs(atMs: number): number;
   paceAt(atMs: number): PaceName;

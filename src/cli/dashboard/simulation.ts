@@ -19,7 +19,10 @@ const wallClock: WallClock = {
 
 export type Simulation = {
   readonly session: Session;
-  /** Saves a recording when the session closes, to --record or to a temporary file. Returns its path. */
+  /**
+   * Arranges for a recording to be saved when the session closes. Returns the recording's path: the --record file, or
+   * else a temporary file.
+   */
   keepTrace(): string;
   /** Returns why the recording is incomplete, or null. Call it after the session has closed. */
   recordingProblem(): string | null;
@@ -54,7 +57,7 @@ export function startSimulation(preset: Preset, options: Pick<RunOptions, 'recor
 function saveTrace(session: Session, file: string): string | null {
   const kept: TraceRecord[] = [];
   session.subscribe((records) => kept.push(...records))();
-  // Drops the records beyond the limit. When the recording is opened, its end is reported as missing.
+  // Truncates an overlong recording. Whoever opens the file later is told that the end is missing.
   kept.splice(traceRecordsMax);
   return writeRecording(file, kept);
 }

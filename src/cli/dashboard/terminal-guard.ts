@@ -5,8 +5,8 @@ import type { Installation } from '../basics/installation.js';
 
 /** Starts the guard. Call it before the terminal is changed. */
 export function guardTerminal({ guardPath }: Installation): OrphanGuard {
-  // No warning is needed if this clean-up process exits early, since it only restores the terminal. The nodes of a run
-  // have their own clean-up process.
+  // If the guard process exits early, we do not warn: its only job is to restore the terminal. A separate guard cleans
+  // up the cluster's nodes.
   const onUnexpectedExit = () => undefined;
   return startOrphanGuard({
     guardPath,

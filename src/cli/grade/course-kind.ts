@@ -1,6 +1,6 @@
 /**
- * Grades submissions for the course on atomic broadcast. Runs the six tests of the course's own harness, and then
- * harder tests that a program passes only with consensus. All tests check the properties in src/checker/course.
+ * Grades student submissions for the course assignment on atomic broadcast. Runs the six tests of the course's own
+ * harness, then harder tests that require real consensus. All tests check the properties in src/checker/course.
  */
 import { randomBytes } from 'node:crypto';
 import { noFault } from '../../faults/settings.js';
@@ -72,8 +72,8 @@ const courseTests = {
 type CourseTestName = keyof typeof courseTests;
 
 /**
- * Tests without faults. If one of them fails because two proposers lead at once, it is retried with a longer start-up
- * delay: the proposers may just have needed more time to elect a single leader.
+ * Tests that inject no faults. If such a test fails in a way that suggests two leaders, we retry with a longer start-up
+ * delay. The proposers may just need more time to elect a single leader.
  */
 const faultFreeTests: readonly string[] = [
   'run',
@@ -81,7 +81,10 @@ const faultFreeTests: readonly string[] = [
   'catch-up',
   '2-acceptors',
 ] satisfies readonly CourseTestName[];
-/** The violations that two leading proposers cause. */
+/**
+ * Violations that typically appear when two proposers lead at once: learners disagree on the order, or print
+ * duplicates.
+ */
 const twoLeaderViolations: readonly Attempt['cause'][] = ['one-order', 'once-each'];
 
 /**

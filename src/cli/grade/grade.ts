@@ -175,7 +175,8 @@ async function runTest(
       return { attempt: result, busyTime: cluster.busyTime() ?? (await measureOtherLoad()) };
     },
   });
-  // After the time limit, only a pass or a conclusive failure counts. Any other attempt might have needed more time.
+  // Once the time limit is reached, we discard a failure that more time might have cured. A pass or a conclusive
+  // failure still counts.
   const isOpen = last !== null && shouldStop() && last.state !== 'passed' && !isConclusiveCause(last.cause);
   if (isOpen) removeRecording();
   return isOpen ? null : last;
@@ -185,8 +186,9 @@ const recordingPathOf = ({ recordings }: GradeOptions, file: string, test: Grade
   recordings === undefined ? null : path.join(recordings, `${file}-${test.name}.ndjson`);
 
 /**
- * Returns short names: the last part of each path, or the last two parts if all files have the same name, as in
- * FOLDER/node.py. If two submissions would get the same name, they keep their whole paths.
+ * Returns a short name for each submission: the last part of its path. If that part is the same for all submissions
+ * (alice/node.py, bob/node.py), uses the folder name instead. Submissions whose short names collide keep their whole
+ * paths.
  */
 export function submissionNames(submissions: readonly string[]): readonly string[] {
   const whole = submissions.map((each) => path.resolve(each));
@@ -199,7 +201,7 @@ export function submissionNames(submissions: readonly string[]): readonly string
   });
 }
 
-/** Converts names to file names without blanks and other special characters. No two file names are equal. */
+/** Converts names to unique file names that contain no spaces or other special characters. */
 export function uniqueFileNames(names: readonly string[]): readonly string[] {
   const taken = new Set<string>();
   return names.map((name) => {
@@ -227,13 +229,13 @@ function outputProblem(files: readonly (string | undefined)[], folder: string | 
   }
 }
 
-// Repeats a test that failed while other software kept the machine busy. On a busy machine, even correct programs time
-// out on peers that are merely slow. A test is not repeated if its failure has nothing to do with time.
+// Retries a test that failed while other software kept the machine busy. On a busy machine, even a correct program may
+// time out while waiting for a slow peer. We retry only failures that slowness can explain.
 
 export type RetryOptions = {
   /** Runs an attempt. Attempts count from 0. Returns null if there is no further attempt. */
   readonly runAttempt: (attempt: number) => Promise<MeasuredAttempt | null>;
-  /** Whether this result is final, since more time for the programs could not change it. */
+  /** Whether a failure with this cause is final. It is final if giving the programs more time would not help. */
   readonly isConclusiveCause: (cause: Attempt['cause']) => boolean;
   /** Waits until other software leaves the machine idle. Returns false if the machine stays busy. */
   readonly waitForIdle: () => Promise<boolean>;
@@ -242,8 +244,8 @@ export type RetryOptions = {
 type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
 
 /**
- * If other software kept the machine busy for at most this long, a failed attempt is still held against the submission.
- * Such a short delay is not enough to make a node give up on a peer.
+ * We blame a failure on the machine only if other software kept the machine busy for longer than this. A shorter delay
+ * would not make a node give up on a peer.
  */
 const toleratedBusyMs = 1_500;
 const busyRetriesMax = 3;

@@ -1,4 +1,4 @@
-/** Submissions that consist of one program, which runs as every node. Each test injects one kind of fault. */
+/** Grades submissions in which every node runs the same program. Each test injects one kind of fault. */
 import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -82,8 +82,8 @@ export function createNodeSubmissionKind(
 }
 
 /**
- * Returns the command that starts a submission. A script without permission to execute is started through its
- * interpreter. If the submission cannot be started, returns the reason as a sentence.
+ * Returns the command that starts a submission. A script that lacks execute permission is run through its interpreter.
+ * If the submission cannot be started, returns an error message.
  */
 function startCommandOf(submission: string): Pick<HostedRunPlan, 'command' | 'commandArguments' | 'remarks'> | string {
   const file = resolve(submission);

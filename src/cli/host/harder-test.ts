@@ -5,7 +5,7 @@ import { shellQuoted } from '../../views/words/words.js';
 export type SeenFaults = {
   /** Whether there was a partition, a pause or a restart. */
   readonly hasNemesisFired: boolean;
-  /** Whether a node sent messages to a node or service. Latency and loss apply only to these messages. */
+  /** Whether any node sent a message to a node or a service. Injected latency and loss affect only such messages. */
   readonly hasUsedNetwork: boolean;
 };
 
@@ -14,7 +14,9 @@ const faultsWanted = 4;
 
 /**
  * Returns lines that suggest a harder test: the user's own command line (`words`) plus options that inject faults.
- * Returns no lines if a partition, pause or restart occurred. Without `--nemesis`, latency or loss is enough, too.
+ * Returns no lines if the run was already hard enough:
+ * - a partition, pause or restart occurred, or
+ * - the run had latency or loss, and the user did not ask for `--nemesis`.
  */
 export function harderTestLines(
   words: readonly string[],
@@ -28,7 +30,8 @@ export function harderTestLines(
   const added = new Map<string, string>();
   if (nodes > 1 && !hadDelays) added.set('--latency', '50');
   added.set('--nemesis', faults.join(','));
-  // Each fault lasts one interval, and the next one follows an interval later.
+  // A fault lasts one interval and is followed by one quiet interval, so each fault needs two intervals of the time
+  // limit.
   if (timeLimitMs !== null)
     added.set('--nemesis-interval', String(Math.ceil(timeLimitMs / 100 / (2 * faultsWanted)) / 10));
   const end = words.includes('--') ? words.indexOf('--') : words.length;

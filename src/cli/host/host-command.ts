@@ -64,7 +64,7 @@ type HostCommandOptions = Omit<HostOptions, 'bin' | 'programArguments'> &
   Omit<HostCourseOptions, 'course' | 'rate'> &
   LogOptions & { readonly bin?: string; readonly course?: string; readonly testCount?: string };
 
-/** Options of the whole program that also apply to this command, so --help lists them. */
+/** The global options that apply to `host`. They are listed in `host --help`. */
 const generalOptions = ['headless', 'json', 'seed', 'record', 'logLevel', 'color', 'ascii'];
 
 /** Adapts a global option for `host --help`: --log-level has a different default here (see `logLevelOf`). */
@@ -238,8 +238,8 @@ export function addHostCommand(
 }
 
 /**
- * Returns the log level. Without a dashboard, only the verdict and warnings are printed, unless an option asks for
- * more.
+ * Returns the log level for `host`. The default is `warning`, so that a run without a dashboard prints only warnings
+ * and the verdict.
  */
 function logLevelOf({ logStderr, logNetSend, logNetRecv }: LogOptions, program: Command): Partial<RunOptions> {
   if (program.getOptionValueSource('logLevel') === 'cli') return {};

@@ -1,4 +1,7 @@
-/** paxos-tui host --bin: turns the options into the plan of a hosted run. */
+/**
+ * paxos-tui host --bin: turns the options into a `HostedRunPlan`, which says how to run the user's program as a
+ * cluster.
+ */
 import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -117,7 +120,9 @@ export function networkFaultRules({
   return [{ ...noFault, lossRatio: loss, delayMinMs, delayMaxMs, ...shape }];
 }
 
-/** Converts the relative path of a file to an absolute one, since nodes run in other folders. */
+/**
+ * If the argument names an existing file, returns its absolute path, since the nodes run in other working directories.
+ */
 function resolveFileArgument(argument: string): string {
   const isFile = statSync(argument, { throwIfNoEntry: false })?.isFile() === true;
   return isFile ? resolve(argument) : argument;

@@ -1,6 +1,7 @@
 /**
- * paxos-tui node: runs one of our replicas under a test harness: `host` or an external one. It receives JSON lines on
- * standard input and serves the workload `lin-kv`. Its messages to other replicas pass through the harness as well.
+ * paxos-tui node: runs one of our replicas under a test harness, such as `paxos-tui host` or Maelstrom. The replica
+ * reads JSON lines from standard input and serves the `lin-kv` workload (a linearizable key-value store). Messages
+ * between replicas also pass through the harness.
  */
 import { randomInt } from 'node:crypto';
 import { chmodSync, writeFileSync } from 'node:fs';
@@ -40,10 +41,7 @@ export type HostedNodeOptions = {
 
 type HarnessMessage = { readonly src: string; readonly dest: string; readonly body: MessageBody };
 
-/**
- * The first port number for clients, higher than any replica's port. A client's port is not real: the number only
- * identifies the client.
- */
+/** Clients are identified by made-up port numbers. These start here, above the port of any replica. */
 const firstVirtualClientPort = 100_000;
 
 /** Runs the node. Resolves to the exit code when the input ends. */
@@ -201,8 +199,8 @@ async function startVirtualClient(
 }
 
 /**
- * Converts a request to a command of the key-value store. Returns null if the store has no such command. Keys and
- * values are JSON, each quoted as one word.
+ * Converts a harness request to a command of our key-value store, or returns null for an unsupported request. Each key
+ * and value is encoded as JSON and then quoted, so that it forms one word of the command.
  */
 function storeOperationOf({ type, key, value, from, to }: MessageBody): string | null {
   if (type === 'read') return `get ${quoteJsonWord(key)}`;
@@ -235,7 +233,7 @@ function replyBodyOf({ type }: MessageBody, result: string): MessageBody {
   return { type: 'error', code: isMissing ? 20 : 22, text: result };
 }
 
-/** Writes a script that starts the node. It is meant for harnesses that start a program without arguments. */
+/** Writes a wrapper script that starts the node, for harnesses that cannot pass arguments to a program. */
 function writeStartScript(file: string, disk: string | undefined): number {
   const [, main = ''] = process.argv;
   const words = [process.execPath, path.resolve(main), 'node', ...(disk === undefined ? [] : ['--disk', disk])];

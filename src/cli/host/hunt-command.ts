@@ -1,4 +1,7 @@
-/** The command `hunt`, which searches for a schedule that breaks a program, or plays such a schedule again. */
+/**
+ * The command `hunt`. It searches for a schedule (an order of deliveries and faults) that makes the user's program
+ * fail, or replays such a schedule.
+ */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type HuntFault, huntFaults } from '../../hunt/random-schedule.js';
 import { hostedWorkloads } from '../../paxos/hosted.js';

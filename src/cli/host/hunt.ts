@@ -36,7 +36,7 @@ const clientCount = 5;
 const plainProgressIntervalMs = 10_000;
 /** Shrinking a failing schedule gets the same time limit as the search, but at least this many seconds. */
 const shorteningLimitMinS = 60;
-/** If a search tried fewer schedules than this, finding nothing means little. */
+/** A search that finds no bug proves little if it tried fewer schedules than this. */
 const fewSchedules = 1_000;
 
 export async function runHuntCommand(
@@ -53,7 +53,7 @@ export async function runHuntCommand(
       ...{ bin: own.bin, programArguments: own.programArguments, concurrency: { count: clientCount, isEach: false } },
       ...{ workload: schedule?.workload ?? own.workload, nodeCount: schedule?.nodeCount ?? own.nodeCount },
       ...{ rate: 0, latency: 0, latencyDist: 'constant', loss: 0, nemesis: [], nemesisInterval: 0, topology: 'total' },
-      // Two keys are few enough that requests often share a key, and that the final read covers every key.
+      // Uses only two keys, so that requests often hit the same key and the final read can cover every key.
       ...{ consistencyModels: own.consistencyModels, keyCount: 2, maxTxnLength: 4, maxWritesPerKey: 1_000 },
     },
     options,
@@ -194,7 +194,7 @@ function keepRecording({ recording }: PlayedSchedule, { record }: RunOptions, co
   return exitCodeWithRecording(problem, code);
 }
 
-/** One line with the result, for `--json`. The steps are the same as in the text of the schedule. */
+/** Formats the result as one line for `--json`. `steps` holds the same commands and answers as the printed schedule. */
 function resultJson(result: PlayedSchedule | null, about: object): string {
   const steps = result?.played.map(({ command, answer }) => ({ command: formatHuntCommand(command), answer })) ?? [];
   return `${JSON.stringify({ ...about, violation: result?.failure ?? null, steps })}\n`;

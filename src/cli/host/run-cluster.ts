@@ -1,4 +1,7 @@
-/** Runs hosted programs of any kind in the dashboard. Without a dashboard, runs them until there is a verdict. */
+/**
+ * Runs a cluster of the user's own programs, either in the dashboard or headless. A headless run ends when there is a
+ * verdict.
+ */
 import { writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Verdict } from '../../checker/verdict/verdict.js';
@@ -19,14 +22,14 @@ import { type SessionWatch, watchSession } from '../output/watch.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import type { SeenFaults } from './harder-test.js';
 
-/** The checker is assumed to have caught up once no record has reached it for this long. */
+/** If the checker receives no record for this long, we assume that it has caught up. */
 const judgeIdleTimeoutMs = 2_000;
 
 /** The name of the JUnit report, and its file if the user wants one. */
 type JunitTarget = { readonly name: string; readonly junitFile: string | undefined };
 
 type HostedRunReport = JunitTarget & {
-  /** Returns the notice for a run that passed with no faults injected. */
+  /** Returns lines that suggest a harder test, if the run passed without facing any faults. */
   readonly harderTestLines?: (faults: SeenFaults) => readonly string[];
 };
 
@@ -92,7 +95,8 @@ async function judgeCluster(
   const start = await Promise.race([cluster.ready, interruption.firstSignal]);
   const isStarted = typeof start !== 'string' && start.ok;
   const end = isStarted ? await Promise.race([cluster.finishedAtMs, cluster.ended, interruption.firstSignal]) : null;
-  // Lets the checker catch up before closing, since the recording is kept only if a violation is found by then.
+  // Lets the checker catch up before we close the cluster. Without --record, the recording is kept only if a violation
+  // has been found by then.
   if (typeof end === 'number')
     await waitForJudge(watch, () => watch.lastRecordMs() >= end || interruption.receivedSignal() !== null);
   isEnding = true;
@@ -126,8 +130,8 @@ async function judgeCluster(
 }
 
 /**
- * Writes the JUnit report. `problem` is the reason why the run proved nothing. This problem is reported as an error,
- * since an empty report would look like a success.
+ * Writes the JUnit report. If the run proved nothing (for example, it was interrupted), `problem` says why. We report
+ * that as a JUnit error, since an empty report would look like a success.
  */
 function writeJunitReport(
   { junitFile, name }: JunitTarget,

@@ -30,9 +30,15 @@ export type CheckReport = {
   readonly violationCount: number;
   readonly unknown: readonly string[];
   readonly properties: readonly PropertyFinding[];
-  /** Message counts and request latencies of the user's programs (`paxos-tui host`). Null for all other runs. */
+  /**
+   * Message counts and request latencies. Null unless the run comes from `paxos-tui host`, which runs the user's own
+   * programs.
+   */
   readonly cost: RunCost | null;
-  /** Result of the replay. Null for hosted programs, whose steps cannot be repeated. */
+  /**
+   * Result of replaying the recorded steps through our Paxos code. Null if they cannot be replayed, as in a run of the
+   * user's own programs.
+   */
   readonly core: ReplayFinding | null;
 };
 
@@ -42,8 +48,8 @@ export type CheckReport = {
  */
 export type ReplayFinding = {
   /**
-   * Whether the recording was written by this version of the core. If so, a version change cannot explain a difference
-   * in the replay.
+   * Whether the recording was made with the same version of our Paxos code as the replay. If so, the replay must match
+   * the recording.
    */
   readonly isSame: boolean;
   readonly steps: number;
@@ -58,7 +64,9 @@ export type ReplayFinding = {
     readonly sequence: number;
     readonly atMs: number;
     readonly recorded: readonly string[];
-    /** The effects that our Paxos code returns in the replay. Null if it rejects the input as impossible. */
+    /**
+     * The effects that our Paxos code returns in the replay. Null if the code rejects the recorded input as impossible.
+     */
     readonly now: readonly string[] | null;
   } | null;
 };
@@ -67,16 +75,16 @@ export type ReplayFinding = {
 const decreesShownMax = 8;
 
 /**
- * Whether the replay differs from the recording even though the same version of the core produced both. If so, the
- * recording was edited, or the core is not deterministic.
+ * Whether the replay differs from the recording although both used the same version of our Paxos code. Then either the
+ * recording was edited, or the code is not deterministic.
  */
 export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFinding =>
   core?.isSame === true && core.difference !== null;
 
 export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
   const { checked, notChecked } = verdict;
-  // A property with no entry in `verdict.violations` gets this state. That list has a size limit, but the first
-  // violation of each property is always added. So a missing entry means that the checker found no violation.
+  // The state of every property that is absent from `verdict.violations`. Although that list is capped, it always
+  // includes the first violation of each property. So an absent property really had no reported violation.
   const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
   const words = propertySentencesOf([...checked, ...notChecked]);
   const judged = checked.map((property): PropertyFinding => {
@@ -210,7 +218,10 @@ export function checkReportJunit(
   ].join('\n');
 }
 
-/** Formats each measured value, using the same name as the recording, such as `answers.medianMs`. */
+/**
+ * Formats the message count and the latencies as JUnit properties, with names such as `answers.medianMs`. The recording
+ * uses the same names.
+ */
 function costProperties({ messagesPerRequest, ...times }: RunCost): readonly string[] {
   const figures = Object.entries(times).flatMap(([name, distribution]) =>
     Object.entries(distribution ?? {}).map(([figure, ms]) => [`${name}.${figure}`, ms] as const),

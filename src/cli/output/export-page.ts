@@ -13,8 +13,8 @@ export const pageRecordsMax = 50_000;
 type PageInstallation = Pick<Installation, 'pagePath'>;
 
 /**
- * Inserts the data into the page that comes with the program. The data is gzipped and base64-encoded, so it needs no
- * HTML escaping.
+ * Inserts the data into the HTML template that ships with paxos-tui. The data is gzipped and base64-encoded, so it
+ * needs no HTML escaping.
  */
 export function pageText(data: PageData, records: readonly TraceRecord[], { pagePath }: PageInstallation): string {
   const lines = [data, ...records].map((line) => JSON.stringify(line)).join('\n');
@@ -38,8 +38,8 @@ export function runPageText(
 ): PageResult {
   const shown = records.filter(({ atMs, kind }) => atMs <= toMs || kind === 'run');
   if (shown.length > pageRecordsMax) {
-    // Suggests a `--to` time that fills 98% of `pageRecordsMax`. The margin is needed because records are not strictly
-    // in time order: a few that come later in the file may also fall before that time.
+    // Suggests a `--to` time at which the page is 98% full. We leave a margin because records are only roughly sorted
+    // by time, so `--to` may select a few more records than we count here.
     const fitting = shown[Math.floor(0.98 * pageRecordsMax)];
     const limit = `a web page can hold at most ${formatThousands(pageRecordsMax)} records, and this run has more`;
     const window = `${fromMs > 0 ? `--from ${Math.floor(fromMs)}ms ` : ''}--to ${Math.floor(fitting?.atMs ?? toMs)}ms`;

@@ -8,15 +8,15 @@ import { printable } from '../../views/words/printable.js';
 
 export type LogPrinter = {
   print(records: readonly TraceRecord[]): void;
-  /** Prints the records that still wait for earlier ones. */
+  /** Prints the records that were held back for reordering. */
   flush(): void;
 };
 
 const levelRanks: { readonly [level in SentenceLevel]: number } = { debug: 0, info: 1, warning: 2, error: 3 };
 const warningStyle = '31';
 /**
- * Records are added to the event log in batches of this size, and the new lines are printed after each batch. The event
- * log keeps only `linesMax` lines. That limit is much higher, so that no line is dropped before it is printed.
+ * We add records to the event log in batches of this size, and print the new lines after each batch. A batch must stay
+ * far below `linesMax`, or the event log would drop lines before we print them.
  */
 const recordsPerBatch = 500;
 const linesMax = 10_000;
@@ -25,8 +25,8 @@ export function createLogPrinter(options: {
   readonly level: SentenceLevel;
   readonly isColoured: boolean;
   /**
-   * Whether the records come from a running cluster. Such records arrive out of order. So each record waits until all
-   * earlier ones have arrived, or until no record has arrived for a while.
+   * Whether the records come from a running cluster, and so may arrive out of order. We hold each record back until all
+   * earlier records have arrived, or until the stream has been quiet for a while.
    */
   readonly isLive: boolean;
   write(text: string): void;

@@ -16,8 +16,8 @@ const redrawIntervalMs = 100;
 const columnsMax = 120;
 
 /**
- * Creates the progress line. Without a terminal, it cannot be redrawn, so a new line is printed every `plainLineMs`. A
- * long interval keeps log files short.
+ * Creates the progress line. If the output is not a terminal, the line cannot be redrawn, so we print a new line every
+ * `plainLineMs`. A long interval keeps log files short.
  */
 export function createProgressLine(output: ProgressOutput, nowMs: () => number, plainLineMs: number): ProgressLine {
   const startMs = nowMs();

@@ -8,9 +8,10 @@ const plainLineIntervalMs = 10_000;
 const progressBarLength = 12;
 
 /**
- * Reads a recording and shows the progress. `onRecord` returns null to continue. To stop, it returns a reason, which
- * the error message puts after the path. Set `isShown` to false if the terminal shows the records instead. After each
- * chunk, reading pauses until the promise of `onChunk` has resolved.
+ * Reads a recording and shows a progress line.
+ * - `onRecord` returns null to continue, or an error text to stop. The text is reported after the file's path.
+ * - `isShown: false` hides the progress line, for callers that print the records to the terminal.
+ * - `onChunk` is awaited after each chunk, so it can apply backpressure.
  */
 export async function readWithProgress(
   file: string,

@@ -44,8 +44,8 @@ export async function writeOutput(text: string, out: string | undefined): Promis
 }
 
 /**
- * Returns the final exit code of a recorded run. If the recording has a `problem`, prints it and returns `badInput`
- * instead of `code`. The exception is `propertyViolated`, which is never replaced.
+ * Returns the final exit code of a recorded run. If writing the recording failed, prints `problem` and returns
+ * `badInput` instead of `code`. A violation matters more, so the code `propertyViolated` is always kept.
  */
 export function exitCodeWithRecording(problem: string | null, code: number): number {
   if (problem === null) return code;

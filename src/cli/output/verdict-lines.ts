@@ -15,7 +15,10 @@ export function exitCodeOf(verdict: Verdict, { expectation }: RunResult): number
   return verdict.state === 'unknown' ? exitCodes.verdictUnknown : exitCodes.success;
 }
 
-/** Prints whether the expected outcome was reached, as soon as that is known. `printResult` repeats it at the end. */
+/**
+ * Prints whether the run reached the preset's expected outcome, as soon as that is known. `printResult` repeats this
+ * line at the end.
+ */
 export function printExpectation({ expectation }: RunResult): void {
   process.stdout.write(`${printable(expectationText(expectation))}\n`);
 }
@@ -43,8 +46,8 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
       ...unchecked,
       ...(verdict.limits ?? []),
       ...(result.checks ?? []).map(courseCheckText),
-      // After a violation, it would be misleading to say that the expectation held. So we print only the expectation's
-      // description of what happened.
+      // Next to a safety violation, the words "the expectation held" would read like a success. So we leave them out
+      // and only say what happened.
       verdict.state === 'violated' && result.expectation.state === 'held'
         ? result.expectation.text
         : expectationText(result.expectation),
@@ -64,8 +67,8 @@ export const nothingCheckedText = 'safety was not checked: only statistics were 
 export const notCheckedReason = "the recording has too little detail, or the check does not support the replicas' app";
 
 /**
- * Formats a check in the words of the course's own script, which knows only OK and Failed. An undecided check is shown
- * as failed.
+ * Formats a check the way the course's own script does, as either OK or Failed. So a check without a clear result is
+ * shown as Failed.
  */
 function courseCheckText({ name, state, text }: LearnerOutputCheck): string {
   return `${name}: ${state === 'OK' ? 'OK' : 'Failed!'} (${text})`;

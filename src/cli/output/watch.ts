@@ -24,7 +24,7 @@ export type SessionWatch = {
    * `elapsedMs` is the time since all nodes were ready; pass null to use the time of the latest record.
    */
   result(elapsedMs: number | null): RunResult;
-  /** Prints the records that still wait for earlier ones. */
+  /** Prints the records that were held back for reordering. */
   flush(): void;
   /** If a worker exited with an internal error, returns a sentence about it; otherwise null. */
   fatalError(): string | null;
@@ -46,13 +46,14 @@ export type RunResult = {
 
 /** Facts about the session that its records do not contain. */
 export type WatchContext = {
-  /** Whether the process in this record exits only because the run ends. The log leaves out such exits. */
+  /** Whether this process exit is part of the run's final shutdown. Such exits are left out of the log. */
   readonly isTeardown: (record: ProcessRecord) => boolean;
   /** Whether the end of the recording is missing. This value is needed only after the last record. */
   readonly isCutShort: boolean;
   /**
-   * Whether the records come from a file. In a live run, the printer stops waiting for out-of-order records once no
-   * record has arrived for a while. With a file it keeps waiting, since a pause in reading proves nothing.
+   * Whether the records come from a file. The printer holds records back to put them in order. In a live run, it
+   * releases them when the stream goes quiet. With a file it keeps waiting, since earlier records may still be in the
+   * unread part.
    */
   readonly isRecorded?: boolean;
   /** Whether to print nothing. */
@@ -96,8 +97,9 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // The recording may end in the middle of the shutdown. If the expected outcome held before the shutdown, we
-      // report that result. Only a later failure in `inTime`, which ignores timeouts, overrides it.
+      // A truncated recording may end in the middle of the shutdown, with nodes already gone. So if the expected
+      // outcome held before the shutdown, we report that earlier result. The exception is a later failure other than a
+      // timeout. To detect one, `inTime` evaluates the expectation as if no time had passed.
       const inTime = expectation.state(0);
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -111,8 +113,9 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // Saves the result in `beforeEnd` before the shutdown takes nodes away. The shutdown is the last series of
-        // consecutive `ending` records of the supervisor. Earlier series come from a user who stopped nodes.
+        // Saves the result in `beforeEnd` before the shutdown stops the nodes. The supervisor writes an `ending` record
+        // for each node that it stops. The last unbroken series of these records is the shutdown; any earlier series
+        // means that the user stopped nodes.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -132,9 +135,9 @@ export function watchSession(
 }
 
 /**
- * Chooses which result to report when nodes stop one after another. Normally the result saved at an earlier stop
- * (`before`) wins, since more nodes were running then. The current result (`now`) wins if the expected outcome was
- * reached in between, as can happen after a user stops a node.
+ * Chooses which result to report while nodes are being stopped one by one. Normally we keep the result from the earlier
+ * stop (`before`), when more nodes were running. We switch to `now` if the expected outcome has been reached since
+ * then, as can happen after the user stops a node.
  */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
@@ -158,7 +161,7 @@ function createRunPrinter(options: RunOptions, isLive: boolean): LogPrinter {
 
 const silentPrinter: LogPrinter = { print: () => {}, flush: () => {} };
 
-/** Prints the records as in a recording, one on each line. */
+/** Prints the records in the format of a recording file, one record per line. */
 const tracePrinter: LogPrinter = {
   print: (records) => process.stdout.write(records.map((record) => `${recordingLine(record)}\n`).join('')),
   flush: () => {},

@@ -12,7 +12,10 @@ import { sideBySide, wrapText } from '../../tui/terminal/width.js';
 export type DecisionReport = {
   readonly decree: Decree;
   readonly state: 'decided' | 'undecided';
-  /** Certificates of all values that are known to be decided. If there are several, they prove a violation. */
+  /**
+   * A certificate (the votes that prove a decision) for each value known to be decided. More than one certificate
+   * proves a safety violation.
+   */
   readonly certificates: readonly Certificate[];
   /** The violations of the whole run. */
   readonly violations: readonly Violation[];

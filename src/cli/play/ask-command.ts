@@ -1,4 +1,4 @@
-/** The command `ask`: answers questions about Paxos. Users find a question by any of its words. */
+/** The command `ask`: looks up questions about Paxos by keyword, and shows their answers. */
 import type { Command } from 'commander';
 import type { Installation } from '../basics/installation.js';
 import { isHeadless } from '../basics/output-mode.js';

@@ -20,7 +20,7 @@ import type { Lecture, LectureStep } from '../scenarios/lecture.js';
 export function writeFigures(folder: string, { title, steps }: Lecture): Promise<string | null> {
   const figures = steps.map((step, index) => figureOf(step, steps[index - 1]));
   const files = figures.map((figure, index) => {
-    // All figures of a run have the same lifelines, so that the columns do not move from slide to slide.
+    // All figures of one run show the same nodes, so that the columns do not move from slide to slide.
     const rows = figures.filter(({ records }) => records === figure.records).flatMap((each) => each.rows);
     const slide = slideOf({ ...figure, title, nodes: new Set(rows.flatMap(nodesOfRow)) });
     return [`step-${String(index + 1).padStart(2, '0')}.svg`, slide] as const;
@@ -28,7 +28,10 @@ export function writeFigures(folder: string, { title, steps }: Lecture): Promise
   return writeFiles(folder, files);
 }
 
-/** Returns a step's rows and caption. The caption names a violation found in this step, or else the last event. */
+/**
+ * Returns the diagram rows and the caption for a lecture step. The caption describes the violation that this step
+ * reveals or, if there is none, the last event.
+ */
 function figureOf({ records, event }: LectureStep, previous: LectureStep | undefined) {
   const [run] = records;
   if (run?.kind !== 'run') throw new Error('expected a run record first');
@@ -79,8 +82,7 @@ export async function writeHandout(
 
 async function writeFiles(folder: string, files: readonly (readonly [string, string])[]): Promise<string | null> {
   try {
-    // The folder is created without the option `recursive`. With this option, `mkdir` would never return for a folder
-    // in /proc.
+    // We avoid the `recursive` option, because it makes `mkdir` hang on a path under /proc.
     if (!existsSync(folder)) await mkdir(folder);
     for (const [name, text] of files) await writeFile(path.join(folder, name), text);
     return null;

@@ -110,8 +110,8 @@ function summaryLines({ chosenValues, friends, messages, verdict }: PlayState): 
 }
 
 /**
- * Writes a web page with the interactive playground. The playground supports neither logs nor broadcasts, so for those
- * scenarios the page shows a recording.
+ * Writes a web page with the interactive playground. The playground supports only single-decree Paxos, so a scenario of
+ * a replicated log or a broadcast is shown as a recording instead.
  */
 function writePlayPage(
   source: Extract<PlayScriptResult, { ok: true }>,

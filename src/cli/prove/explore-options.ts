@@ -29,8 +29,8 @@ export type ExploreOptions = {
 };
 
 /**
- * Bugs that no exploration can show. `answers-before-sync` is in the node runner, which is not explored.
- * `wiped-disk-votes` needs a wiped disk, and an exploration never wipes one.
+ * Deliberate bugs that the model checker cannot find. `answers-before-sync` is in node-runner.ts, which is outside the
+ * model. `wiped-disk-votes` needs a wiped disk, and the model never wipes a disk.
  */
 const unexplorableBugs: readonly BugName[] = ['answers-before-sync', 'wiped-disk-votes'];
 
@@ -77,7 +77,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
     const name = options.loss === true ? '--loss' : '--duplicate';
     return `leave out ${name}: a replicated log is always explored with lost and duplicated messages`;
   }
-  // The search of a log needs no retransmission timers: it acts as if every message could be resent forever.
+  // The model of a replicated log has no retransmission timers: it assumes that any message can be resent at any time.
   if (options.timers !== undefined) return 'leave out --timers: this option does not apply to a replicated log (--log)';
   const { leaders, rounds: roundsMax, crashes } = logBoundsMax;
   for (const [name, value, max] of [

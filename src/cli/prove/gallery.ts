@@ -66,10 +66,7 @@ function introductionLines({ name, sentence, known }: BrokenVersion): readonly s
   return [name, ...indentText(sentence, columns), ...background];
 }
 
-/**
- * Returns the evidence of the failure. It shows the certificate of each decision (the votes that prove it) side by
- * side, followed by the violations.
- */
+/** Formats the evidence of the failure: first the votes behind each decision, side by side, then the violations. */
 function evidenceLines(trace: readonly TraceRecord[], answer: DecisionReport): readonly string[] {
   const [run] = trace;
   if (run?.kind !== 'run') throw new Error('the scenario has no record that describes its run');

@@ -1,6 +1,6 @@
 /**
- * The report file of `sim --seeds --report`, which contains the results so far. If the same command runs again, it
- * continues after the seeds in this file. `sim --merge` combines the reports of several machines.
+ * The report file of `sim --seeds --report`, which holds the results so far. It is also a checkpoint: running the same
+ * command again skips the seeds that are already in the file. `sim --merge` combines the reports of several machines.
  */
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import * as v from 'valibot';
@@ -24,13 +24,10 @@ const reportFileSchema = v.object({
   /** Name of the preset in summaries. */
   name: textSchema,
   slotWord: v.picklist(['decrees', 'slots']),
-  /** First seed of the whole range, which several machines may share. */
+  /** First seed of the whole range. The range may be split among several machines. */
   first: countSchema,
   last: countSchema,
-  /**
-   * Ranges of seeds that were run, in ascending order and with gaps between them. Each range includes `first` and
-   * excludes `next`.
-   */
+  /** The seeds that were run, as sorted half-open ranges [first, next). Adjacent ranges are merged. */
   parts: v.pipe(v.array(v.object({ first: countSchema, next: countSchema })), v.maxLength(100_000)),
   seeds: countSchema,
   events: countSchema,
@@ -42,7 +39,7 @@ const reportFileSchema = v.object({
   /** How often each goal was reached, summed over all seeds. */
   sightings: v.record(textSchema, countSchema),
   failed: countSchema,
-  /** The failures of the lowest seeds, as text. */
+  /** The failures with the lowest seed numbers, each with the lines to print. */
   failures: v.pipe(v.array(v.object({ seed: countSchema, code: countSchema, lines: textsSchema })), v.maxLength(100)),
 });
 
@@ -172,7 +169,10 @@ export function readEarlierReport(file: string, empty: SeedsReportFile): ReadRep
   return { ok: false, reason: `${reason}; choose another file name` };
 }
 
-/** Returns why a run cannot continue an earlier report, or null. The text follows the words "a report". */
+/**
+ * Returns why a run cannot resume from an earlier report, or null. The caller appends the reason to "this file already
+ * holds a report".
+ */
 function continueProblem(one: SeedsReportFile, other: SeedsReportFile): string | null {
   const difference = mergeProblem(one, other);
   if (difference !== null || (one.first === other.first && one.last === other.last)) return difference;
@@ -198,7 +198,7 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
   return null;
 }
 
-/** If a coverage goal is still missed after this many seeds, the summary shows `unreachableGoalHint`. */
+/** If a coverage goal is still missed after this many seeds, the summary says that the goal may be unreachable. */
 const seedsForFullCoverage = 1_000;
 const missingGoalsShownMax = 5;
 const unreachableGoalHint = 'they may be impossible in this cluster (for example, a duel needs two proposers)';

@@ -66,11 +66,12 @@ async function mergeReportFiles(
 }
 
 /**
- * Loads the preset. Its random settings are drawn with a fixed seed, so that two simulations differ only by --seed.
+ * Loads the preset. Any random settings in the preset are drawn with a fixed seed, so that --seed changes the run but
+ * not the settings.
  *
- * In some presets of a replicated log, the clients send only what a user types. A simulation has no user, and an empty
- * log tests nothing, so these clients are given a request. --seeds and --swarm do not need this, since they generate
- * their own requests.
+ * In some replicated-log presets, the clients send only what a user types. A simulation has no user, so we give these
+ * clients sample input; otherwise the log would stay empty. --seeds and --swarm generate their own requests and need no
+ * sample input.
  */
 async function loadSimulatedPreset(
   nameOrPath: string,
@@ -260,7 +261,7 @@ function printTraceSize(
   (json === true ? process.stderr : process.stdout).write(`${size}; trace hash ${hash}\n`);
 }
 
-/** Prints lines, and waits whenever the reader is slower. */
+/** Prints the lines, and pauses whenever stdout signals backpressure. */
 async function printLines(lines: readonly string[]): Promise<void> {
   const portion = 500;
   for (let from = 0; from < lines.length; from += portion) {

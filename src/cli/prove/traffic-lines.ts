@@ -21,7 +21,7 @@ import { messageKeyText, sentCopiesOf } from '../../views/trace/step.js';
 
 export type TrafficFormatter = { formatRecord(record: TraceRecord): readonly string[] };
 
-/** Effects that get no line. A sent message gets its line when it arrives. */
+/** Effects that are not printed. A message is printed when it arrives, not when it is sent. */
 const unprintedEffects: readonly Effect['type'][] = ['send', 'persist', 'set-timer'];
 const routeColumnWidth = 11;
 const supervisorLinesMax = 100;
@@ -38,7 +38,7 @@ class TextTrafficFormatter implements TrafficFormatter {
   #ballotText: BallotFormatter = formatBallot;
   /** The text of each sent message, by its key. */
   readonly #sent = new Map<string, string>();
-  /** Notes about delayed and duplicated messages that have not arrived yet. */
+  /** Remarks such as ", late by 30 ms" for messages still in flight. A remark is printed when its message arrives. */
   readonly #notes = new Map<string, string>();
 
   formatRecord(record: TraceRecord): readonly string[] {

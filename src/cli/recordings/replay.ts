@@ -24,11 +24,11 @@ export async function replayRecording(
   return problem === null ? code : exitWithUsageError(problem);
 }
 
-/** Number of records that are printed and checked at once. A worker also sends this many records at once. */
+/** Number of records that are printed and checked per batch. In a live run, a worker sends batches of the same size. */
 const recordsPerBatch = 500;
 /**
- * Maximum number of records that `TeardownDetector` holds back after a stop request. If more records follow, the run
- * has evidently continued, so the request was not part of the final shutdown.
+ * Maximum number of records that `TeardownDetector` holds back after a request to stop a node. If more records follow,
+ * the run evidently went on, so the request was not part of the final shutdown.
  */
 const heldRecordsMax = 20_000;
 /** Limit on the output that is buffered for a slow consumer. Above it, we pause reading the recording. */
@@ -45,7 +45,7 @@ async function printRecording(file: string, options: RunOptions): Promise<number
   };
   const watch = watchSession({ subscribe }, options, watchContext, () => {});
   const hear = (record: TraceRecord): null => {
-    // This notice is printed only after the first valid record, so that an error about the file is printed alone.
+    // Prints the notice only after the first valid record, so that an invalid file produces just its error message.
     if (record.kind === 'run') reportHeadlessFallback(options);
     teardownDetector.add(record);
     if (teardownDetector.readyRecords.length >= recordsPerBatch) tell(teardownDetector.takeReady());
@@ -71,9 +71,9 @@ async function waitForDrain(): Promise<void> {
 }
 
 /**
- * Detects the final shutdown of a run. In a recording, the shutdown is a series of stop requests, but a user who stops
- * nodes causes such a series too. Only the last series is the shutdown. So when a series begins, this class holds back
- * the records until it knows whether another series follows.
+ * Finds the final shutdown in a recording. The shutdown appears as a series of requests to stop nodes. A user who stops
+ * nodes by hand produces a similar series, so only the last series counts. When a series begins, this class holds the
+ * records back until it knows whether another series follows.
  */
 class TeardownDetector {
   /** Records that are ready to be printed, in order. */
@@ -90,7 +90,7 @@ class TeardownDetector {
   add(record: TraceRecord): void {
     if (record.node === null) {
       const isEnding = record.kind === 'process' && record.event.type === 'ending';
-      // A stop request begins a new series, unless the supervisor's previous record was a stop request, too.
+      // Consecutive stop requests of the supervisor form one series. This branch handles the first request of a series.
       if (isEnding && !this.#wasEnding) {
         this.#release();
         this.#held = [];

@@ -92,8 +92,8 @@ class DecisionSearch {
   }
 
   /**
-   * Passes a record to the certifier and the judge only. Used for the end record that we make up for a truncated
-   * recording, since that record must not affect `#finalReason`.
+   * Processes a record without updating `#finalReason`. Used for the synthetic end record of a truncated recording,
+   * which must not change the reason that we give for an undecided decree.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);

@@ -64,8 +64,8 @@ export async function followSession(
 }
 
 /**
- * Prints the verdict of a run that has ended, and returns the exit code. `missed` is the reason why the last records
- * are missing, or null.
+ * Prints the verdict of a run that has ended, and returns the exit code. If the last records of the run are missing,
+ * `missed` says why.
  */
 export function reportResult(watch: SessionWatch, options: RunOptions, missed: string | null = null): number {
   const preset = watch.preset();
@@ -77,8 +77,8 @@ export function reportResult(watch: SessionWatch, options: RunOptions, missed: s
 }
 
 /**
- * Returns the verdict for a run whose last records are missing. These records may contain a violation, so the state
- * `holds` becomes `unknown`.
+ * Adjusts the verdict of a run whose last records are missing. The missing part may contain a violation, so `holds`
+ * becomes `unknown`.
  */
 const withMissingRecords = (verdict: Verdict, missed: string): Verdict => ({
   ...verdict,

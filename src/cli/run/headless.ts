@@ -1,6 +1,6 @@
 /**
- * Runs a live cluster without a dashboard. Prints the log and a verdict, or the trace. Ends when the outcome that the
- * preset expects, such as a decision, is reached or missed.
+ * Runs a live cluster without a dashboard. Prints either the log and a verdict, or the raw trace. The run ends as soon
+ * as we know whether the preset's expected outcome, such as a decision, was reached.
  */
 import { type OwnedClusterSession, startCluster } from '../../cluster/live-session.js';
 import { type PaceName, paces } from '../../faults/pace.js';

@@ -125,5 +125,5 @@ async function playRun(
   return records;
 }
 
-/** A run of a lecture continues for this time after its last planned fault, so that the cluster can recover. */
+/** A lecture's simulation continues for this long after the last scheduled fault, so that the cluster can recover. */
 const afterLastFaultMs = 5_000;

@@ -43,7 +43,10 @@ export async function openPlayground(scenario: string | null, installation: Inst
   return openRecords(source.trace, guide);
 }
 
-/** Opens a recording with step-by-step explanations. A violation is expected here, so it triggers no auto-save. */
+/**
+ * Opens a recording with step-by-step explanations. These examples may violate a property on purpose, so a violation
+ * does not trigger saving a recording.
+ */
 const openRecords = (trace: readonly TraceRecord[], guide: Guide): OpenTargetResult => ({
   ok: true,
   session: recordedSession(trace.at(-1)?.kind === 'end' ? trace : [...trace, endRecordOf(trace)]),
@@ -52,8 +55,8 @@ const openRecords = (trace: readonly TraceRecord[], guide: Guide): OpenTargetRes
 });
 
 /**
- * Returns a guide step for each scenario command that caused events. The guide step shows the scenario comments that
- * have not been shown yet, and then a sentence about the command.
+ * Builds the step-by-step explanation of a scenario, with one step for each command that caused events. A step's text
+ * is the scenario's comments since the previous step, followed by a sentence about the command.
  */
 function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const shown: GuideStep[] = [];
@@ -104,8 +107,9 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 }
 
 /**
- * Opens the example execution for a question of `paxos-tui ask`, shortly before the decisive moment. Each question has
- * a list of Paxos rules. `withoutRule` picks the rule that the nodes break: 1 for the first, or 0 for none.
+ * Opens the example run for a question of `paxos-tui ask`, shortly before the decisive moment. The answer to each
+ * question relies on a list of Paxos rules. `withoutRule` is the number of the rule that the nodes should break,
+ * counted from 1. With 0, the nodes follow all rules.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,
@@ -231,8 +235,8 @@ export function createTourPlayground(commands: readonly string[], hiddenBug: Bug
 }
 
 /**
- * Hides the violation until two values are chosen, or the scenario is over. The checker reports the violation earlier,
- * when a student cannot see any harm yet.
+ * Hides the verdict until two different values are chosen or the scenario is over. The checker detects the violation
+ * earlier, but at that point a student could not yet see any harm.
  */
 const hideEarlyVerdict = (state: PlayState): PlayState =>
   state.chosenValues.length > 1 || state.scenarioProgress?.nextCommand === null

@@ -13,7 +13,7 @@ import { locateScenario, readScenarioText, unknownScenarioText } from './shipped
 export type PlayScriptResult =
   | { readonly ok: true; readonly title: string; readonly script: ScenarioScript }
   /**
-   * A scenario for a replicated log or a broadcast. The user can step through it, but cannot make their own moves.
+   * A scenario for a replicated log or a broadcast. The user can only step through it, not deliver messages by hand.
    * `text` lists each scenario command with its output.
    */
   | {
@@ -60,7 +60,8 @@ export function createFreePlayScript({ names, acceptors, proposers }: FreePlayOp
 }
 
 /**
- * Loads a scenario: a shipped one by its name, or a file. A file with the name of a shipped scenario needs ./ in front.
+ * Loads a built-in scenario by name, or a scenario file by path. If a file has the same name as a built-in scenario,
+ * write ./NAME to get the file.
  */
 export async function loadScenarioScript(name: string, folder: string): Promise<PlayScriptResult> {
   const { file, isShipped } = await locateScenario(name, folder);

@@ -1,6 +1,6 @@
 /**
- * The scenarios that come with the program. This file finds a scenario by its name. It also lists all scenarios by
- * topic, each with the rule that it shows.
+ * Finds the scenarios that ship with paxos-tui by name, and lists them by topic. The list shows the rule that each
+ * scenario demonstrates.
  */
 import { readdir, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
@@ -15,12 +15,12 @@ type ShippedScenario = {
   /** Name of the folder that contains the scenario. */
   readonly topic: string;
   readonly name: string;
-  /** The rule in one sentence, which is the first line of the file. */
+  /** The rule that the scenario demonstrates, in one sentence. Taken from the first line of the file. */
   readonly rule: string;
   readonly file: string;
 };
 
-/** The topics in teaching order, which is also how they are shown. Other topics come last. */
+/** The topics in teaching order. The scenario list follows this order, and puts any other topic last. */
 const topics = [
   ...['basics', 'ballots', 'acceptors', 'proposers', 'learners', 'clients', 'crashes', 'network', 'faults', 'election'],
   ...['friends', 'playground', 'log', 'broadcast'],
@@ -66,8 +66,8 @@ export async function locateScenario(
 }
 
 /**
- * Returns the error for a missing file whose name looks like that of a shipped scenario. Returns null for any other
- * path.
+ * Returns the error "there is no scenario NAME", with a suggestion for a misspelled name. Returns null if the argument
+ * looks like a path (contains a dot or a slash).
  */
 export async function unknownScenarioText(nameOrPath: string, folder: string): Promise<string | null> {
   if (/[./\\]/.test(nameOrPath)) return null;
@@ -125,7 +125,7 @@ export async function readScenarioText(file: string): Promise<ScenarioTextResult
   }
 }
 
-/** Scenarios that had another name in an earlier version. The earlier name works wherever a name can be typed. */
+/** Maps the old name of each renamed scenario to the current name. Users can still type the old name. */
 export const renamedScenarios: ReadonlyMap<string, string> = new Map([
   ['a-candidate-leads-when-others-are-members', 'a-membership-change-can-complete-a-campaign'],
   ['a-change-above-a-hole-counts-as-one-under-way', 'a-membership-change-waits-for-the-previous-one'],

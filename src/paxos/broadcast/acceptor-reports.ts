@@ -30,8 +30,8 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
     return;
   }
   if (probe.configuration !== null) considerConfiguration(acceptor, from, probe.configuration, probe.isActive, effects);
-  // A probe with a configuration asks "have you persisted this?", so the reply contains the persisted configuration. A
-  // probe without a configuration asks for the active configuration.
+  // A probe with a configuration asks "have you persisted this configuration?", so the reply contains the persisted
+  // one. A probe without a configuration asks "which configuration is active?".
   const configuration =
     probe.configuration === null ? latestConfigurationOf(acceptor) : acceptor.persistedConfiguration;
   effects.push(
@@ -43,13 +43,13 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
   );
 }
 
-/** Returns the active configuration if this acceptor knows it, otherwise the one that it persisted. */
+/** Returns the active configuration, or the last persisted configuration if this acceptor knows of no active one. */
 const latestConfigurationOf = ({ activeConfiguration, persistedConfiguration }: Acceptor): Configuration | null =>
   activeConfiguration ?? persistedConfiguration;
 
 /**
- * Creates a status message, after persisting the decisions that it will report. These must survive a crash, because a
- * new leader skips phase 1 for slots that enough acceptors report as decided.
+ * Creates a status message. The status reports `decidedBelow`, so that value is persisted first. It must survive a
+ * crash, because a new leader skips phase 1 for slots that enough acceptors report as decided.
  */
 function createAcceptorStatus(
   acceptor: Acceptor,
@@ -74,8 +74,8 @@ function createAcceptorStatus(
 }
 
 /**
- * Sends a status to the learners, which need the active configuration. If no acceptor knows which configuration is
- * active, a learner uses the one that a quorum of acceptors has persisted.
+ * Sends this acceptor's status to the learners, to tell them the active configuration. If no acceptor knows of an
+ * active configuration, learners fall back to the configuration that a quorum has persisted.
  */
 function reportToLearners(acceptor: Acceptor, nonce: number, effects: Effect[]): void {
   const configuration = latestConfigurationOf(acceptor);
@@ -110,8 +110,8 @@ export function handleReportTimer(acceptor: Acceptor, effects: Effect[]): void {
   );
   reportToLearners(acceptor, 0, effects);
   const isStuck = isBehindLeader(acceptor) && acceptor.decidedBelow === acceptor.decidedBelowAtLastReport;
-  // Without a leader, no heartbeat says which slots are decided, so the acceptor asks the other acceptors. If it stayed
-  // behind, it would delay the next campaign.
+  // Normally, the leader's heartbeats announce which slots are decided. Without a leader, this acceptor asks the other
+  // acceptors instead, because a lagging acceptor would delay the next campaign.
   if (isStuck || (acceptor.leaderBallot === null && mayVoteNow(acceptor))) requestCatchUp(acceptor, effects);
   acceptor.decidedBelowAtLastReport = acceptor.decidedBelow;
   effects.push(setTimer({ type: 'acceptor-status' }, broadcastTimerWaits.acceptorStatus, 0));
@@ -148,7 +148,7 @@ export function sendDecisions(acceptor: Acceptor, from: NodeId, first: Slot, eff
   }
 }
 
-/** Records decisions that another acceptor of this run reports. */
+/** Records the decisions that another acceptor sent. The sender must be a member of the active configuration. */
 export function handleDecisions(
   acceptor: Acceptor,
   from: NodeId,

@@ -1,18 +1,20 @@
 /**
- * Configurations of an atomic broadcast. A configuration lists acceptors by node id and disk id. A "run" is a chain of
- * active configurations. Within a run, members are added but never removed. Acceptors that start with empty disks can
- * begin a new run.
+ * Configurations of an atomic broadcast. A configuration lists acceptors by node id and disk id. A "run" is the life of
+ * one cluster: a chain of active configurations, in which members are added but never removed. Acceptors that start
+ * with empty disks can begin a new run.
  *
- * A quorum is always a majority of `acceptorsMax`, the maximum number of acceptors, even if the configuration contains
- * fewer. So any two quorums share a node id. They share an acceptor, too, as long as no disk is lost.
+ * A quorum is always a majority of `acceptorsMax`, the maximum number of acceptors, even if the configuration has fewer
+ * members. So any two quorums share a node id. As long as no disk is lost, that node id means the same acceptor in
+ * both.
  *
- * Proposers create a configuration in two steps, and use it only after both. Its number works like a ballot:
+ * Each configuration has a number, which works like a ballot. A proposer must complete two steps before it uses a
+ * configuration:
  *
  * 1. Acceptors persist the configuration. An acceptor refuses if it has already persisted an equal or higher number, or
  *    if a member of the active configuration would be dropped. The new configuration is active once a quorum of its
  *    members has persisted it.
  * 2. Acceptors persist the fact that the configuration is active, unless they have already persisted a later
- *    configuration. Once a quorum has done this, all later active configurations keep its members.
+ *    configuration. Once a quorum has done so, no later active configuration can drop any of these members.
  *
  * A configuration that was persisted but never became active has no effect.
  */
@@ -42,7 +44,8 @@ export const hasOtherDisk = ({ members }: Configuration, node: NodeId, disk: str
   members.some((member) => member.node === node && member.disk !== disk);
 
 /**
- * The disk id that means "no disk". Version 0.1.0 used it for an acceptor that had appeared with two different disks.
+ * A placeholder disk id from version 0.1.0. That version wrote it into a configuration when an acceptor had appeared
+ * with two different disk ids.
  */
 export const noDisk = '0000000000000000';
 
@@ -55,11 +58,12 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
   before.members.every(({ node, disk }) => isMember(after, node, disk));
 
 /**
- * Whether two configurations belong to the same run (see the top of this file). They do if no node has different disks
- * in the two.
+ * Whether two configurations belong to the same run, that is, to one cluster's chain of configurations. Either of two
+ * conditions is enough:
  *
- * They also do if they share a quorum of members, since that is impossible across runs. This second test is needed
- * because a configuration that is not in use yet may list a different disk for a node.
+ * - No node id is listed with different disks in the two configurations.
+ * - The configurations share a quorum of members, which is impossible across runs. This test is needed because, even
+ *   within a run, a configuration that is not in use yet may list a different disk for a node.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

@@ -57,15 +57,15 @@ export function handleAcceptorStatus(
   raiseHighestRound(proposer, from, disk, status.promised);
   const answeredProbe = probeOfNonce(proposer, status.nonce);
   const before = proposer.reports.get(from);
-  // Ignores the status if the configuration lists this node id with another disk. It would otherwise overwrite the
-  // status of the real member.
+  // Ignores a sender that has a member's node id but a different disk id. Its status would overwrite the real member's
+  // status.
   if (
     proposer.configuration !== null &&
     hasOtherDisk(proposer.configuration, from, disk) &&
     !isFromMember(proposer, from, disk)
   )
     return;
-  // A status that answers none of our probes may be stale. So it must not introduce a new acceptor or a new disk id.
+  // Only an answer to one of our probes may introduce a new acceptor or disk id. Any other status could be stale.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -74,24 +74,24 @@ export function handleAcceptorStatus(
     );
   proposer.reports.set(from, mergeAcceptorStatus(before?.disk === disk ? before : null, disk, status, answeredProbe));
   tryActivateConfiguration(proposer, effects);
-  // Proposes a configuration that adds this acceptor, if it is not a member yet. Only members vote, and the cluster may
-  // need its vote to reach a quorum.
+  // If the sender is not a member yet, proposes a configuration that adds it. The cluster may need the sender's vote to
+  // reach a quorum.
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // This acceptor does not know that its configuration is active. It must have missed the probe that announced this, so
-  // the leader sends another probe.
+  // If the sender does not know that its configuration is active, it must have missed the probe that announced this. So
+  // the leader probes again.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
 }
 
 /**
- * Counts an acceptor for check-quorum if its status says that it hears this leader. Counting votes would not be enough,
- * because an idle leader receives no votes.
+ * Counts an acceptor for check-quorum if the acceptor reports that it hears this leader. Counting votes would not be
+ * enough, because an idle leader receives no votes.
  *
- * An acceptor that started late has not promised this ballot, so it cannot vote yet. The leader sends it a prepare for
- * the slots from `nextSlot` on.
+ * An acceptor that started late cannot vote until it has promised this ballot. So the leader sends a prepare for the
+ * slots from `nextSlot` on.
  */
 function recordActiveAcceptor(
   proposer: Proposer,
@@ -130,8 +130,8 @@ function mergeAcceptorStatus(
 }
 
 /**
- * Activates the proposed configuration in two steps. Once a quorum has persisted the configuration, the acceptors are
- * asked to persist that it is active. Once a quorum has persisted this, too, the proposer uses the configuration.
+ * Advances the two-step activation of a configuration. Step 1: a quorum persists the configuration. Step 2: a quorum
+ * persists that the configuration is active. After step 2, the proposer starts to use the configuration.
  */
 function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
   const { proposedConfiguration, reports, quorum, probeCount, bugs } = proposer;
@@ -148,7 +148,8 @@ function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
       ({ persistedConfiguration }) => persistedConfiguration,
     );
     const isEnough = persistedBy >= quorum || (needsOneAcceptor && persistedBy > 0);
-    // The proposer waits a few probe intervals, so that the other members can persist the configuration, too.
+    // A quorum is enough, but the proposer gives the remaining members a few probe intervals to persist the
+    // configuration, too.
     if (
       isEnough &&
       (needsOneAcceptor ||
@@ -236,9 +237,9 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
   startCampaign(proposer, statuses, effects);
 }
 
-// Choosing the next configuration. The goal is to make every running acceptor a member, except one whose node id
-// belongs to a member with another disk. A bad choice cannot harm safety, because acceptors refuse a configuration that
-// drops a member (see configurations.ts).
+// Choosing the next configuration. The goal is to make every running acceptor a member. The exception is an acceptor
+// that has a member's node id but a different disk id. A bad choice cannot harm safety, because acceptors refuse to
+// drop a member (see configurations.ts).
 
 type ReportsByAcceptor = ReadonlyMap<NodeId, AcceptorReport>;
 type NextConfiguration = { readonly configuration: Configuration; readonly isActive: boolean };
@@ -257,17 +258,17 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // `base` is the latest active configuration. We keep using it if it has all the members that we want, and no acceptor
-  // has persisted a higher number. Such an acceptor would refuse `base`, even if the higher configuration never became
-  // active.
+  // Keeps `base`, the latest active configuration, if it already has all the members that we want. But if an acceptor
+  // has persisted a higher-numbered configuration (active or not), that acceptor refuses `base`, so we need a new
+  // number.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
       : { configuration: base, isActive: true };
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
-  // Acceptors may have begun to persist a configuration that includes all of `members`. The proposer then continues
-  // with that configuration, even if it also lists an acceptor that did not answer.
+  // If acceptors are already persisting a configuration that contains all of `members`, the proposer finishes that one
+  // instead of starting a competing one. That configuration may list additional acceptors.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>
@@ -287,9 +288,9 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
 }
 
 /**
- * Returns the latest active configuration. The answers may come from different runs (chains of configurations; see
- * configurations.ts). Only this proposer's own run counts. If it has no run yet, the run with the most acceptors in
- * `answers` counts.
+ * Returns the latest active configuration of this proposer's run (one cluster's chain of configurations; see
+ * configurations.ts). `answers` may also come from acceptors of other runs. A proposer that has no run yet picks the
+ * run with the most acceptors in `answers`.
  */
 function latestActiveConfiguration(
   { configuration, proposedConfiguration }: Proposer,
@@ -312,11 +313,12 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
   [...answers].filter(([node, { disk }]) => isMember(configuration, node, disk)).length;
 
 /**
- * Guesses the active configuration from disks of version 0.1.0, which did not record it. If an acceptor has promised a
- * ballot, some configuration must have been active. We pick the one that most of these acceptors persisted.
+ * Guesses the active configuration for disks written by version 0.1.0, which did not record which one was active. An
+ * acceptor that has promised a ballot proves that some configuration was active. Among such acceptors, we pick the most
+ * common persisted configuration.
  *
- * The result gets number -1, below every persisted number. This forces the proposer to have a quorum persist these
- * members again under a new number.
+ * The result gets number -1, below every persisted number. This forces the proposer to propose the same members again
+ * under a new number.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>
@@ -331,9 +333,9 @@ function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | 
 const isNewAcceptor = ({ status }: AcceptorReport): boolean => status.promised === null && status.endSlot === 0;
 
 /**
- * Returns the members of the next configuration. All members of active configurations stay. An acceptor that has
- * answered is added if it is new or belongs to the same run as `base` (see configurations.ts). If a node id appears
- * with two disks, the disk that was listed first is kept.
+ * Returns the members of the next configuration: all members of active configurations, plus the acceptors in `answers`
+ * that may join. An acceptor may join if it has no promises or values yet, or if it belongs to the same cluster as
+ * `base` (`isSameRun`). If a node id appears with two disks, the first disk wins.
  */
 function nextMembers({ bugs }: Proposer, base: Configuration | null, answers: ReportsByAcceptor): readonly Member[] {
   const disks = new Map<NodeId, string>();

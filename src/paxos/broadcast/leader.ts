@@ -1,7 +1,7 @@
 /**
- * Leader of an atomic broadcast: phase 1 (campaign) and phase 2 of a ballot. After phase 1 it first proposes the values
- * that promises reported, with a no-op in each gap, and then the values of clients. Several slots are in flight at a
- * time. Once the first accept is sent, a slot's value never changes at this ballot.
+ * Leader of an atomic broadcast: phase 1 (campaign) and phase 2 of a ballot. A new leader first proposes the values
+ * that acceptors reported in phase 1, and fills gaps with no-ops. Then it proposes client values. Several slots are in
+ * flight at a time. Within a ballot, the leader never changes the value that it proposed for a slot.
  */
 import {
   type Ballot,
@@ -58,11 +58,11 @@ import {
 // quorum of promises makes this proposer the leader.
 
 /**
- * Starts a campaign. `statuses` come from a quorum that has just answered. Phase 1 skips the slots whose decision is
- * widely known, for example by 3 of 5 acceptors. Every quorum then includes an acceptor that knows the decision.
+ * Starts a campaign (phase 1), given recent `statuses` from a quorum. Phase 1 skips a slot if so many acceptors know
+ * its decision that every quorum includes one of them, for example 3 of 5.
  *
- * An acceptor that is far behind can make phase 1 start at a very old slot. This proposer would have to propose all
- * later slots again. So the campaign is postponed once, to let that acceptor catch up.
+ * A lagging acceptor can thus force phase 1 to start at a very old slot, and all later slots would have to be proposed
+ * again. In that case the campaign is postponed once, to let the acceptor catch up.
  */
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;
@@ -108,7 +108,8 @@ export function handleCampaignTimer(proposer: Proposer, campaign: Campaign, effe
   campaign.ticksWithoutAnswer++;
   if (campaign.ticksWithoutAnswer < campaignTicksMax + campaign.extraWaitTicks)
     askForPromises(proposer, campaign, effects);
-  // No quorum has answered, so the campaign ends. The next probe shows whether another campaign makes sense.
+  // The campaign timed out without a quorum of promises. The answers to the next probe decide whether to campaign
+  // again.
   else stepDown(proposer, effects);
 }
 
@@ -132,8 +133,8 @@ export function handlePromise(
   for (const { slot, proposal } of pvalues) {
     if (compareBallots(proposal.ballot, leadership.ballot) > 0) {
       raiseHighestRound(proposer, from, disk, proposal.ballot);
-      // The reported proposal has a higher ballot than this proposer, so this proposer is preempted. It must not adopt
-      // the proposal.
+      // The promise reports a proposal with a higher ballot than ours, so we are preempted and must not adopt that
+      // proposal.
       stepDownIfPreempted(proposer, proposal.ballot, slot, effects);
       return;
     }
@@ -144,7 +145,8 @@ export function handlePromise(
 }
 
 /**
- * Records a part of a promise. Returns everything that the promise reports once all parts have arrived, otherwise null.
+ * Records one part of a multi-part promise. Once all parts have arrived, returns the promise's reported proposals.
+ * Until then, returns null.
  */
 function recordPromisePart(
   { bugs }: Proposer,
@@ -266,8 +268,8 @@ function sendAccepts(
 }
 
 /**
- * Counts votes by acceptor. A vote contains a ballot and the digest of a value, and counts only for that ballot and
- * that value.
+ * Counts acceptors' votes (phase 2b), at most one per acceptor and slot. A vote counts only if it matches both the
+ * leader's ballot and the digest of the proposed value.
  */
 export function countVotes(
   proposer: Proposer,
@@ -314,8 +316,8 @@ export function handleLeaderTimer(proposer: Proposer, leader: Leader, effects: E
   proposer.hasProbedEarly = false;
   const { ballot, inFlight, retransmissionTimeout } = leader;
   if (leader.tick % leader.checkQuorumInterval === leader.checkQuorumInterval - 1 && !checkQuorum(proposer, leader)) {
-    // Check-quorum failed, so this leader cannot decide anything. Its heartbeats stop, so that another proposer can
-    // win.
+    // Check-quorum failed: this leader has heard from too few acceptors to decide anything. Stepping down stops the
+    // heartbeats, so that another proposer can take over.
     stepDown(proposer, effects);
     return;
   }

@@ -201,7 +201,7 @@ function handleAsProposer(proposer: Proposer, { from, disk = '', message }: Mess
         stepDownIfPreempted(proposer, message.promised, message.slot, effects);
       }
       break;
-    default: // Messages for other roles are ignored. A multicast group receives all messages.
+    default: // Multicast also delivers messages that this role has no use for.
   }
 }
 
@@ -237,7 +237,7 @@ function handleAsAcceptor(acceptor: Acceptor, { from, disk = '', message }: Mess
     case 'decisions':
       handleDecisions(acceptor, from, disk, message, effects);
       break;
-    default: // Messages for other roles are ignored. A multicast group receives all messages.
+    default: // Multicast also delivers messages that this role has no use for.
   }
 }
 
@@ -261,6 +261,6 @@ function handleAsLearner(learner: Learner, { from, disk = '', message }: Message
     case 'decisions':
       learnDecisions(learner, from, disk, message, effects);
       break;
-    default: // Messages for other roles are ignored. A multicast group receives all messages.
+    default: // Multicast also delivers messages that this role has no use for.
   }
 }

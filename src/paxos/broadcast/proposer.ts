@@ -27,15 +27,21 @@ export type Proposer = {
   session: number;
   probeCount: number;
   /**
-   * The network's delay, measured in probes. For example, 2 means that this proposer sends two more probes before a
-   * probe is answered. It is 0 on a fast network.
+   * The estimated round-trip time, counted in probes. For example, 2 means that two newer probes are sent before the
+   * answer to a probe arrives. 0 on a fast network.
    */
   probesOutstanding: number;
   /** The highest round that this proposer has used or seen. Its next ballot is higher. */
   highestRound: number;
-  /** The highest round that this proposer has used itself. It never uses a round twice, not even in another run. */
+  /**
+   * The highest round in any of this proposer's own ballots. It is persisted, so that the proposer never reuses a
+   * round, even with a new set of acceptors.
+   */
   highestRoundUsed: number;
-  /** The highest round that a member of the configuration has reported. */
+  /**
+   * Like `highestRound`, but ignores rounds reported by non-members. Only the deliberate bug `reuses-round-of-unseated`
+   * uses it.
+   */
   highestMemberRound: number;
   /** The active configuration. Prepares go to its members, and only their promises and votes count. */
   configuration: Configuration | null;
@@ -53,8 +59,8 @@ export type Proposer = {
   hasProbedEarly: boolean;
   readonly reports: Map<NodeId, AcceptorReport>;
   /**
-   * The value of `probeCount` when a quorum first answered. From then on, the proposer sends a few more probes, to give
-   * the remaining acceptors time, before it forms the first configuration.
+   * The value of `probeCount` when a quorum of acceptors first answered. The proposer gives the remaining acceptors a
+   * few more probes to answer, and then forms the first configuration.
    */
   firstProbeWithQuorum: number | null;
   /** This proposer does not campaign until `probeCount` has reached this number. */
@@ -65,11 +71,14 @@ export type Proposer = {
   leaderBallot: Ballot | null;
   leadership: Campaign | Leader | null;
   /**
-   * Whether at least one client gets no answer from the leader. If so, this proposer campaigns even while the acceptors
-   * still hear that leader.
+   * Set when a client keeps resending without an answer from the leader. This proposer then campaigns, even if the
+   * acceptors still hear the leader.
    */
   isCampaignNeeded: boolean;
-  /** The clients for which this proposer may forward values, by session. They are ordered by their latest request. */
+  /**
+   * Clients whose resends this proposer tracks, in order to forward their values to the leader if needed. Keyed by
+   * session, least recently heard first.
+   */
   readonly forwardedClients: Map<number, ForwardedClient>;
 };
 
@@ -126,8 +135,8 @@ export type Campaign = {
   readonly type: 'candidacy';
   readonly ballot: Ballot;
   /**
-   * Phase 1 covers the slots from this one on. Lower slots are decided. Every quorum contains an acceptor that knows
-   * those decisions.
+   * The first slot that phase 1 covers. Lower slots can be skipped: they are decided, and every quorum includes an
+   * acceptor that knows their decisions.
    */
   readonly firstSlot: Slot;
   readonly promisingAcceptors: Set<NodeId>;
@@ -165,7 +174,7 @@ export type Leader = {
   /** Decided slots above `decidedBelow`. */
   readonly decidedAbove: Set<Slot>;
   readonly inFlight: Map<Slot, InFlightSlot>;
-  /** Maximum number of slots in flight. It decreases when messages are lost. */
+  /** Maximum number of slots in flight, like TCP's congestion window. It shrinks when most accepts keep timing out. */
   inFlightMax: number;
   /** Number of decided slots since `inFlightMax` last changed. */
   decidedSinceWindowResize: number;
@@ -190,7 +199,7 @@ type InFlightSlot = {
   sentInTick: number;
 };
 
-/** The values of one session, as ranges of sequence numbers. */
+/** Which values of one client session the leader has received and decided, as ranges of sequence numbers. */
 export type ClientSubmissions = {
   /** Values that are queued, in flight or decided. */
   readonly receivedRanges: number[];
@@ -218,13 +227,16 @@ export type QueuedText = {
 /** Identifies client values by a flat list of triples: session, first sequence number, last sequence number. */
 export type ValueRanges = readonly number[];
 
-/** A client's session at a proposer that does not lead; see submissions.ts. */
+/**
+ * What a non-leading proposer tracks about a client, to decide when to forward the client's values to the leader (see
+ * submissions.ts).
+ */
 type ForwardedClient = {
   /** The lowest sequence number among the values that the client keeps resending. */
   firstSequence: number;
   /**
-   * Number of times that the client has resent this value. All resends between two probes count as one resend. For that
-   * purpose, `lastProbe` holds the `probeCount` of the last counted resend.
+   * How often the client has resent the value `firstSequence`, counting at most one resend per probe interval.
+   * `lastProbe` is the `probeCount` at the last counted resend.
    */
   resendCount: number;
   lastProbe: number;
@@ -239,8 +251,8 @@ export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, di
   configuration !== null && mayVote(configuration, node, disk, bugs);
 
 /**
- * Raises the highest known round. Even a round from a non-member counts, because that acceptor may have been a member
- * when it promised, or may become one later.
+ * Raises `highestRound` to the round of `heard`. Rounds from non-members count, too: the sender may have been a member
+ * when it promised that round, or may become a member later.
  */
 export function raiseHighestRound(proposer: Proposer, node: NodeId, disk: string, heard: Ballot | null): void {
   if (heard === null) return;
@@ -259,8 +271,8 @@ export function followLeader(proposer: Proposer, ballot: Ballot | null, effects:
 }
 
 /**
- * Steps down if `by` is higher than this proposer's ballot, and gives the other proposer time to lead. One rejection is
- * enough to step down.
+ * Steps down if ballot `by` is higher than this proposer's own, and backs off to give the other proposer time to lead.
+ * A single rejection is enough.
  */
 export function stepDownIfPreempted(proposer: Proposer, by: Ballot, slot: Slot, effects: Effect[]): void {
   const { leadership } = proposer;
@@ -306,8 +318,8 @@ export function probeAcceptors(proposer: Proposer, effects: Effect[]): void {
 }
 
 /**
- * Sends an extra probe in reaction to a message, at most once between two timer ticks. Without this limit, two
- * proposers could trigger each other's probes forever, because all proposers receive the answers.
+ * Sends an extra probe without waiting for the timer, at most once per tick. The limit prevents an endless loop: all
+ * proposers receive the answers to a probe, so two proposers could keep triggering each other's probes.
  */
 export function probeEarly(proposer: Proposer, effects: Effect[]): void {
   if (proposer.hasProbedEarly) return;
@@ -327,8 +339,8 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce of a probe. In rare cases the nonce is 0, which normally means "not an answer to a probe". That one
- * probe then seems to go unanswered.
+ * Returns the nonce for probe number `probe`. The sum can wrap around to 0, which is reserved for unsolicited statuses.
+ * In that rare case, the probe just appears unanswered.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 

@@ -1,7 +1,7 @@
 /**
- * Dumps the state of a running node of an atomic broadcast for a dashboard that attaches later. The dump looks as if
- * the node had just recovered this state from disk. The functions at the end of the file list the node's unfinished
- * work. No function in this file changes the node.
+ * Dumps the state of a running atomic broadcast node, for a dashboard that attaches late. The dump has the form of a
+ * recovery from disk. The `pendingWorkOf...` functions describe what a node has not finished yet. Nothing in this file
+ * changes the node.
  */
 import { compareBallots, type Slot, slotPlus } from '../ballot.js';
 import type { Effect, PersistRecord } from '../effect.js';
@@ -102,7 +102,8 @@ export function dumpProposerState({ configuration, leadership, leaderBallot, hig
   return { recovered: highestRoundUsed === 0 ? [] : [{ type: 'log-round', round: highestRoundUsed }], effects };
 }
 
-// Unfinished work. Simulations check that there is none once all faults have ended and every request is answered.
+// Descriptions of a node's unfinished work, such as slots in flight. Simulations check that these lists are empty once
+// all faults have ended and all requests are answered.
 
 export function pendingWorkOfClient({ inFlight, waitingValues, waitingHead }: BroadcastClient): readonly string[] {
   return trueSentences([

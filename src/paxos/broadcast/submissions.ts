@@ -1,8 +1,8 @@
 /**
- * Values that clients submit to the leader. Each message carries its values encoded in one string (see ../command.ts).
- * The leader validates these strings and concatenates them into slots. It creates no object for each value, which would
- * be too slow. For each session the leader remembers which values it has received and which are decided. It
- * acknowledges the decided values.
+ * How the leader handles the values that clients submit. Each client message encodes its values in one string (see
+ * ../command.ts). For speed, the leader validates and concatenates these strings without creating an object per value.
+ * For each client session, the leader tracks which values are received and which are decided, and acknowledges the
+ * decided ones.
  */
 import type { NodeId } from '../ballot.js';
 import type { Effect } from '../effect.js';
@@ -37,8 +37,8 @@ export function handleSubmit(
     return null;
   }
   if (count > 0 && containsRange(its.receivedRanges, firstSequence, lastSequence)) return null;
-  // A batch that is too long for one slot is ignored. It might fit in an accept message. But a later promise message
-  // would have to include it, and might then exceed the size of a datagram.
+  // Ignores a batch that is invalid or longer than `batchLength`. An overlong batch might still fit in an accept
+  // message. But acceptors must be able to report it in a promise later, and that promise could exceed a datagram.
   if (
     count < 1 ||
     commands.length > sizeLimits.batchLength ||
@@ -67,8 +67,7 @@ function getOrAddSubmissions({ sessions }: Leader, session: number): ClientSubmi
 }
 
 /**
- * Adds adopted values (those taken over from an earlier leader) to `receivedRanges`. If a client resends these values,
- * they are not queued again.
+ * Marks values adopted from an earlier leader as received, so that a client's resend does not queue them a second time.
  */
 export function recordReceivedValues(leader: Leader, ranges: ValueRanges): void {
   forEachRange(ranges, (session, first, last) =>
@@ -89,8 +88,8 @@ function forEachRange(ranges: ValueRanges, visit: (session: number, first: numbe
 }
 
 /**
- * Sends each session a `submit-ack` for all of its decided values. The ack lists them as ranges. If these do not fit in
- * a message, only the latest ranges are sent.
+ * Sends each session a `submit-ack` that lists all of the session's decided values as ranges of sequence numbers. If
+ * there are too many ranges for one message, only the latest are sent.
  */
 export function sendSubmitAcks(
   { groupMembers }: Proposer,
@@ -108,10 +107,9 @@ export function sendSubmitAcks(
   }
 }
 
-// Forwarding, for clients that cannot exchange messages with the leader. All proposers receive what a client submits.
-// If a proposer that does not lead receives the same values again and again, it forwards these values to the leader. It
-// also forwards the leader's acknowledgements to the client. If that does not help either, the proposer campaigns
-// against the leader.
+// Forwarding helps a client that is cut off from the leader. All proposers receive the client's messages. A non-leading
+// proposer that keeps seeing the same values relays them to the leader, and relays the leader's acks back. If the
+// client still keeps resending, that proposer campaigns against the leader.
 
 /**
  * A proposer forwards a client's values to the leader after this many resends. A few resends are normal, because
@@ -123,8 +121,9 @@ const silentClientProbes = 10;
 /** Forwarding ends after this many probe intervals, because the client may be able to reach the leader again. */
 const forwardingProbesMax = 100;
 /**
- * A proposer campaigns against the leader once a client has resent the same values this many times. The number doubles
- * with each such campaign, because the client might be sending values that no leader would accept.
+ * A proposer campaigns against the leader once a client has resent the same values this many times. The threshold
+ * doubles after each such campaign, because the fault may lie with the client: its values might be invalid for every
+ * leader.
  */
 const resendsBeforeCampaign = 30;
 /** `resendsBeforeCampaign` doubles at most this number of times. */

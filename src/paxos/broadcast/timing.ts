@@ -1,6 +1,6 @@
 /**
- * Retry delays and limits of the atomic broadcast, in milliseconds at full speed (no slow motion). Safety never depends
- * on time, because timers only decide when something is resent.
+ * Timer delays and limits of the atomic broadcast. Delays are in milliseconds at full speed (no slow motion). Timing
+ * affects only progress, never safety.
  */
 import type { NodeId } from '../ballot.js';
 import { batchLengthMax, messageLengthMax, operationLengthMax } from '../command.js';
@@ -16,30 +16,36 @@ export const broadcastTimerWaits = {
   learn: { minMs: 50, maxMs: 80, growthPercent: 100, ceilingMs: 80 },
 } as const satisfies { readonly [name: string]: TimerWait };
 
-/** Proposers with lower ids probe more often. They thus tend to campaign first, and two rarely campaign at once. */
+/**
+ * Returns the interval between a proposer's probes. Lower ids get shorter intervals and so tend to campaign first,
+ * which makes dueling proposers rare.
+ */
 export function probeWait(self: NodeId): TimerWait {
   const minMs = 30 + 50 * Math.min(idInGroup(self), 6);
   return { minMs, maxMs: minMs + 40, growthPercent: 100, ceilingMs: minMs + 40 };
 }
 
-/** An acceptor gives up on its leader after it has sent this many regular statuses without hearing the leader. */
+/** An acceptor considers its leader gone after this many status intervals without a message from the leader. */
 export const reportsWithoutLeaderMax = 3;
 /**
- * How long a proposer waits for missing acceptors, in probe intervals. After that, it forms a configuration without
- * them, or activates a configuration that the missing acceptors have not persisted.
+ * How many probe intervals a proposer waits for all acceptors before it settles for a quorum. Applies both to forming
+ * the first configuration and to activating a configuration.
  */
 export const configurationWaitProbes = 3;
 /** Number of probes that a preempted proposer sends before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * Limits how much one late answer can raise the estimated network delay (`probesOutstanding`), in probe intervals.
- * Answers within that delay count as recent, so one outlier must not inflate it. On a network that really is slow, all
- * answers are late, and the estimate still reaches the real delay.
+ * The most that one late answer can add to the round-trip estimate (`probesOutstanding`), in probe intervals. An
+ * inflated estimate would make stale answers count as recent. On a network that really is slow, every answer is late,
+ * so the estimate still reaches the real delay.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
-/** If the promises would contain more slots than this, a campaign is postponed. Lagging acceptors can then catch up. */
+/**
+ * A campaign is postponed if phase 1 would have to cover more decided slots than this. The delay lets lagging acceptors
+ * catch up.
+ */
 export const reportedSlotsMax = 256;
 /**
  * A candidate gives up after `campaignTicksMax` ticks without an answer. A leader runs check-quorum every
@@ -54,8 +60,9 @@ export const ticksForProbes = (self: NodeId, lag: number): number =>
 export const ticksPerProbe = 8;
 /**
  * A learner's timeout, in ticks. It has two uses:
- * - No proposal or vote for this long: the learner drops its undecided slots.
- * - No message from an acceptor for this long: a learner that has learned no decision yet forgets its configuration.
+ * - After this long without a proposal or vote, the learner drops its undecided slots.
+ * - After this long without a message from an acceptor, the learner forgets its configuration. This applies only before
+ *   the learner's first decision.
  */
 export const silentTicksMax = 20;
 
@@ -76,26 +83,32 @@ export const decisionsPerMessageMax = 500;
 export const inFlightMessagesMin = 4;
 export const inFlightMessagesMax = 64;
 /**
- * Lower bound for a leader's `inFlightMax`, the adaptive limit on its slots in flight. If the `window` setting is
- * smaller, the window is the limit.
+ * Congestion control never shrinks a leader's `inFlightMax` (its limit on slots in flight) below this value. A smaller
+ * `window` setting still takes precedence.
  */
 export const inFlightSlotsMin = 8;
-/** Maximum total length of the texts in a leader's queue. Further values are dropped, and clients resend them. */
+/**
+ * Maximum total length of the encoded client values in a leader's queue. When the queue is full, the leader drops new
+ * values and relies on clients to resend them.
+ */
 export const queuedCharactersMax = 4_000_000;
-/** Maximum length of the list `above` in one `submit-ack`. A range takes two entries, so 200 ranges fit. */
+/**
+ * Maximum length of `above` in a `submit-ack`. That array lists acknowledged ranges of sequence numbers, two entries
+ * per range.
+ */
 export const acknowledgedRangesMax = 400;
 
 /** Limits for the length of texts in a message, in UTF-16 units. */
 export type SizeLimits = {
   /** Length limit for one encoded batch of commands, in a client's message or in a slot. */
   readonly batchLength: number;
-  /** Limit for all texts of a message together. */
+  /** Length limit for all batches in one message together. */
   readonly messageLength: number;
 };
 
 /**
- * Returns the limits for a network interface. Loopback never fragments a datagram. On other interfaces, one lost
- * fragment would lose the whole datagram, so messages must not be fragmented.
+ * Returns the size limits for the configured network interface. Loopback allows large datagrams. On other interfaces,
+ * the limits keep messages small enough to avoid IP fragmentation, where one lost fragment loses the whole datagram.
  */
 export const sizeLimitsFor = (multicast: MulticastSettings): SizeLimits =>
   multicast.interface.startsWith('127.')
@@ -106,9 +119,9 @@ export const sizeLimitsFor = (multicast: MulticastSettings): SizeLimits =>
 export const valueLengthMax = (multicast: MulticastSettings): number =>
   sizeLimitsFor(multicast).batchLength - (batchLengthMax - operationLengthMax);
 
-// An adaptive retransmission timeout, in ticks. If only a few answers are overdue, messages were lost, and resending
-// them is enough. If most are overdue, a machine or the network is busy, and resending everything would make that
-// worse. In that case the timeout grows. Once it is at its maximum, the sender reduces its messages in flight.
+// An adaptive retransmission timeout, in ticks. If only a few answers are overdue, we assume packet loss and simply
+// resend. If most are overdue, we assume overload, which resending would make worse, so the timeout grows. Once the
+// timeout is at its maximum, the sender reduces its messages in flight instead.
 
 export type RetransmissionTimeout = {
   /** Number of ticks after which messages are resent. */

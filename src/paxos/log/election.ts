@@ -1,15 +1,15 @@
 /**
  * Leader election. Two replicas may lead at once. Ballots (Raft: terms) keep the log consistent even then.
  *
- * 1. Election timeout: a replica that hears no leader until this timeout starts a pre-vote.
- * 2. Pre-vote: it asks the other members whether they hear a leader. This raises no ballot.
- * 3. Campaign: if a phase-1 quorum hears no leader, the replica sends a prepare with a new, higher ballot (Raft:
- *    requests votes).
- * 4. Becoming leader: once a phase-1 quorum has promised that ballot, it leads and sends heartbeats.
- * 5. Check-quorum: a leader steps down if no phase-2 quorum replies to it for an election timeout.
- * 6. Stepping down: a leader or candidate that learns of a higher ballot stops and follows that ballot.
- * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. If it wins
- *    no pre-vote in time, it resumes with the old ballot, unless another replica has been elected.
+ * 1. Election timeout: a replica that has not heard from a leader for this long starts a pre-vote.
+ * 2. Pre-vote: the replica asks the other members whether they still hear from a leader. No ballot changes.
+ * 3. Campaign: if a phase-1 quorum says no, the replica sends a prepare with a new, higher ballot (Raft: RequestVote).
+ * 4. Becoming leader: once a phase-1 quorum has promised that ballot, the replica leads and sends heartbeats.
+ * 5. Check-quorum: a leader steps down if no phase-2 quorum replies within an election timeout.
+ * 6. Stepping down: a leader or candidate that learns of a higher ballot becomes a follower of that ballot.
+ * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. It resumes
+ *    with that ballot if a pre-vote times out, provided that a phase-2 quorum has replied "no leader, and no higher
+ *    promise".
  *
  * Vocabulary: a scout runs phase 1 of a ballot, and a commander runs phase 2 of one slot (Paxos Made Moderately
  * Complex). A member is identified by node id and disk id, because a node whose disk was wiped has forgotten its
@@ -49,16 +49,16 @@ import { update } from '../update.js';
 
 /** Handles a heartbeat, which restarts the election timeout. */
 export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effect[]): void {
-  // Resets the backoff, which is only needed while we wait for slow pre-vote replies. Heartbeats arrive at regular
-  // intervals even on a slow network.
+  // Returns the election timeout to its normal length. The backoff only serves to wait for slow pre-vote replies.
+  // Heartbeats need no backoff: a slow network delays them, but they still arrive at regular intervals.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
   resetElectionTimer(replica, effects);
 }
 
 /**
- * Records that the leader of this ballot is alive. A candidate counts as the leader, too, once this replica has
- * promised its ballot. That gives the candidate one election timeout to win.
+ * Records that the leader of `ballot` is alive. After promising a candidate's ballot, this replica treats the candidate
+ * as the leader, too. That gives the candidate one election timeout to win.
  */
 export function followLeader(replica: Replica, ballot: Ballot, effects: Effect[]): void {
   const { leadership } = replica;
@@ -74,8 +74,8 @@ export function followLeader(replica: Replica, ballot: Ballot, effects: Effect[]
 }
 
 /**
- * Restarts the election timeout. Timers cannot be cancelled, so each gets a number, and only the latest one counts when
- * it fires.
+ * Restarts the election timeout. Timers cannot be cancelled, so they are numbered, and all but the latest are ignored
+ * when they fire.
  */
 export function resetElectionTimer({ leadership }: Replica, effects: Effect[]): void {
   leadership.electionTimerNumber++;
@@ -100,7 +100,7 @@ export function handleElectionTimeout(replica: Replica, heard: number, effects: 
     forgetLeader(replica, effects);
     if (!resumeIfUnopposed(replica, effects)) startPreVote(replica, effects);
   } else {
-    resetElectionTimer(replica, effects); // A candidate times out on `scout-resend`, not on this timer.
+    resetElectionTimer(replica, effects); // A candidate gives up after too many `scout-resend` timeouts, not here.
   }
 }
 
@@ -115,8 +115,8 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
-  // Only members campaign. But a leader that lost its quorum (`suspendedLeader`) starts a pre-vote even if it is no
-  // longer a member, because the replies may let it resume.
+  // Normally only members start a pre-vote. The exception is a leader that failed check-quorum (`suspendedLeader`):
+  // even if it is no longer a member, the replies may let it resume.
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -169,13 +169,15 @@ export function handlePreVoteReply(
   campaignIfPreVoteWon(replica, effects);
 }
 
-/** A late pre-vote reply extends the election timeout. The reply must be fewer than this many pre-votes old. */
+/**
+ * A reply to an earlier pre-vote extends the election timeout, but only if it is fewer than this many pre-votes late.
+ */
 const preVoteReplyAgeMax = 100;
 
 /**
- * Campaigns if the pre-vote is won. That takes two things: a phase-1 quorum has replied "I hear no leader", and a
- * phase-2 quorum has replied at all. The second condition matters with flexible quorums: a candidate that cannot reach
- * a phase-2 quorum could decide nothing, so it must not replace a working leader.
+ * Starts a campaign if the pre-vote is won. Winning takes "I hear no leader" from a phase-1 quorum, and replies of any
+ * kind from a phase-2 quorum. The second condition matters with flexible quorums: a candidate that cannot reach a
+ * phase-2 quorum could decide nothing, so it must not replace a working leader.
  */
 function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
   const { leadership } = replica;
@@ -189,19 +191,21 @@ function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
   leadership.preVote = null;
   leadership.suspendedLeader = null;
   replica.highestRound++;
-  // The round is persisted before the first prepare is sent, so that the replica never uses it again after a restart.
+  // Persists the ballot's round before the first prepare is sent, so that a restart cannot lead to reuse of the ballot.
   effects.push(persist({ type: 'log-round', round: replica.highestRound }));
   startScout(replica, { round: replica.highestRound, node: memberId }, effects);
 }
 
 // Phase 1. It runs once per ballot, for all slots together, and keeps its state in a `Scout`.
 //
-// - A promise counts once all of its parts have arrived. All parts must describe the same state of the acceptor.
-// - A promise covers its first slot and all later ones, except those that the acceptor has compacted.
+// - A long promise is split into several messages (parts). The promise counts once all parts have arrived and describe
+//   the same state of the acceptor.
+// - A promise covers all slots from a given slot on, except those that the acceptor has compacted.
 // - A leader proposes in a slot only if a quorum of that slot's members has promised.
 
 /**
- * Starts phase 1. The caller persists the round in the same step, so it is durable before the first prepare is sent.
+ * Starts phase 1. The caller must persist the ballot's round in the same step, so that the round is on disk before the
+ * first prepare is sent.
  */
 function startScout(replica: Replica, ballot: Ballot, effects: Effect[]): Scout {
   const { appliedBelow } = replica.learner;
@@ -225,7 +229,7 @@ function startScout(replica: Replica, ballot: Ballot, effects: Effect[]): Scout 
 export function sendPrepare(replica: Replica, scout: Scout, attempt: number, effects: Effect[]): boolean {
   const asked = new Set<NodeId>();
   for (const configuration of currentAndLaterConfigurations(replica)) {
-    // A leader skips a configuration if a quorum of its members has promised already.
+    // A leader needs no more promises from a configuration in which a quorum has already promised.
     if (
       replica.leader !== null &&
       hasPromisesFor(scout, configuration, maxSlot(configuration.from, replica.leader.nextSlot))
@@ -243,9 +247,9 @@ export function sendPrepare(replica: Replica, scout: Scout, attempt: number, eff
 type PromiseMessage = LogMessage & { type: 'slot-promise' };
 
 /**
- * Records a part of a promise. Returns:
- * - false if the promise is not complete yet, or if the part is ignored;
- * - a ballot if the complete promise reports one that is higher than the scout's (this replica is then preempted);
+ * Records one message (part) of a promise that may span several messages. Returns:
+ * - false if parts are still missing, or if this part is ignored;
+ * - the higher ballot, if the complete promise reports a proposal with a ballot above ours (we are then preempted);
  * - true for any other complete promise.
  */
 export function recordPromisePart(
@@ -292,8 +296,8 @@ export function recordPromisePart(
 }
 
 /**
- * Returns the first slot in which the leader may still adopt a value from a promise. In earlier slots it has already
- * proposed, and a proposal must not change within a ballot.
+ * Returns the first slot in which the leader may still adopt a value from a promise. The leader has already proposed in
+ * the earlier slots, and a proposal must not change within a ballot.
  */
 const firstUnproposedSlot = ({ leader, learner }: Replica): Slot => leader?.nextSlot ?? learner.appliedBelow;
 
@@ -320,8 +324,9 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised. A promise covers all slots from some slot on, so every promise covers the
- * highest possible slot. That slot is `MAX_SAFE_INTEGER - 1`, because `MAX_SAFE_INTEGER` stands for "no quorum".
+ * Whether a phase-1 quorum has promised, no matter from which slot on. Promises have no upper bound, so it is enough to
+ * test the highest possible slot. That slot is `MAX_SAFE_INTEGER - 1`, because `hasPromisesFor` uses `MAX_SAFE_INTEGER`
+ * to mean "no quorum".
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
@@ -336,9 +341,9 @@ function becomeLeader(replica: Replica, leader: Leader, effects: Effect[]): void
 }
 
 /**
- * Starts a round of heartbeats with a new nonce. Linearizable reads (Raft: ReadIndex) wait until a quorum has replied
- * to a round that started after the read arrived. Joining nodes get heartbeats, too, so that they learn who leads and
- * which slots are decided.
+ * Starts a round of heartbeats with a new nonce. The nonce lets a linearizable read (Raft: ReadIndex) wait for replies
+ * to heartbeats sent after the read arrived. Non-members get heartbeats, too, so that they learn who leads and which
+ * slots are decided.
  */
 export function sendHeartbeats(replica: Replica, leader: Leader, effects: Effect[]): void {
   const { replicas, learner } = replica;
@@ -365,12 +370,13 @@ export function recordHeartbeatReply(
 }
 
 /**
- * Check-quorum: the leader steps down when no phase-2 quorum has replied since the last check. Its heartbeats stop, so
- * that replicas which do reach a quorum can elect another leader.
+ * Check-quorum: the leader steps down if no phase-2 quorum has replied since the last check. Its heartbeats then stop,
+ * so better connected replicas can elect another leader.
  *
  * The leader also steps down in two cases where it cannot propose anything:
- * - The members have changed, and for two checks in a row no phase-1 quorum of the new members has promised.
- * - It lacks slots that other replicas have compacted, and no replica is sending it a snapshot.
+ * - The members have changed, and at two checks in a row the leader lacks promises from a phase-1 quorum of the new
+ *   members.
+ * - The leader needs slots that other replicas have compacted, and nobody is sending it a snapshot.
  */
 function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
@@ -392,7 +398,7 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
       else stepDown(replica);
       forgetLeader(replica, effects);
     } else if (ackedRoundAtLastCheck !== null) {
-      // Replies arrive regularly, so the election timeout returns to its normal length; see `handleHeartbeat`.
+      // A quorum is replying, so the backoff ends and the election timeout returns to normal; see `handleHeartbeat`.
       replica.leadership.electionBackoff = 0;
     }
   }
@@ -400,11 +406,11 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
 }
 
 /**
- * Whether this leader is stuck: it lacks slots that other replicas have compacted, yet it is not fetching a snapshot
- * and has applied nothing since the last check. The replicas that compacted these slots may be down.
+ * Whether this leader is stuck without the snapshot that it needs. That is the case if it lacks slots that other
+ * replicas have compacted, is not fetching a snapshot, and has applied nothing since the last check-quorum.
  *
- * A new election helps, because its promises come from running replicas. A running replica can send a snapshot of any
- * slots that it has compacted.
+ * The replicas that compacted the slots may be down. A new election helps: the new promises come from running replicas,
+ * and a running replica can send a snapshot of whatever it has compacted.
  */
 function isStuckWithoutSnapshot({ learner, scout, snapshots, bugs }: Replica, leader: Leader): boolean {
   const { appliedAtLastCheck } = leader;
@@ -416,9 +422,9 @@ function isStuckWithoutSnapshot({ learner, scout, snapshots, bugs }: Replica, le
 // Step 6: stepping down.
 
 /**
- * Steps down if the ballot `by` is higher than this replica's own. The replica then follows that ballot for an election
- * timeout before it campaigns again. Without this wait, two candidates could preempt each other forever (duelling
- * proposers).
+ * Steps down if the ballot `by` is higher than this replica's own. The replica then waits as a follower for at least an
+ * election timeout before it campaigns again. Without this wait, two candidates could preempt each other forever
+ * (duelling proposers).
  */
 export function stepDownIfPreempted(replica: Replica, by: Ballot, slot: Slot, effects: Effect[]): void {
   const { leadership, scout } = replica;
@@ -454,9 +460,9 @@ export function stepDownIfDecisionsPreempt(
  * Steps down if this leader has a proposal in flight below `slot`. Called before installing a snapshot that covers all
  * slots below `slot`.
  *
- * Safety depends on this. A snapshot contains no ballots, so the leader cannot tell whether its own value was chosen.
- * If the leader went on, its next heartbeat would announce the slot as decided, and followers would apply this leader's
- * value even if another one was chosen.
+ * Safety depends on this. A snapshot contains no ballots, so the leader cannot tell whether its proposal was chosen. If
+ * the leader went on, its next heartbeat would announce the proposal's slot as decided. Followers would then apply the
+ * proposal even if a different value was chosen.
  */
 export function stepDownIfSnapshotOverlaps(replica: Replica, slot: Slot, effects: Effect[]): void {
   const { leader, bugs } = replica;
@@ -467,7 +473,7 @@ export function stepDownIfSnapshotOverlaps(replica: Replica, slot: Slot, effects
   forgetLeader(replica, effects);
 }
 
-/** Ends a leadership or a campaign. Queued requests are dropped, and clients resend them. */
+/** Stops leading or campaigning. Queued requests are dropped, and clients resend them. */
 export function stepDown(replica: Replica): void {
   replica.scout = null;
   replica.leader = null;
@@ -495,8 +501,8 @@ function suspendLeadership(replica: Replica, leader: Leader): void {
 }
 
 /**
- * Handles a pre-vote that was not won in time: a suspended leader now tries to resume with its old ballot. Late replies
- * still count until the next pre-vote starts.
+ * Handles the timeout of a pre-vote. A leader that failed check-quorum (`suspendedLeader`) now tries to resume with its
+ * old ballot. Late replies still count until the next pre-vote starts.
  */
 export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: Effect[]): void {
   const { preVote } = replica.leadership;
@@ -506,9 +512,9 @@ export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: E
 }
 
 /**
- * Resumes a suspended leader if a phase-2 quorum has replied: "I hear no leader, and I have promised no higher ballot".
- * Any election needs a member of this quorum, so nobody else was elected before the pre-vote. A later election is
- * harmless: acceptors then reject the old ballot.
+ * Lets a leader that failed check-quorum resume with its old ballot. A phase-2 quorum must have replied to the
+ * pre-vote: "I hear no leader, and I have promised no higher ballot". That quorum overlaps every phase-1 quorum, so
+ * nobody else was elected before the pre-vote. A later election is harmless: acceptors then reject the old ballot.
  */
 function resumeIfUnopposed(replica: Replica, effects: Effect[]): boolean {
   const { preVote, suspendedLeader } = replica.leadership;
@@ -529,14 +535,14 @@ function resumeLeadership(replica: Replica, { scout, leader }: SuspendedLeader, 
   leadership.preVote = null;
   leadership.suspendedLeader = null;
   update(replica, { scout, leader });
-  // Slots that were decided in the meantime need no commander.
+  // Stops phase 2 for slots that were decided while this leader was suspended.
   for (const slot of commanders.keys()) {
     if (slot < learner.appliedBelow || learner.decided.has(slot)) commanders.delete(slot);
   }
   leader.ackedRoundAtLastCheck = null;
   leader.appliedAtLastCheck = null;
-  // A pending membership change is dropped, because the heartbeat replies for it are stale now. The client resends the
-  // change.
+  // Drops a pending membership change, because the heartbeat replies that showed the new members to be alive are stale
+  // now. The client resends the change.
   leader.pendingChange = null;
   effects.push({
     type: 'adopted',

@@ -52,7 +52,8 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
     holeAtLastHeartbeat: null,
   };
   replica.leader = leader;
-  // `promises` includes a quorum of the current members. After a membership change, the leader may need more promises.
+  // The 'adopted' effect reports that phase 1 is won: `promises` includes a quorum of the current members. After a
+  // membership change, the leader may need more promises.
   effects.push({
     type: 'adopted',
     ballot: scout.ballot,
@@ -63,15 +64,17 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
 }
 
 /**
- * Proposes in as many slots as the window, the promises and the waiting commands allow. If a promise reported a value
- * for a slot, the leader proposes that value. A gap below a reported slot gets a no-op. Later slots get batches of
- * commands.
+ * Proposes in as many slots as possible. The leader needs a quorum of promises for each slot, and stays within `window`
+ * slots of the first unapplied slot. The value for a slot is:
+ * - the value that a promise reported for the slot, if any;
+ * - otherwise a no-op, if a promise reported a value for a later slot;
+ * - otherwise a batch of waiting commands.
  */
 export function proposeNext(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner, logSettings } = replica;
   if (leader === null || scout === null || membership === null) return;
-  // If other replicas have compacted slots that this leader has not applied, it must first install a snapshot. It
-  // proposes nothing until then, because the snapshot may hold decisions for the very slots that it would use.
+  // The leader lacks slots that other replicas have compacted, so it must install a snapshot before it proposes. The
+  // slots that it would use next may already be decided in that snapshot.
   if (learner.appliedBelow < scout.compactedBelow) {
     deferChange(leader);
     return;
@@ -82,7 +85,8 @@ export function proposeNext(replica: Replica, effects: Effect[]): void {
   let isFree = false;
   while (leader.nextSlot < end) {
     const slot = leader.nextSlot;
-    // The members that vote on slot s are known only once slot (s - window) has been applied.
+    // A membership change takes effect `window` slots later. So the members that vote on slot s are known only once
+    // slot (s - window) has been applied.
     const configuration = configurationAt(membership, slot, learner.appliedBelow);
     if (configuration === null) break;
     // The leader must wait for promises from a quorum of this slot's members. Without them it could miss a value that
@@ -117,8 +121,8 @@ function valueForSlot(
   const { bugs, learner } = replica;
   const reported = scout.highestAccepted.get(slot);
   scout.highestAccepted.delete(slot);
-  // The slot may already be decided, but not applied, because an earlier slot is missing. Then the leader proposes the
-  // decided value and ignores reported proposals.
+  // The slot may be decided already, and only be waiting for an earlier slot before it is applied. The leader then
+  // proposes the decided value, whatever the promises reported.
   const decided = learner.decided.get(slot);
   const isSettled = decided !== undefined && !(reported !== undefined && bugs.has('proposes-over-decision'));
   if (isSettled) return { value: decided.value, adoptedFrom: decided.ballot };
@@ -128,8 +132,8 @@ function valueForSlot(
   if (slot < scout.endSlot) return { value: noOp, adoptedFrom: null };
   const change = takeReadyChange(replica, leader, scout, effects);
   if (change !== null) return { value: change, adoptedFrom: null };
-  // While a membership change is pending, the last slot of the window stays free. The change can then be proposed as
-  // soon as enough members have replied.
+  // Reserves the last slot of the pipeline (`window`) for a pending membership change. The leader can then propose the
+  // change as soon as enough new members have replied to a heartbeat.
   if (leader.pendingChange !== null && slot + 1 >= learner.appliedBelow + replica.logSettings.window) return null;
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
@@ -140,8 +144,8 @@ function valueForSlot(
 }
 
 /**
- * Whether to leave this slot empty on purpose. A preset uses this to show how a gap is repaired. If a promise reported
- * a value for the slot, the slot is never left empty, because that value might have been chosen.
+ * Whether to skip this slot on purpose, for a demo of how a gap in the log is repaired (the setting `skipSlot`). A slot
+ * is never skipped if a promise reported a value for it, because that value might have been chosen.
  */
 function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Scout, slot: Slot): boolean {
   const isMeant = slot === logSettings.skipSlot && slot >= scout.endSlot;
@@ -149,9 +153,9 @@ function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Sco
 }
 
 /**
- * Fills a gap: a slot that the leader has skipped. Later slots cannot be applied until the gap is filled. The leader
- * waits until it sees the same gap at two heartbeats in a row. Then it proposes the next batch in that slot, or a no-op
- * if no command waits. That is safe, because the leader has proposed nothing else in that slot at this ballot.
+ * Fills a slot that this leader has skipped, since the gap keeps later slots from being applied. The leader acts once
+ * it has seen the same gap at two heartbeats in a row. It proposes the next batch there, or a no-op if no command is
+ * waiting. That is safe, because the leader has proposed nothing else in that slot at this ballot.
  */
 export function fillHole(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner } = replica;
@@ -176,7 +180,7 @@ type SlotProposal = {
   readonly configuration: MemberConfiguration;
 };
 
-/** Starts a commander for each proposal. Consecutive slots share datagrams. */
+/** Starts phase 2 (a commander) for each proposal. Accepts for consecutive slots share datagrams. */
 function startCommanders(
   replica: Replica,
   leader: Leader,
@@ -223,7 +227,10 @@ export function countVotes(
   return decides;
 }
 
-/** Resends accepts to members that have not voted, for slots proposed at least one tick ago. */
+/**
+ * Resends accepts to members that have not voted. Slots proposed since the resend timer last fired wait until next
+ * time.
+ */
 export function resendAccepts(replica: Replica, leader: Leader, attempt: number, effects: Effect[]): void {
   const { commanders, ballot } = leader;
   if (commanders.size === 0) {
@@ -270,7 +277,10 @@ function nodesWithoutVote({ bugs, replicas }: Replica, { configuration, voters }
   return members.filter(({ seat }) => !voters.has(seat)).map(({ node }) => node);
 }
 
-/** Whether `after` is for the slot right after `before`, and must be sent to the same nodes (`to`). */
+/**
+ * Whether the accepts of two commanders can share a datagram: the slots must be consecutive, and the receivers (`to`)
+ * must be the same.
+ */
 function fitsSameDatagram(
   replica: Replica,
   before: Commander | undefined,
@@ -283,8 +293,8 @@ function fitsSameDatagram(
   return others.length === to.length && others.every((node, index) => node === to[index]);
 }
 
-// The queue of commands that wait for a slot. Each entry is one client request, which may hold several
-// commands. The leader joins whole entries into the batch of a slot, and never splits an entry.
+// The queue of commands that wait for a slot. Each entry is a string with one or more commands from one client request.
+// The leader builds a slot's batch from whole entries, and never splits an entry.
 
 function createCommandQueue(): CommandQueue {
   return { commandTexts: [], commandCounts: [], firstWaitingIndex: 0, commandCount: 0, characterCount: 0 };
@@ -298,8 +308,8 @@ export function enqueue(queue: CommandQueue, text: string, count: number): void 
 }
 
 /**
- * Returns the next batch, or null if the queue is empty. If `isEager` is false, the result is also null while the
- * queued commands do not fill a batch.
+ * Takes the next batch from the queue, or returns null if no batch is ready. With `isEager`, a single command is
+ * enough. Without it, the queue must hold a full batch.
  */
 function nextBatch(queue: CommandQueue, batchMax: number, isEager: boolean): string | null {
   if (queue.commandCount === 0) return null;
@@ -319,7 +329,9 @@ function nextBatch(queue: CommandQueue, batchMax: number, isEager: boolean): str
   return batch;
 }
 
-/** Removes used texts from the array, but only once in a while, because each removal moves all other texts. */
+/**
+ * Removes consumed entries from the front of the queue. This is done in bulk, because each removal shifts the array.
+ */
 function trimQueue(queue: CommandQueue): void {
   if (queue.firstWaitingIndex < queue.commandTexts.length && queue.firstWaitingIndex < 1024) return;
   queue.commandTexts.splice(0, queue.firstWaitingIndex);

@@ -1,7 +1,9 @@
 /**
- * Learner: records which slots are decided. It learns a decision in one of three ways: it counts the votes, another
- * replica sends the decision, or the leader says "all slots below k are decided". In the last case, the decided values
- * are those that this replica accepted at the leader's ballot.
+ * Learner: records which slots are decided. A replica learns a decision in one of three ways:
+ * - As leader, it counts the votes.
+ * - Another replica sends the decision.
+ * - The leader says "all slots below k are decided". In these slots, any value that this replica accepted at the
+ *   leader's ballot is the decision.
  */
 import {
   type Ballot,
@@ -36,9 +38,9 @@ import { countFittingBatches } from '../command.js';
 // Decisions that the leader reports.
 
 /**
- * Records the decisions that a leader's message implies. The leader of `ballot` says that all slots below `decided` are
- * decided. If this replica accepted a value in such a slot at exactly that ballot, the value is the decision. A value
- * from another ballot might not be the decision.
+ * Handles the leader's announcement that all slots below `decided` are decided (Raft: the commit index). If this
+ * replica accepted a value in such a slot at exactly the leader's `ballot`, that value is the decision. A value
+ * accepted at another ballot might not be.
  */
 export function learnDecisionsBelow(replica: Replica, ballot: Ballot, decided: Slot, effects: Effect[]): void {
   const { learner, acceptor } = replica;
@@ -54,8 +56,8 @@ export function learnDecisionsBelow(replica: Replica, ballot: Ballot, decided: S
 }
 
 /**
- * Handles an accept that arrives after the leader has announced the accept's slots as decided. The values that this
- * replica has just accepted in those slots are the decisions.
+ * Handles a late accept, for slots that the same leader has already announced as decided. The values that this replica
+ * has just accepted in those slots are the decisions.
  */
 export function decideLateAcceptedSlots(
   replica: Replica,
@@ -84,11 +86,12 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Persists the fact that all applied slots are decided, so that this replica still knows the decisions after a crash. A
- * membership change is complete only once enough replicas have done this. Until then, the removed members must keep
- * running.
+ * Records on disk that all applied slots are decided, so that this replica still knows the decisions after a crash. A
+ * membership change is complete only once enough replicas have written this record. Until then, the removed members
+ * must keep running.
  *
- * An extra disk write would delay clients. So call this only in a step that writes to disk or replies anyway.
+ * Call this only in a step that writes to disk or sends a reply anyway, because an extra disk write would delay
+ * clients.
  */
 export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Effect[]): void {
   const notRecoverable = new Map<Slot, Proposal>();
@@ -97,8 +100,8 @@ export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Eff
     if (learner.persistedDecisionSlots.delete(durableBelow)) continue;
     const decided = learner.decided.get(durableBelow);
     if (decided === undefined) break;
-    // A decision needs its own record if it cannot be restored from this replica's vote. For example, a leader that is
-    // not a member of the slot's configuration has not voted.
+    // Recovery normally takes a decided value from this replica's vote on disk. Without a suitable vote, the decision
+    // needs its own record. For example, a leader does not vote in a slot for which it is not a member.
     if (!isRecoverableFromVote(acceptor, durableBelow, decided)) notRecoverable.set(durableBelow, decided);
   }
   if (durableBelow === learner.durableBelow) return;
@@ -127,8 +130,7 @@ export function applyDecided(replica: Replica, effects: Effect[]): boolean {
     applySlot(replica, slot, proposal.value, answers, effects);
     learner.historyHash = history;
     learner.appliedBelow = slotPlus(slot, 1);
-    // Removes the slot's commander. If the decision came from another replica, the commander might otherwise wait for
-    // votes that never arrive.
+    // Stops phase 2 for this slot. If another replica told us the decision, the missing votes may never arrive.
     replica.leader?.commanders.delete(slot);
     effects.push({ type: 'applied', decree: slot, digest, history: learner.historyHash });
     takeSnapshotIfDue(replica, effects);
@@ -141,13 +143,13 @@ export function applyDecided(replica: Replica, effects: Effect[]): boolean {
   return replica.membership?.configurations.at(-1)?.number !== before;
 }
 
-/** Skips ahead to the next decided slot, leaving a gap. Only the deliberate bug 'applies-over-holes' calls this. */
+/** Skips ahead to the next decided slot, leaving a gap. Used only for the deliberate bug 'applies-over-holes'. */
 function skipMissingSlots(learner: Replica['learner']): void {
   const known = [...learner.decided.keys()].filter((slot) => slot >= learner.appliedBelow);
   if (known.length > 0) learner.appliedBelow = Math.min(...known) as Slot;
 }
 
-/** Executes the commands of a slot. If the value is not a batch, no replica executes anything. */
+/** Executes the commands of a slot. If the slot's value is malformed, every replica skips it. */
 function applySlot(replica: Replica, slot: Slot, value: string, answers: AnswersBySession, effects: Effect[]): void {
   const { learner, membership, leader } = replica;
   if (membership === null) throw new Error(`slot ${slot} is applied without members`);
@@ -180,9 +182,9 @@ export function reportChatLines({ learner }: Replica, effects: Effect[]): void {
   learner.reportedChatLineCount = lines.length;
 }
 
-// Catch-up: a replica asks others for decided slots that it is missing. The reply contains decisions, or the first part
-// of a snapshot if the sender has compacted these slots. A replica never reports accepted values as decisions, because
-// they are only votes.
+// Catch-up: a replica asks other replicas for the decided slots that it is missing. The reply contains the decisions,
+// or the first part of a snapshot if those slots were compacted. A value that is only accepted is never sent, because
+// it might not be chosen.
 
 /** Asks the replica `from` for decisions, if this replica knows that it is behind. At most one request is pending. */
 export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: Effect[]): void {
@@ -190,19 +192,19 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
   if (learner.isCatchingUp || learner.peersDecidedBelow <= learner.appliedBelow || snapshots.snapshotFetch !== null)
     return;
   if (from === replica.self) return;
-  // We already have the next decision, so we can only be waiting for the configuration. A catch-up request would not
-  // help with that.
+  // If the next slot is decided but not applied, we lack the list of members, not decisions. A catch-up request would
+  // not help with that.
   if (learner.decided.has(learner.appliedBelow)) return;
   learner.isCatchingUp = true;
   effects.push(send([from], { type: 'catch-up', from: learner.appliedBelow }));
 }
 
 /**
- * Asks for missing slots if nothing was applied since the last tick. Requests alternate between the leader and the
- * other replicas, in case messages from this replica do not reach the leader.
+ * Asks for missing slots if nothing was applied since this timer last fired. Requests alternate between the leader and
+ * the other replicas, in case the leader is unreachable.
  *
- * A replica that has no leader asks even if it seems to be up to date. It may have missed the latest decisions, and no
- * heartbeat would reveal that.
+ * A replica that knows no leader asks even if it seems to be up to date. It may have missed the latest decisions, and
+ * it gets no heartbeats that would say so.
  */
 export function handleCatchUpTimer(replica: Replica, attempt: number, effects: Effect[]): void {
   const { learner, snapshots, replicas, self } = replica;
@@ -220,8 +222,8 @@ export function handleCatchUpTimer(replica: Replica, attempt: number, effects: E
     const asked = isFollower && attempt % 2 === 0 ? known : others[turn % others.length];
     if (asked !== undefined) {
       effects.push(send([asked], { type: 'catch-up', from: learner.appliedBelow }));
-      // This replica also asks for the initial members, because it cannot apply decisions without them. It cannot count
-      // on getting them from a snapshot: a replica that has compacted nothing replies with decisions only.
+      // Also sends `join` to get the initial members, which this replica needs before it can apply decisions. A
+      // snapshot would contain the members, too, but a peer that has compacted nothing sends no snapshot.
       if (!hasMembers(replica)) effects.push(send([asked], { type: 'join' }));
     }
     next = attempt + 1;
@@ -255,7 +257,7 @@ export function sendDecisions(replica: Replica, to: NodeId, from: Slot, effects:
 /** Maximum number of slots in one reply, however short their values are. */
 const decisionsPerReplyMax = 500;
 
-/** Records decisions of another replica. Returns true if any of them is new. */
+/** Records the decisions that another replica has sent. Returns true if any of them is new. */
 export function handleDecisions(
   replica: Replica,
   { first, proposals, endSlot }: LogMessage & { type: 'decisions' },

@@ -9,7 +9,7 @@ import { type Ballot, compareBallots, maxSlot, type Slot, slotPlus } from '../ba
 import { applyDecided, reportChatLines } from './learner.js';
 import { createMembership } from './membership/membership.js';
 
-/** Restores all records, and then applies the decided slots above the snapshot again. */
+/** Restores the replica from its disk records, and then replays the decided slots that follow the snapshot. */
 export function recoverReplica(replica: Replica, records: readonly PersistRecord[], effects: Effect[]): void {
   const { learner, acceptor } = replica;
   let known = 0 as Slot;
@@ -20,7 +20,8 @@ export function recoverReplica(replica: Replica, records: readonly PersistRecord
   learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, learner.appliedBelow);
   for (let slot = learner.appliedBelow; slot < known; slot = slotPlus(slot, 1)) {
     const accepted = acceptor.accepted.get(slot);
-    // A decision record takes precedence over the accepted value, which might not be the chosen one.
+    // The slot is known to be decided. Its value comes from a `log-decided` record if there is one, because our own
+    // vote may then be for a value that lost. Otherwise our vote is the decision.
     if (!learner.decided.has(slot) && accepted !== undefined) learner.decided.set(slot, accepted);
   }
   learner.durableBelow = maxSlot(learner.durableBelow, known);
@@ -59,8 +60,8 @@ function replayRecord(replica: Replica, record: PersistRecord): void {
       learner.endSlot = maxSlot(learner.endSlot, slotPlus(record.first, record.proposals.length));
       break;
     case 'log-members':
-      // If a snapshot was restored, the members come from that snapshot. This record is then needed only for
-      // configuration 0, which identifies the log.
+      // If a snapshot was restored, the members come from that snapshot. This record then supplies only the initial
+      // members, whose disk ids tell this log apart from other logs.
       if (!hasMembers(replica))
         replica.membership = createMembership(replica.logSettings.window, record.configurations);
       recordInitialConfiguration(replica, record.configurations);
@@ -85,8 +86,9 @@ function raisePromise(replica: Replica, ballot: Ballot): void {
   if (acceptor.promised === null || compareBallots(ballot, acceptor.promised) > 0) acceptor.promised = ballot;
 }
 
-// Dumps the state of a running replica for a dashboard that attaches later. The dump looks as if the replica had just
-// recovered this state from disk.
+// Dumps the state of a running replica, for a dashboard that attaches after the replica has started. The dump looks as
+// if the replica had just recovered this state from disk, and also says whether the replica leads, campaigns or
+// follows.
 
 export function dumpReplicaState(replica: Replica, bootstrap: Bootstrap): StateDump {
   const { membership, learner, highestRound, acceptor } = replica;
@@ -118,7 +120,8 @@ function leadershipEffects({ leader, scout, leadership }: Replica): Effect[] {
   return leadership.leaderBallot === null ? [] : [{ type: 'leader-changed', ballot: leadership.leaderBallot }];
 }
 
-// Unfinished work. Simulations check that there is none once all faults have ended and every request is answered.
+// A liveness check for simulations: once all faults have ended and every request is answered, a replica must have no
+// unfinished work.
 
 /** Lists the unfinished work of a replica, as sentences without a full stop. */
 export function pendingWorkOfReplica(replica: Replica): readonly string[] {

@@ -1,6 +1,6 @@
 /**
- * Replica of a log. `step` takes one input (a start, a timer or a message) and returns the effects. It passes the input
- * to the right role. Then `applyAndPropose` applies decided slots, proposes more, and answers reads.
+ * Replica of a log. `step` takes one input (a start, a timer or a message), passes it to the right role, and returns
+ * the effects. After new decisions, `applyAndPropose` applies them, proposes in further slots, and answers reads.
  */
 import { isSameBallot, type NodeId, type Ballot, compareBallots, decreeNumber, maxSlot, type Slot } from '../ballot.js';
 import { type Effect, type Input, isLogTimer, type LogTimer, setTimer, send, unreachable } from '../effect.js';
@@ -75,7 +75,10 @@ import { createMembership } from './membership/membership.js';
 /** A replica, and the state of its bootstrap. */
 export type LogNode = { readonly replica: Replica; readonly bootstrap: Bootstrap };
 
-/** Exposes the state and the step function separately, because the state explorer keeps many states of one replica. */
+/**
+ * A replica's state and its step function, exposed separately. The state explorer (a model checker) needs this, because
+ * it keeps many states of one replica.
+ */
 export type LogNodeFunctions = {
   create(self: NodeId, log: LogSettings, bugs: Bugs): LogNode;
   step(node: LogNode, input: Input): Effect[];
@@ -135,8 +138,8 @@ function step(node: LogNode, input: Input): Effect[] {
 }
 
 /**
- * Continues after new decisions: applies slots, proposes more, and answers reads. The catch-up timer also calls it,
- * because this work can become unblocked without any message arriving.
+ * Does the work that new decisions allow: applies slots, proposes in further slots, and answers reads. The catch-up
+ * timer calls this function, too, because the work can become possible without a message arriving.
  */
 function applyAndPropose(replica: Replica, effects: Effect[]): void {
   if (applyDecided(replica, effects)) restartPhase1(replica, effects);
@@ -186,7 +189,8 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
       const attempt = timer.attempt + 1;
       if (leader !== null || attempt < prepareSendsMax) sendPrepare(replica, scout, attempt, effects);
       else {
-        // No quorum has promised. The election timeout is still running, and starts the next pre-vote.
+        // The candidate gives up, as no quorum has promised. Its election timer is still set, and will start the next
+        // pre-vote.
         stepDown(replica);
         effects.push({ type: 'leader-changed', ballot: null });
       }
@@ -203,7 +207,7 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
     case 'heartbeat':
       if (leader === null || !isSameBallot(leader.ballot, timer.ballot)) break;
       fillHole(replica, effects);
-      leader.heartbeatsSent++; // The extra heartbeats that confirm reads are not counted.
+      leader.heartbeatsSent++; // Counts only periodic heartbeats, not the extra ones for reads.
       sendHeartbeats(replica, leader, effects);
       effects.push(setTimer(timer, logTimerWaits.heartbeat, 0));
       break;
@@ -259,7 +263,7 @@ function stepReplicaMessage(node: LogNode, from: NodeId, disk: string, message: 
   const { replica, bootstrap } = node;
   if (!isFromSameLog(replica, from, disk, message, effects)) return;
   switch (message.type) {
-    // Messages of elections, and proposals and votes for slots:
+    // Messages of leader election, phase 1 and phase 2:
     case 'slot-prepare':
       // After it promises another replica's ballot, this replica steps down and gives that candidate time to win.
       if (handlePrepare(replica, from, disk, message, effects))
@@ -397,8 +401,8 @@ function handleAccept(
   } else if (outcome === 'refused') {
     replica.learner.peersDecidedBelow = maxSlot(replica.learner.peersDecidedBelow, decided);
   }
-  // If we have compacted some of these slots, we do not vote on them. The sender may not know that they are decided, so
-  // we send it a snapshot.
+  // The accept includes slots that we have compacted, and we cannot vote on those. The sender may have missed their
+  // decisions, so we send it a snapshot.
   if (isForgotten && outcome !== 'refused') sendDecisions(replica, from, first, effects);
   requestCatchUpIfBehind(replica, from, effects);
 }
@@ -427,11 +431,11 @@ function handleRejected(
     const vote = { type: 'slot-accepted', ballot, first: slot, count: 1 } as const;
     countVotes(replica, replica.leader, from, disk, vote, effects);
   }
-  // One rejection is enough to step down. A rejection of an earlier ballot is ignored.
+  // One rejection of our current ballot is enough to step down. Rejections of our earlier ballots are ignored.
   if (isSameBallot(replica.scout?.ballot ?? null, ballot)) stepDownIfPreempted(replica, promised, slot, effects);
 }
 
-/** Follows the leader of a ballot that this replica has just promised, unless the ballot is its own. */
+/** Becomes a follower of `ballot`, which this replica has just promised. Does nothing for the replica's own ballot. */
 function followBallot(replica: Replica, ballot: Ballot, slot: Slot, effects: Effect[]): void {
   if (isSameBallot(replica.scout?.ballot ?? null, ballot)) return;
   stepDownIfPreempted(replica, ballot, slot, effects);
@@ -448,8 +452,8 @@ function handleLeaderHeartbeat(
   const { acceptor, learner, snapshots } = replica;
   learner.peersDecidedBelow = maxSlot(learner.peersDecidedBelow, decided);
   if (!ownsBallot(replica, from, disk, ballot)) {
-    // The sender does not own this ballot, so this replica must not follow it. Catching up is still safe: the slots
-    // below `decided` are decided, no matter which node says so.
+    // The sender does not own this ballot, or we do not know the members yet, so we must not follow the sender as
+    // leader. Catching up is still safe: the slots below `decided` are decided, no matter which node says so.
     requestCatchUpIfBehind(replica, from, effects);
     return;
   }
@@ -489,7 +493,7 @@ function handleReplicaStatus(
     recordFollowerStatus(leader, from, disk, applied, nonce);
     completeChanges(replica, leader, effects);
   }
-  // With nonce 0, the message is not a reply to a heartbeat.
+  // Only heartbeat replies count here. A status with nonce 0 announces a new snapshot instead.
   if (nonce > 0 && leader !== null && isSameBallot(leader.ballot, ballot)) {
     recordHeartbeatReply(replica, leader, from, disk, nonce);
     serveReads(replica, effects);
@@ -536,9 +540,9 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether a `join-reply` tells this replica something that it still needs. The first reply always does. After that, a
- * reply helps only if it contains the initial members (configuration 0) and the replica still does not know who the
- * members are.
+ * Whether a `join-reply` has members that this replica still needs. Until the replica has taken a reply, any reply
+ * qualifies. If the reply that it took lacked the initial members (configuration 0), the replica cannot apply slots
+ * yet, so it also needs a later reply that contains them.
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

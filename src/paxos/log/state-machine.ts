@@ -1,6 +1,6 @@
 /**
- * State machine: executes the decided log. It consists of the app and the client sessions. Sessions ensure that each
- * command executes exactly once, even if it is resent, decided twice, replayed, or decided out of order.
+ * State machine: executes the decided log. Its state consists of the app and the client sessions. Sessions ensure that
+ * each command executes exactly once, even if the command is resent, decided twice, replayed, or decided out of order.
  */
 import type { AppName, App } from '../app.js';
 import type { NodeId } from '../ballot.js';
@@ -21,19 +21,22 @@ import { type Effect, send } from '../effect.js';
 type SessionState = {
   /** The client has received all results up to this sequence number. Commands up to this number are ignored. */
   acknowledgedUpTo: number;
-  /** Results of executed commands above `acknowledgedUpTo`. The client limits their number. */
+  /** Results of executed commands above `acknowledgedUpTo`. The client's window of sequence numbers bounds the size. */
   readonly results: ResultsBySequence;
 };
 
 export type Executor = {
   readonly app: RunningApp;
   readonly sessions: Map<number, SessionState>;
-  /** Sessions that have ended. They are never removed, so that a late copy of a command cannot restart a session. */
+  /** Ids of ended sessions. They are kept forever, so that a late copy of a command cannot reopen its session. */
   readonly endedSessions: Set<number>;
   readonly bugs: Bugs;
 };
 
-/** The command that ends a client's session. Sessions never expire by time, because replicas have different clocks. */
+/**
+ * The command that ends a client's session. Sessions have no timeout, because replicas with different clocks would
+ * disagree on when a session expires.
+ */
 export const endSessionCommand = 'end-session';
 
 const sessionEndedResult = 'session ended';
@@ -42,7 +45,7 @@ export function createExecutor(app: AppName, bugs: Bugs = noBugs): Executor {
   return { app: startApp(app, null), sessions: new Map(), endedSessions: new Set(), bugs };
 }
 
-/** A command whose operation is part of a longer text, from `start` to `end`. */
+/** A command whose operation is given as a range of a longer string: `text.slice(start, end)`. */
 type CommandInText = {
   session: number;
   sequence: number;
@@ -54,12 +57,12 @@ type CommandInText = {
   readonly isPrintableUnquoted: boolean;
 };
 
-/** Executes a membership change, an operation that begins with "members ", and returns its result. */
+/** Executes a membership change (an operation that begins with "members ") and returns its result. */
 type ChangeMembers = (operation: string) => string;
 
 /**
- * Executes a command and returns its result. If the command was executed before, returns the old result. Returns null
- * if the client has already acknowledged the result.
+ * Executes a command and returns its result. A duplicate is not executed again: the function returns the stored result,
+ * or null if the client has already acknowledged that result.
  */
 export function execute(executor: Executor, command: Command, changeMembers: ChangeMembers): string | null {
   const { session, sequence, acknowledgedUpTo, operation: text } = command;
@@ -75,7 +78,7 @@ export function execute(executor: Executor, command: Command, changeMembers: Cha
   return executeCommandInText(executor, inText, changeMembers);
 }
 
-/** Executes all commands of a batch in order. If the text is not a batch, nothing is executed. */
+/** Executes all commands of a batch in order. If the batch is malformed, nothing is executed. */
 export function executeBatch(
   executor: Executor,
   batch: string,
@@ -121,7 +124,7 @@ function executeCommandInText(executor: Executor, command: CommandInText, change
     return sessionEndedResult;
   }
   const result = known ?? executeOperation(executor, command, changeMembers);
-  // A copy is stored, because a slice would keep the whole batch in memory.
+  // Stores a copy, because the result may be a substring of the batch, and would keep the whole batch in memory.
   if (known === undefined) session.results.set(sequence, detachedCopy(result));
   if (acknowledgedUpTo > session.acknowledgedUpTo) dropAcknowledgedResults(session, acknowledgedUpTo);
   return result;
@@ -154,21 +157,24 @@ function dropAcknowledgedResults(session: SessionState, acknowledgedUpTo: number
     for (let sequence = session.acknowledgedUpTo + 1; sequence <= acknowledgedUpTo; sequence++)
       results.delete(sequence);
   } else {
-    // A client may acknowledge a number far ahead, so this loop visits the stored results instead of every number.
+    // `acknowledgedUpTo` has jumped far ahead, so visiting the stored results is faster than visiting each number.
     for (const sequence of results.keys()) if (sequence <= acknowledgedUpTo) results.delete(sequence);
   }
   session.acknowledgedUpTo = acknowledgedUpTo;
 }
 
-/** Returns the stored result of a command. Null if it was not executed, or if the client has acknowledged it. */
+/**
+ * Returns the stored result of a command. Null if the command was not executed, or if its result was dropped after the
+ * client acknowledged it.
+ */
 export function resultOf(executor: Executor, session: number, sequence: number): string | null {
   return executor.sessions.get(session)?.results.get(sequence) ?? null;
 }
 
 /**
- * Returns the result for an `end-session` that the client has resent, for example because the first reply was lost. The
- * result is always the same text, so it need not be stored. Returns null for any other operation, or if the session has
- * not ended.
+ * Returns the result for a duplicate `end-session`, which a client sends if the first reply was lost, for example. The
+ * result is a constant, so it need not be stored. Returns null for any other operation, or if the session is still
+ * open.
  */
 export function resultOfEndedSession(
   { endedSessions, bugs }: Executor,
@@ -200,7 +206,7 @@ export function chatLinesOf(executor: Executor): readonly string[] {
 
 // Sending results to the clients.
 
-/** The formatted results for each session, split into texts that each fit in a datagram. */
+/** The encoded results for each session. Each string holds one or more results and fits in one datagram. */
 export type AnswersBySession = Map<number, string[]>;
 
 export function addAnswer(answers: AnswersBySession, session: number, sequence: number, result: string): void {
@@ -213,8 +219,8 @@ export function addAnswer(answers: AnswersBySession, session: number, sequence: 
 }
 
 /**
- * Sends results to the clients. Only the leader does this, because it knows which node each session belongs to. A
- * client that the leader does not know resends its command and gets the result then.
+ * Sends results to the clients. Only the leader does this, because it knows which node each session belongs to. Results
+ * for unknown sessions are skipped: the client will resend its command and get the result then.
  */
 export function sendAnswers(
   sessions: ReadonlyMap<number, { readonly clientNode: NodeId }>,
@@ -228,11 +234,11 @@ export function sendAnswers(
   }
 }
 
-// The app. A running app contains its state, so callers need not know the state's type.
+// The app. A `RunningApp` wraps an app together with its state, so callers need not know the state's type.
 
 export type RunningApp = {
   execute(operation: string): string;
-  /** Executes the operation from `start` to `end` of a text. */
+  /** Executes the operation `text.slice(start, end)`. */
   executeSlice(text: string, start: number, end: number, isPlain: boolean): string;
   isRead(operation: string): boolean;
   read(operation: string): string;
@@ -242,8 +248,8 @@ export type RunningApp = {
 };
 
 /**
- * For each app, a function that starts it from a saved state, or from its initial state if `saved` is null. The
- * function throws an Error for a text that `save` did not write.
+ * For each app, a function that starts the app from a saved state, or from the initial state if `saved` is null. The
+ * function throws an Error if `saved` is malformed.
  */
 const appStarters: { readonly [Name in AppName]: (saved: string | null) => RunningApp } = {
   kv: (saved) => createRunningApp(kv, saved),
@@ -256,8 +262,8 @@ const appStarters: { readonly [Name in AppName]: (saved: string | null) => Runni
 export const startApp = (name: AppName, saved: string | null): RunningApp => appStarters[name](saved);
 
 /**
- * Whether this process can execute the app. False for a user's state machine that this process has not loaded. A
- * placeholder then runs instead and returns empty results.
+ * Whether this process has the app's code. False only for a user-supplied state machine ('custom') that is not loaded
+ * here. A placeholder then runs instead and returns empty results.
  */
 export const hasCodeOf = (name: AppName): boolean => name !== 'custom' || customApp() !== null;
 
@@ -282,7 +288,7 @@ function createRunningApp<State>(app: App<State>, saved: string | null): Running
 
 // Serialization of the app and the sessions for snapshots.
 
-/** Serializes app and sessions. Equal histories give equal texts on every machine. */
+/** Serializes the app and the sessions. Replicas that have executed the same commands produce the same string. */
 export function saveExecutor({ app, sessions, endedSessions, bugs }: Executor): string {
   const ascending = (a: number, b: number): number => a - b;
   const kept = bugs.has('snapshot-without-clients') ? [] : [...sessions.keys()];
@@ -301,7 +307,7 @@ export function saveExecutor({ app, sessions, endedSessions, bugs }: Executor): 
   return formatField(app.save()) + formatField(savedSessions.join('')) + formatField(savedEndedSessions.join(''));
 }
 
-/** Restores a saved executor. Throws an Error for a text that `saveExecutor` did not write. */
+/** Restores the app and the sessions. Throws an Error if `text` is not in the format of `saveExecutor`. */
 export function loadExecutor(app: AppName, text: string, bugs: Bugs = noBugs): Executor {
   const [state, savedSessions, savedEndedSessions, ...rest] = parseFields(text);
   if (state === undefined || savedSessions === undefined || savedEndedSessions === undefined || rest.length > 0) {
@@ -339,7 +345,10 @@ type ResultsBySequence = {
 
 const initialRingLength = 8;
 
-/** The ring grows only if it is at least a quarter full. Otherwise two distant sequence numbers could make it huge. */
+/**
+ * The ring grows only if it is at least a quarter full. Without this rule, two distant sequence numbers that map to the
+ * same index could make the ring huge.
+ */
 const ringLengthPerResult = 4;
 
 export class ResultRing implements ResultsBySequence {

@@ -23,7 +23,7 @@ export type Replica = {
   readonly replicas: readonly NodeId[];
   readonly bugs: Bugs;
   ownDiskId: string;
-  /** The highest round that this replica has used or received from another node. Its next ballot is higher. */
+  /** The highest ballot round that this replica has used or seen. Its next ballot uses a higher round. */
   highestRound: number;
   /** The members of the log. Null until this node knows who they are. */
   membership: Membership | null;
@@ -66,13 +66,14 @@ export type Acceptor = {
   promised: Ballot | null;
   /** Accepted proposals. No ballot is above `promised`, and no slot is below `compactedBelow`. */
   readonly accepted: Map<Slot, Proposal>;
-  /** The acceptor has dropped all lower slots. Its promises do not cover them. */
+  /** The acceptor has compacted all slots below this one, so its promises cannot report what it accepted there. */
   compactedBelow: Slot;
   /** One above the highest accepted slot. */
   endSlot: Slot;
   /**
-   * Changes at each start, and whenever the acceptor accepts a new value or compacts slots. Each part of a promise
-   * carries this number, so that a scout never combines parts from different states of the acceptor.
+   * A version number that changes at each start, and whenever the acceptor accepts a new value or compacts slots. A
+   * long promise is split into several messages, which all carry this number. A candidate combines only messages with
+   * the same number, so that the promise describes one state of the acceptor.
    */
   stateVersion: number;
 };
@@ -90,8 +91,8 @@ function createAcceptor(): Acceptor {
 export type Learner = {
   executor: Executor;
   /**
-   * Known decisions from `firstRetainedSlot` on. Other replicas may ask for them. Decisions above a missing slot are
-   * not applied yet.
+   * Known decisions from `firstRetainedSlot` on. Applied decisions are kept for replicas that need to catch up.
+   * Decisions after a gap wait here until the gap is filled.
    */
   readonly decided: Map<Slot, Proposal>;
   firstRetainedSlot: Slot;
@@ -99,11 +100,14 @@ export type Learner = {
   appliedBelow: Slot;
   /** All slots below this one are decided, and this replica can restore these decisions from disk. */
   durableBelow: Slot;
-  /** Slots whose decision came from another replica and is already on disk. Slots below `durableBelow` are left out. */
+  /** Slots at or above `durableBelow` whose decision came from another replica and is already on disk. */
   readonly persistedDecisionSlots: Set<Slot>;
   /** Digest of all applied values in order. */
   historyHash: number;
-  /** A leader's announcement that all slots below a bound (`decided`) are decided, with that leader's ballot. */
+  /**
+   * The latest announcement by a leader (Raft: commit index): the leader of `ballot` says that all slots below
+   * `decided` are decided.
+   */
   leaderDecidedBelow: { ballot: Ballot | null; decided: Slot };
   /** All slots below this one are decided, according to some other replica. */
   peersDecidedBelow: Slot;
@@ -144,8 +148,8 @@ type Leadership = {
   hasHeardLeader: boolean;
   preVote: PreVote | null;
   /**
-   * The leader state that this replica saved when it failed check-quorum. With this state it can resume as leader (see
-   * `suspendLeadership`). Null once a higher ballot is known.
+   * The state that this replica had as leader when it failed check-quorum, kept so that it can resume without an
+   * election (see `suspendLeadership`). Reset to null when a higher ballot is seen.
    */
   suspendedLeader: SuspendedLeader | null;
   /**
@@ -157,7 +161,7 @@ type Leadership = {
   electionBackoff: number;
 };
 
-/** The state with which a suspended leader can resume. */
+/** The state that a leader keeps after failing check-quorum, so that it can resume without an election. */
 export type SuspendedLeader = { readonly scout: Scout; readonly leader: Leader };
 
 /** A pre-vote that this replica has started. */
@@ -165,13 +169,16 @@ type PreVote = {
   readonly nonce: number;
   /** The value of `electionBackoff` when the pre-vote started. */
   readonly electionBackoff: number;
-  /** Whether the pre-vote is waiting for replies. Replies that arrive after its timeout count anyway. */
+  /** True until the pre-vote times out. Later replies still count. */
   isAwaitingReplies: boolean;
   /** Members that replied. */
   readonly preVoteRepliers: Set<NodeId>;
   /** The members that granted the pre-vote, because they do not hear from a leader. */
   readonly preVoteGranters: Set<NodeId>;
-  /** Members that would let the suspended leader resume: they hear no leader and have promised no higher ballot. */
+  /**
+   * Members whose reply lets this replica resume leading with its old ballot: they hear no leader and have promised no
+   * higher ballot.
+   */
   readonly resumeGranters: Set<NodeId>;
 };
 
@@ -190,15 +197,15 @@ function createLeadership(): Leadership {
 export type Scout = {
   readonly ballot: Ballot;
   /**
-   * The prepare asks for promises from this slot on. After a membership change, the scout raises this slot to
-   * `appliedBelow` before it asks the new members.
+   * The first slot that the prepare asks about. After a membership change, this slot is raised to `appliedBelow` before
+   * the prepare goes to the new members.
    */
   prepareFromSlot: Slot;
   /** For each member id, the lowest slot that the member's promise covers. Only complete promises are listed. */
   readonly promiseStartByMember: Map<NodeId, Slot>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
   /**
-   * For each slot, the proposal with the highest ballot that any complete promise reported. The leader removes an entry
+   * For each slot, the highest-ballot proposal that the complete promises reported. The leader removes a slot's entry
    * when it proposes in that slot.
    */
   readonly highestAccepted: Map<Slot, Proposal>;
@@ -213,7 +220,7 @@ export type Scout = {
   readonly promiseStartByConfiguration: Map<number, Slot>;
 };
 
-/** The parts of one promise that have arrived. */
+/** The messages received so far of a promise that is split into several messages (parts). */
 type PartialPromise = {
   readonly stateVersion: number;
   readonly fromSlot: Slot;
@@ -244,32 +251,35 @@ export type Leader = {
   readonly followers: Map<string, Follower>;
   pendingChange: PendingMembershipChange | null;
   /**
-   * The content of the last `blocked` effect about silent members. It is kept so that the same effect is not emitted
-   * twice.
+   * The last report that a membership change is blocked by members that do not reply. Kept so that the same `blocked`
+   * effect is not emitted twice in a row.
    */
   lastInactiveMembersReport: string;
-  /** Number of heartbeats that the timer has sent. Extra rounds, such as those for reads, do not count. */
+  /** Number of periodic heartbeats sent. Extra heartbeats, such as those for reads, do not count. */
   heartbeatsSent: number;
   readonly incompleteChanges: IncompleteMembershipChange[];
   /**
-   * A membership change may wait for new members to catch up, which a `blocked` effect reports. This is the latest
-   * report, kept to avoid repeating it.
+   * The last report that a membership change is waiting for new members to catch up. Kept so that the same `blocked`
+   * effect is not emitted twice in a row.
    */
   lastMissingLogReport: string;
   /** The value of `ackedRound` at the last check-quorum; null before the first check. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
-  /** If a configuration lacked a quorum of promises at the last check-quorum, this is its number. Otherwise null. */
+  /**
+   * If the last check-quorum found that no phase-1 quorum of the current configuration had promised, this is that
+   * configuration's number. Otherwise null.
+   */
   unpromisedConfigurationNumber: number | null;
   /** The value of `appliedBelow` at the last check-quorum; null before the first check. */
   appliedAtLastCheck: Slot | null;
-  /** The slot that was left empty on purpose, or null. */
+  /** The slot that this leader skipped on purpose, to demonstrate how a gap is repaired (`skipSlot`), or null. */
   skippedSlot: Slot | null;
   /**
-   * Whether this is the log's first leader, as far as it can tell. True if it was elected with no slot applied, and no
-   * promise reported a proposal.
+   * Whether this seems to be the log's first leader: at its election, no slot was applied and no promise reported a
+   * proposal.
    */
   readonly isFirstLeader: boolean;
-  /** The gap that was seen at the last heartbeat; see `fillHole`. */
+  /** The skipped slot that blocked the log when the last heartbeat was sent, or null; see `fillHole`. */
   holeAtLastHeartbeat: Slot | null;
 };
 
@@ -286,17 +296,17 @@ export type Commander = {
 export type CommandQueue = {
   readonly commandTexts: string[];
   readonly commandCounts: number[];
-  /** Index of the first text that is still waiting. */
+  /** Index of the first entry of `commandTexts` that has not been proposed yet. */
   firstWaitingIndex: number;
   commandCount: number;
-  /** Total length of the waiting texts. */
+  /** Total length of the entries of `commandTexts` that have not been proposed yet. */
   characterCount: number;
 };
 
 export type ClientSession = {
   /** The node that sent the latest request. */
   clientNode: NodeId;
-  /** Sequence numbers that this leader has received, as ranges (see ranges.ts). */
+  /** Sequence numbers that this leader has received, kept to detect duplicates. Stored as ranges (see ranges.ts). */
   readonly receivedSequenceRanges: number[];
 };
 
@@ -321,17 +331,23 @@ export type Follower = {
   readonly heartbeatsAtReply: number;
 };
 
-/** A membership change that waits for a free slot and for replies; see membership-change.ts. */
+/**
+ * A membership change that is not proposed yet. It waits for a free slot and for heartbeat replies from the new
+ * members; see membership-change.ts.
+ */
 type PendingMembershipChange = {
   readonly command: Command;
   /**
-   * The lowest nonce that a heartbeat reply needs in order to count for this change. Older replies do not prove that a
+   * Only heartbeat replies with at least this nonce count for the change, because older replies do not prove that a
    * member is still running. Null while no slot is free for the change.
    */
   readonly heartbeatNonce: number | null;
 };
 
-/** A membership change that is applied but not answered yet; see membership-change.ts. */
+/**
+ * An applied membership change whose answer is held back until enough new members have caught up; see
+ * membership-change.ts.
+ */
 type IncompleteMembershipChange = ExecutedCommand & {
   readonly fromSlot: Slot;
   readonly removedNodes: readonly NodeId[];
@@ -344,14 +360,17 @@ export type ExecutedCommand = {
   readonly result: string;
 };
 
-/** Clients that keep sending requests to this replica although it does not lead; see requests.ts. */
+/**
+ * Clients that this replica has redirected to the leader. If a client keeps coming back, the replica forwards its
+ * requests; see requests.ts.
+ */
 type RedirectedClients = {
   /**
-   * Number of times that the catch-up timer has fired (ticks). A client's requests within one tick count as one
-   * request, because the client may have sent them all before the first redirect reached it.
+   * Number of times that the catch-up timer has fired (ticks). All redirects of a client within one tick count as one,
+   * because the client may have sent all those requests before the first redirect arrived.
    */
   tick: number;
-  /** Redirected clients by session, ordered by their latest request. */
+  /** Redirected clients by session, least recently seen first. */
   readonly clients: Map<number, RedirectedClient>;
 };
 
@@ -359,7 +378,10 @@ type RedirectedClient = {
   readonly client: NodeId;
   /** The ballot of the leader that the client was redirected to. */
   readonly ballot: Ballot;
-  /** The latest tick in which the client was redirected, and the number of ticks with a redirect. */
+  /**
+   * The latest value of `RedirectedClients.tick` at which this client was redirected. `redirectTickCount` counts such
+   * ticks.
+   */
   readonly lastRedirectTick: number;
   readonly redirectTickCount: number;
 };
@@ -370,21 +392,24 @@ type SnapshotState = {
   readonly durableSnapshots: DurableSnapshots;
   readonly stateHashes: StateHashes;
   /**
-   * Which replicas have the same log as this one. Nodes that are started by hand can bootstrap a second log after
-   * losing their disks. Null if a supervisor starts the nodes, because then there is only one log.
+   * Which replicas have the same log as this replica. Nodes that are started by hand can lose their disks and bootstrap
+   * a second log under the same cluster id. Null if a supervisor starts the nodes, because then there is only one log.
    */
   sameLogByDisk: SameLogByDisk | null;
-  /** Configuration 0, whose disk ids identify the log. Null if it is unknown, as on a disk written by version 0.1.0. */
+  /**
+   * The initial members (configuration 0). Their disk ids tell this log apart from other logs. Null if unknown, as on a
+   * disk written by version 0.1.0.
+   */
   initialConfiguration: MemberConfiguration | null;
 };
 
-/** The history hashes that nodes have computed, by slot and node. The hash for slot s covers all slots below s. */
+/** Hashes for the divergence check, by slot and node. The hash for slot s covers all applied values below s. */
 type StateHashes = Map<Slot, Map<NodeId, number>>;
 
 /** For each disk id, whether the replica with that disk has the same log as this replica. Null means unknown. */
 type SameLogByDisk = Map<string, boolean | null>;
 
-/** The latest snapshot that each node has stored. A new disk starts without any. */
+/** For each node, the latest snapshot on its disk. The entry starts afresh when the node reports a different disk. */
 export type DurableSnapshots = Map<NodeId, { readonly disk: string; readonly durableBelow: Slot }>;
 
 const createSnapshotState = (): SnapshotState => ({
@@ -399,9 +424,9 @@ const createSnapshotState = (): SnapshotState => ({
 // Members: who may vote, and who may use a ballot.
 
 /**
- * Whether this replica knows the members, which it needs in order to apply slots. The members are part of the
- * replicated state, so a replay from slot 0 starts with the initial members (configuration 0). A joining node may have
- * received only later configurations. It must then wait for a snapshot, or for a reply with configuration 0.
+ * Whether this replica knows the members well enough to apply slots. The members are part of the replicated state, so a
+ * replay from slot 0 must start with the initial members (configuration 0). A joining node may have received only later
+ * configurations. Such a node must wait for a snapshot, or for a `join-reply` with configuration 0.
  */
 export const hasMembers = ({ membership }: Replica): boolean =>
   membership !== null && membership.configurations.length > 0;
@@ -419,7 +444,7 @@ export function currentAndLaterConfigurations(replica: Replica): readonly Member
   return configurations.slice(Math.max(0, now));
 }
 
-/** Returns the member with this node and disk from the latest configuration that contains it, or null. */
+/** Returns the member with this node and disk, or null. Searches the configurations from newest to oldest. */
 function latestMember(replica: Replica, node: NodeId, disk: string): Member | null {
   const { membership } = replica;
   if (membership === null) return null;
@@ -434,7 +459,8 @@ function latestMember(replica: Replica, node: NodeId, disk: string): Member | nu
 
 /**
  * Returns all member ids that match both `node` and `disk`, latest first. A node that was removed and added again has
- * several member ids. Its reply counts for each of them, because the older configuration may still be active.
+ * several member ids. A reply from the node counts for all of these ids, because the configuration with the older id
+ * may still be active.
  */
 export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): readonly NodeId[] {
   const memberIds: NodeId[] = [];
@@ -463,9 +489,9 @@ export const ownMember = (replica: Replica): Member | null => latestMember(repli
  * Whether this ballot belongs to the sender. A ballot contains a member id, which stands for one node with one disk. So
  * a node with a new disk does not own its old ballots.
  *
- * If this replica does not know the member id, it trusts the sender. The member may have been removed before this
- * replica's snapshot, or added in slots that this replica lacks. Trusting is safe: ids are never reused, and a replica
- * puts only its own id in its ballots.
+ * If the member id is in no known configuration, we trust the sender. The member may have been removed before our
+ * snapshot, or added in slots that we lack. Trusting is safe: member ids are never reused, and a replica puts only its
+ * own id in its ballots.
  */
 export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: string, ballot: Ballot): boolean {
   if (membership === null || nodeOfMemberId(ballot.node) !== from) return false;
@@ -488,8 +514,8 @@ export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration,
     const promiseStarts = members
       .flatMap(({ seat }) => scout.promiseStartByMember.get(seat) ?? [])
       .sort((a, b) => a - b);
-    // Promises may begin at different slots. `from` is the lowest slot that a whole quorum of promises covers. If no
-    // quorum has promised, `from` is higher than every slot.
+    // Each promise covers all slots from its own start slot on. `from` is the lowest slot that a quorum of promises
+    // covers. If no quorum has promised, `from` is higher than every slot.
     from = promiseStarts[quorums.phase1 - 1] ?? (Number.MAX_SAFE_INTEGER as Slot);
     scout.promiseStartByConfiguration.set(number, from);
   }
@@ -519,16 +545,16 @@ export function recordDecision(
   }
   if (known !== undefined || slot < learner.appliedBelow) return false;
   learner.decided.set(slot, proposal);
-  // Removes the slot's commander, which could otherwise resend forever: members that have compacted the slot never vote
-  // on it.
+  // Stops phase 2 for this slot. The accept could otherwise be resent forever, because members that have compacted the
+  // slot never vote on it.
   replica.leader?.commanders.delete(slot);
   effects.push({ type: 'decide', decree: slot, proposal, counted });
   return true;
 }
 
 /**
- * Stops the replica after it has seen a contradiction that correct Paxos cannot produce. The replica writes the reason
- * to the trace. It handles no further input, because its messages could be wrong.
+ * Stops the replica after it has seen a contradiction that correct Paxos cannot produce. The reason goes to the trace.
+ * The replica ignores all further input, because anything that it sent could be wrong.
  */
 export function stopReplica(replica: Replica, reason: string, effects: Effect[]): void {
   update(replica, { isStopped: true, leader: null, scout: null });

@@ -1,6 +1,6 @@
 /**
- * Retry delays and limits of the replicated log, in milliseconds at full speed (no slow motion). Safety never depends
- * on time, because timers only decide when something is resent.
+ * Timeouts and limits of the replicated log. Times are in milliseconds, before any slow motion is applied. The safety
+ * of a log never depends on these times: they only decide when a node sends, retries or gives up.
  */
 import type { TimerWait } from '../timing.js';
 

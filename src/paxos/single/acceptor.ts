@@ -45,7 +45,7 @@ export function stepAcceptor(acceptor: Acceptor, from: NodeId, message: SingleDe
     case 'query': {
       const accepted = acceptor.memoryByDecree.get(message.decree)?.accepted ?? null;
       if (accepted === null) return [];
-      // The acceptor replies with its vote, because it does not know the decision.
+      // A query asks for the decision, but an acceptor knows only its own vote. So it replies with that vote.
       return [send([from], { type: 'accepted', decree: message.decree, proposal: accepted })];
     }
     default:
@@ -65,7 +65,7 @@ function handlePrepare(acceptor: Acceptor, from: NodeId, decree: Decree, ballot:
   return [persist({ type: 'promised', decree, ballot }), promise];
 }
 
-/** Returns the highest-numbered proposal that this acceptor accepted, with the ballot of that proposal. */
+/** Returns the proposal to report in a promise: the highest-numbered one that this acceptor has accepted. */
 function proposalForPromise(bugs: Bugs, { promised, accepted }: AcceptorMemory): Proposal | null {
   if (bugs.has('promise-omits-accepted')) return null;
   if (bugs.has('reports-promised-ballot') && accepted !== null && promised !== null) {
@@ -75,8 +75,8 @@ function proposalForPromise(bugs: Bugs, { promised, accepted }: AcceptorMemory):
 }
 
 /**
- * Accepts a proposal unless a higher ballot is promised. By accepting, the acceptor also promises the ballot, so it
- * need not have received the prepare.
+ * Accepts a proposal unless a higher ballot was promised. Accepting also counts as promising the ballot, so an acceptor
+ * that missed the prepare can still accept.
  */
 function handleAccept(acceptor: Acceptor, from: NodeId, decree: Decree, proposal: Proposal): Effect[] {
   const memory = memoryOf(acceptor, decree);

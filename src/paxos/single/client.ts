@@ -1,6 +1,6 @@
 /**
- * Client: sends its value to a proposer, and switches to another one if the first stays silent. The client asks for the
- * decision until it learns the decision.
+ * Client: sends its value to a proposer, and fails over to the next proposer if no reply comes. It also polls for the
+ * decision until it gets an answer.
  */
 import type { ClientTask } from '../machine-options.js';
 import type { Decree, NodeId, Proposal } from '../ballot.js';
@@ -17,7 +17,9 @@ export type Client = {
   /** A random number that is new each time the client starts. Together with `sequence` it identifies a request. */
   session: number;
   sequence: number;
-  /** The latest request in each decree. Any report of the decision answers it. */
+  /**
+   * The pending request of each decree. The request is done as soon as any node reports the decision of that decree.
+   */
   readonly requests: Map<Decree, Request>;
   readonly decisions: Map<Decree, Proposal>;
 };
@@ -27,8 +29,9 @@ export function createClient({ task, proposers, learners }: Pick<Client, 'task' 
 }
 
 /**
- * Submits the client's planned value after `afterMs`. Called when the START message arrives or a decree is opened.
- * `asks` says whether the client later queries for the decision. It is false if a learner on the same node does that.
+ * Submits the client's planned value after `afterMs`. Called when the startup election ends or a new decree is opened.
+ *
+ * If `asks` is true, the client also polls for the decision. Pass false if a learner on the same node already polls.
  */
 export function startDecree(client: Client, decree: Decree, afterMs: number, asks: boolean): Effect[] {
   const { value } = client.task;

@@ -78,8 +78,8 @@ function answerQuery({ bugs }: Learner, from: NodeId, decree: Decree, { decided,
 }
 
 /**
- * Sets a timer to ask for the decision, in case it has not arrived by then. Called when the election ends (the START
- * message arrives) or a decree is opened.
+ * Sets a timer that makes the learner ask for the decision if it is still missing. Called when the startup election
+ * ends or a new decree is opened.
  */
 export function setLearnerQueryTimer(learner: Learner, decree: Decree): Effect[] {
   if (stateOf(learner, decree).decided !== null) return [];
@@ -95,9 +95,9 @@ export function handleLearnerTimer(
   const attempt = timer.attempt + 1;
   if (timer.type === 'learn-query') {
     if (learning.decided !== null) return [];
-    // Asks proposers and other learners, not only acceptors. If an acceptor has lost its disk with its vote, proposers
-    // and learners might be the only nodes that know the decision. The query also goes to this node, because its own
-    // acceptor may hold the missing vote.
+    // Ask the proposers and the other learners as well as the acceptors: after an acceptor has lost its disk, too few
+    // votes may be left to show the decision. If this node is also an acceptor, it asks itself too, because it may hold
+    // the missing vote.
     const { acceptors, learners, proposers, self, bugs } = learner;
     const others = learners.filter((node) => node !== self);
     const all = [...new Set([...acceptors, ...others, ...proposers])];
@@ -123,8 +123,8 @@ function countVote(
 ): Effect[] {
   const { decided } = learning;
   if (decided !== null) {
-    // If this vote is not for the decided ballot, the proposer of its ballot may not know the decision yet. The learner
-    // sends the decision to that proposer, which can then stop.
+    // A vote in a different ballot from the winning one suggests that its proposer is still trying. Send that proposer
+    // the decision, so that it can stop.
     const proposer = proposal.ballot.node;
     const isCounted = compareBallots(proposal.ballot, decided.ballot) === 0;
     if (isCounted || learning.decisionAckedBy.has(proposer) || proposer === learner.self) return [];
@@ -143,9 +143,8 @@ function countVote(
 }
 
 /**
- * Learns a decision from another node. Proposers announce decisions only to learners, so a learner passes a proposer's
- * decision on to all other nodes. A decision from a learner is not passed on, because that learner has already sent it
- * to them.
+ * Learns a decision from another node. If the sender is a proposer, this learner broadcasts the decision, because
+ * proposers announce decisions only to learners. If the sender is a learner, the sender has done the broadcast already.
  */
 function handleDecision(
   learner: Learner,

@@ -1,6 +1,6 @@
 /**
- * One node of the single-decree protocol. A node can have several roles. `step` passes each input to the right role,
- * and ignores messages from a sender in the wrong role.
+ * One node of the single-decree protocol. A node can have several roles, and `step` passes each input to the right one.
+ * It ignores a message that the sender's role may not send, such as a vote from a client.
  *
  * The table in src/paxos/README.md says which function handles which message.
  */
@@ -53,7 +53,10 @@ import { activeDecreesMax } from './timing.js';
 /** The whole state of a node: plain data, which only `step` changes. */
 export type SingleDecreeNode = ReturnType<typeof createNode>;
 
-/** Exposes the state and the step function separately, because the state explorer keeps many states of one node. */
+/**
+ * Creates and steps a node whose state the caller holds. The model checker needs this form, because it keeps many
+ * states of the same node.
+ */
 export type SingleDecreeFunctions = {
   create(options: MachineOptions): SingleDecreeNode;
   step(node: SingleDecreeNode, input: Input): Effect[];
@@ -112,8 +115,8 @@ function step(node: SingleDecreeNode, input: Input): Effect[] {
 }
 
 /**
- * Handles the start of a node. At its first start, the node begins the election. After a restart, it asks for the START
- * message that it missed.
+ * Restores the node's state from disk. On its first boot, the node then begins the ring election. After a restart, it
+ * asks its peers for the election result instead.
  */
 function handleBoot(node: SingleDecreeNode, input: Input & { type: 'boot' }): Effect[] {
   node.canVote = input.canVote || node.bugs.has('wiped-disk-votes');
@@ -133,7 +136,8 @@ function handleBoot(node: SingleDecreeNode, input: Input & { type: 'boot' }): Ef
 function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): Effect[] {
   switch (message.type) {
     case 'token':
-      // The election is over, but the node that created this token does not know. So we send it the result (START).
+      // The election is over, but the token's candidate has missed that. Send the candidate the result (a START
+      // message).
       if (node.announcement.electionResult !== null) {
         const acknowledgement = node.ring === null ? [] : stepRing(node.ring, from, message).slice(0, 1);
         return [...acknowledgement, ...stepAnnouncement(node.announcement, message.candidate, { type: 'start-query' })];
@@ -167,8 +171,8 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
 }
 
 /**
- * Ignores messages and timers of the other protocols. The parameter types exclude single-decree messages and timers. So
- * if a new single-decree type has no case in the caller's switch, the code does not compile.
+ * These two functions ignore the messages and timers of the other protocols. They also act as exhaustiveness checks: if
+ * the caller's switch misses a single-decree type, the call does not compile.
  */
 const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
   { type: 'ignored', from, reason: `${type}: this cluster has no log` },
@@ -193,13 +197,16 @@ function handleSingleDecreeMessage(node: SingleDecreeNode, from: NodeId, message
   return node.hasSeveralRoles ? mergeEffects(node, effects) : effects;
 }
 
-/** Joins two lists of effects. Most nodes have one role, and then no list is copied. */
+/**
+ * Concatenates two lists of effects. Skips the copy if the first list is empty, which is usual: most nodes have one
+ * role.
+ */
 const concatEffects = (effects: Effect[], more: Effect[]): Effect[] =>
   effects.length === 0 ? more : [...effects, ...more];
 
 /**
- * Returns an `ignored` effect if the message is invalid, otherwise null. The sender must have the role that sends this
- * type of message, and a prepare or accept must carry the sender's own ballot.
+ * Checks the sender of a message. For example, a promise must come from an acceptor, and a prepare from the owner of
+ * its ballot. Returns an `ignored` effect if the check fails, otherwise null.
  */
 function ignoreIfInvalid(node: SingleDecreeNode, from: NodeId, message: SingleDecreeMessage): Effect | null {
   const { proposers, acceptors, learners } = node.configuration;
@@ -244,8 +251,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
       if (ring === null || announcement.electionResult !== null) return [];
       return announceIfElected(node, handleTokenTimer(ring, timer));
     case 'election-silence':
-      // This timer restarts a stalled election. A winner that is announcing the roles ignores it, because the
-      // `announce-resend` timer keeps the announcement going.
+      // This timer restarts a stalled election. The winner does not need it while announcing the roles, because the
+      // winner has its own `announce-resend` timer.
       if (ring === null || announcement.electionResult !== null || announcement.currentAnnouncement !== null) return [];
       return announceIfElected(node, handleSilenceTimer(ring, timer));
     case 'announce-resend':
@@ -267,8 +274,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
 const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => decree <= node.decree - activeDecreesMax;
 
 /**
- * Handles a timer of an inactive decree (see `activeDecreesMax`). Clients and learners stop asking for the decision.
- * The proposer pauses until another node asks for the decision.
+ * Handles a timer of an old decree (see `activeDecreesMax`). A client's or learner's timer is dropped. A proposer's
+ * timer is postponed until some node asks for the decision.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';
@@ -300,7 +307,7 @@ function announceIfElected(node: SingleDecreeNode, effects: Effect[]): Effect[] 
   return [...effects, ...startDecreeAfterElection(node, announceRoles(node.announcement, elected.election))];
 }
 
-/** Begins the work on the open decree if the node has received START in this step. */
+/** Starts work on the current decree if `effects` show that the ring election has just ended for this node. */
 function startDecreeAfterElection(node: SingleDecreeNode, effects: Effect[]): Effect[] {
   if (!effects.some((effect) => effect.type === 'started')) return effects;
   return [
@@ -350,8 +357,8 @@ function mergeEffects(roles: LocalRoles, effects: readonly Effect[]): Effect[] {
 }
 
 /**
- * Whether the effect is a proposer's reply to the client on the same node. The reply is not needed, because this client
- * already knows the decision.
+ * Whether the effect sends the decision from a proposer to the client on the same node. That message is redundant,
+ * because `shareDecision` tells the client directly.
  */
 const isReplyToSelf = ({ proposer }: LocalRoles, effect: Effect): boolean =>
   effect.type === 'send' && effect.message.type === 'decision' && effect.to.every((node) => node === proposer?.self);
@@ -367,7 +374,9 @@ function decisionIn(effect: Effect): { readonly decree: Decree; readonly proposa
   return effect.type === 'send' && effect.message.type === 'decision' ? effect.message : null;
 }
 
-/** Returns a key for an effect that several roles may produce. Returns null for any other effect. */
+/**
+ * Returns a key for deduplicating an effect that several roles of one node may produce. Returns null for other effects.
+ */
 function duplicateKeyOf(effect: Effect): string | null {
   if (effect.type === 'decide') return `decide ${effect.decree}`;
   if (effect.type === 'ignored') return `refuse ${effect.from} ${effect.reason}`;

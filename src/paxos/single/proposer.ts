@@ -25,11 +25,16 @@ type ProposerState = {
   ballot: Ballot | null;
   /** The highest round that this proposer has used or seen. Its next ballot is higher. */
   highestRound: number;
-  /** The first value that a client requested. The proposer uses it unless a promise reports another one. */
+  /** The first value that a client asked for. It is proposed only if phase 1 finds no accepted value. */
   ownValue: string | null;
-  /** Number of ballots that this proposer started only to answer queries for the decision. */
+  /**
+   * Number of ballots that this proposer has started only to find out whether a value was chosen (see `handleQuery`).
+   */
   queryBallotCount: number;
-  /** Number of queries from each node. The counts are reset when the proposer starts a ballot to answer queries. */
+  /**
+   * How often each node has asked for the decision. Enough queries from one node trigger a ballot, which resets all
+   * counts.
+   */
   readonly queriesByNode: Map<NodeId, number>;
   readonly promisedBy: Set<NodeId>;
   /** The highest-numbered proposal that the promises of this ballot reported. */
@@ -41,11 +46,14 @@ type ProposerState = {
   proposal: Proposal | null;
   readonly acceptedBy: Set<NodeId>;
   preemptionCount: number;
-  /** Timers that fired while this decree was inactive. They are handled when a node asks for the decision. */
+  /**
+   * Timers that were put aside because this decree is old (see `activeDecreesMax`). The proposer handles them when a
+   * node asks for the decision.
+   */
   postponedTimers: readonly ProposerTimer[];
   /**
-   * Number of timers that the proposer still handles once this decree is too old to be active. Further timers go to
-   * `postponedTimers`. See `activeDecreesMax` and `reactivateDecree`.
+   * How many more timers the proposer handles for an old decree (see `activeDecreesMax`) before it pauses that decree
+   * again. `reactivateDecree` refills this budget when a node asks about the decree.
    */
   timersBeforePostponing: number;
   decided: Proposal | null;
@@ -90,8 +98,8 @@ export function createProposer(options: Omit<Proposer, 'decrees' | 'hasRestarted
 }
 
 /**
- * Restores the round of the latest ballot. The proposer persists it before the first prepare, so it never uses a ballot
- * twice.
+ * Restores the round of the proposer's latest ballot. Each round is persisted before its prepare is sent, so a
+ * restarted proposer never reuses a ballot.
  */
 export function recoverProposer(proposer: Proposer, record: PersistRecord): void {
   if (record.type === 'round') stateOf(proposer, record.decree).highestRound = record.round;
@@ -135,8 +143,8 @@ export function handleProposerTimer(proposer: Proposer, timer: ProposerTimer): E
   const proposing = stateOf(proposer, timer.decree);
   if (proposing.ballot === null || compareBallots(timer.ballot, proposing.ballot) !== 0) return [];
   if (timer.type === 'back-off') {
-    // The playground can let this timer fire at any time. This is safe, because the new ballot is higher than the
-    // current one.
+    // In the playground, the user can fire this timer even if the proposer is not backing off. That is safe: a proposer
+    // may start a higher ballot at any time.
     return proposing.phase === 'decided' ? [] : startBallot(proposer, timer.decree, proposing);
   }
   const again = resendPhaseMessage(proposer, proposing, timer);
@@ -145,8 +153,8 @@ export function handleProposerTimer(proposer: Proposer, timer: ProposerTimer): E
 }
 
 /**
- * Handles a timer of an inactive decree (see `activeDecreesMax`). The timer is postponed, unless a node has recently
- * asked for the decision.
+ * Postpones a timer of an old decree (see `activeDecreesMax`). If a node has recently asked for that decree's decision,
+ * the timer is handled at once instead.
  */
 export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer): Effect[] {
   const proposing = stateOf(proposer, timer.decree);
@@ -160,15 +168,16 @@ export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer):
 }
 
 /**
- * Reactivates an inactive decree when a node asks about it. The node might not ask again, so the proposer keeps working
- * on the decree until `timersAfterQueryMax` timers have fired.
+ * Lets the proposer resume work on an old decree (see `activeDecreesMax`), because a node has asked about it. The node
+ * might ask only once, so the work goes on for the next `timersAfterQueryMax` timer firings.
  */
 export function reactivateDecree(proposer: Proposer, decree: Decree): void {
   stateOf(proposer, decree).timersBeforePostponing = timersAfterQueryMax;
 }
 
 /**
- * Handles the postponed timers. The current ballot continues where it stopped, so replies to that ballot still count.
+ * Handles the timers that were put aside while this old decree was paused. The ballot continues where it stopped, so
+ * late replies to that ballot still count.
  */
 function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Effect[] {
   const { postponedTimers } = proposing;
@@ -177,11 +186,11 @@ function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Ef
 }
 
 /**
- * Handles a `query` for a decision that this proposer does not know. The nodes that knew it may have forgotten it, so
- * the proposer runs a ballot to find out whether a value was chosen (Paxos Made Simple, section 2.3).
+ * Handles a `query` when this proposer does not know the decision. The nodes that knew the decision may have forgotten
+ * it, so the proposer runs a ballot to find out whether a value was chosen (Paxos Made Simple, section 2.3).
  *
- * The proposer normally waits until one node has asked several times, because another proposer may still be working on
- * the decree. Only the first query after a restart starts a ballot at once.
+ * Another proposer may still be working on the decree, so the ballot starts only after one node has asked several
+ * times. The exception is the first query after a restart, which starts a ballot at once.
  *
  * If the ballot finds nothing, a value can still be chosen later. So the proposer tries again after twice as many
  * queries.
@@ -221,7 +230,10 @@ function startBallot(proposer: Proposer, decree: Decree, proposing: ProposerStat
   ];
 }
 
-/** Returns a value to propose without phase 1. The result is null unless a bug that skips phase 1 is switched on. */
+/**
+ * Implements the deliberate bugs that skip phase 1: returns the value to propose right away. Returns null in correct
+ * Paxos.
+ */
 function valueWithoutPrepare(bugs: Bugs, { ownValue, proposal }: ProposerState): string | null {
   if (bugs.has('skips-prepare')) return ownValue;
   return bugs.has('proposes-again-unprepared') && proposal !== null ? proposal.value : null;
@@ -246,8 +258,8 @@ function handlePromise(
   const isOfOurs = compareBallots(message.ballot, ballot) === 0 || bugs.has('counts-late-promises');
   if (!isOfOurs) return []; // The promise belongs to an earlier ballot of this proposer.
   if (report !== null && compareBallots(report.ballot, ballot) > 0) {
-    // The reported proposal has a higher ballot than this proposer, so this proposer is preempted. It must not adopt
-    // the proposal.
+    // The promise reports a proposal from a ballot higher than ours, so we have been preempted. Back off, and do not
+    // adopt that proposal.
     return startBackOff(decree, proposing, report.ballot);
   }
   if (report !== null && bugs.has('takes-report-for-decision')) return recordChosenProposal(decree, proposing, report);
@@ -268,7 +280,7 @@ function handlePromise(
   return startPhase2(proposer, decree, proposing, { ballot, value });
 }
 
-/** Whether a reported proposal is higher than the known one, and must be adopted instead. */
+/** Whether the proposal in a promise (`report`) has a higher ballot than the highest proposal so far (`known`). */
 function isHigherProposal(bugs: Bugs, report: Proposal, known: Proposal): boolean {
   if (bugs.has('adopts-first-report')) return false;
   if (bugs.has('adopts-lowest-report')) return compareBallots(report.ballot, known.ballot) < 0;
@@ -290,7 +302,8 @@ function startPhase2(proposer: Proposer, decree: Decree, proposing: ProposerStat
 }
 
 /**
- * Changes the proposal after a late promise, so that a resent accept differs from the first one. Only a bug does this.
+ * Implements the deliberate bug `recomputes-value`: a late promise changes the value during phase 2. A resent accept
+ * then carries a different value in the same ballot.
  */
 function recomputeProposal(
   proposing: ProposerState,
@@ -304,8 +317,8 @@ function recomputeProposal(
 }
 
 /**
- * Counts votes for the current ballot by sender. Votes count even while the proposer backs off, because a late vote may
- * complete the quorum.
+ * Counts the acceptors that have voted in the current ballot. Counting continues while the proposer backs off, because
+ * a late vote may complete the quorum.
  */
 function handleAccepted(
   proposer: Proposer,

@@ -1,10 +1,10 @@
 /**
- * The ring election of Chang and Roberts (1979), extended to tolerate crashes. A node resends each token until its
- * neighbour acknowledges it, and skips a neighbour that stays silent. An election without a winner is repeated with a
- * higher number.
+ * The ring election of Chang and Roberts (1979), extended to tolerate crashes. A node resends each token until the next
+ * node acknowledges it. If the next node stays silent, it is skipped. An election without a winner is repeated with a
+ * higher election number.
  *
- * The winner only announces which nodes are proposers, acceptors and learners; the cluster layout has fixed these roles
- * already. No rule of Paxos depends on the election.
+ * No rule of Paxos depends on the election. The winner's only job is to announce which nodes are proposers, acceptors
+ * and learners, and even these roles are fixed in advance by the cluster layout.
  */
 import type { NodeId } from '../ballot.js';
 import { type Effect, send, setTimer, type Timer } from '../effect.js';
@@ -20,8 +20,10 @@ export type RingElection = {
   readonly nodes: readonly NodeId[];
   election: number;
   /**
-   * Idle: the node has not taken part in this election. Red: its own token is travelling. Black: it has passed on the
-   * token of a higher candidate.
+   * This node's part in the current election:
+   * - idle: it has not taken part yet.
+   * - red: it has sent its own token around the ring.
+   * - black: it has forwarded the token of a higher candidate.
    */
   candidateState: 'idle' | 'red' | 'black';
   /** Candidates whose token has arrived in this election. A second copy of a token is ignored. */
@@ -29,7 +31,10 @@ export type RingElection = {
   /** Tokens that the next node has not acknowledged, by candidate. */
   readonly unacknowledgedTokens: Map<NodeId, { readonly token: Token; to: NodeId }>;
   electionMessageCount: number;
-  /** Neighbours that do not answer. When a message from such a node arrives, the node is removed from this set. */
+  /**
+   * Nodes that are skipped because they failed to acknowledge a token. A node is removed from this set as soon as it
+   * sends us a token or an acknowledgement.
+   */
   readonly suspectedNodes: Set<NodeId>;
 };
 
@@ -72,7 +77,10 @@ export function handleSilenceTimer(ring: RingElection, timer: Timer & { type: 'e
   return timer.heard === ring.electionMessageCount ? startElection(ring) : [setSilenceTimer(ring)];
 }
 
-/** Counts an election message as a sign of progress. This includes the winner's messages that announce the roles. */
+/**
+ * Counts a received token, acknowledgement or role announcement. The silence timer restarts the election if this count
+ * stops growing.
+ */
 export function recordElectionMessage(ring: RingElection): void {
   ring.electionMessageCount++;
 }
@@ -94,8 +102,8 @@ export function stepRing(
 }
 
 /**
- * Resends a token, and skips the neighbour after several attempts. Ignores tokens that were acknowledged or belong to
- * an earlier election.
+ * Resends an unacknowledged token. After `tokenSendsMax` attempts, skips the silent neighbour and sends the token to
+ * the node after it.
  */
 export function handleTokenTimer(ring: RingElection, timer: Timer & { type: 'token-resend' }): Effect[] {
   const waiting = ring.unacknowledgedTokens.get(timer.candidate);
@@ -119,9 +127,9 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Every node that learns of an election sends its own token around the ring, even if it has seen a higher one. This
-  // helps if the highest candidate cannot receive messages, and so would never see its token return. Its neighbour then
-  // skips it, and a lower candidate's token can complete the circle.
+  // Every node sends its own token around the ring, even after seeing a higher candidate's token. This matters if the
+  // highest candidate can send but not receive, and so never sees its token return. The ring then skips that candidate,
+  // and a lower candidate's token can complete the circle.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
@@ -130,7 +138,7 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // If this node is idle, the token is left over from before its restart.
+  // An idle node has sent no token in this election, so this token must date from before the node restarted.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }
@@ -140,7 +148,10 @@ function sendOwnToken(ring: RingElection): Effect[] {
   return sendTokenToNext(ring, { type: 'token', election: ring.election, candidate: ring.self, hops: 1 });
 }
 
-/** Sends a token to the next node that is not suspected. A node that is alone wins its own election. */
+/**
+ * Sends a token to the next node in the ring, skipping nodes that are suspected to have crashed. If no other node is
+ * left and the token is this node's own, this node wins.
+ */
 function sendTokenToNext(ring: RingElection, token: Token): Effect[] {
   const to = nextUnsuspectedNode(ring);
   if (to === ring.self) return token.candidate === ring.self ? winElection(ring) : [];
@@ -164,9 +175,9 @@ function joinElection(ring: RingElection, election: number): void {
   ring.unacknowledgedTokens.clear();
 }
 
-// Announcing the roles. The elected node first tells each node its role, then sends START with all role lists to
-// everyone. Nodes ignore lists that differ from their own layout. Both messages are resent until they are acknowledged.
-// START is also sent to any node that asks for it.
+// Announcing the roles. The election's winner first tells each node its role. Then it broadcasts START, the message
+// that ends the election. Both messages are resent a few times if unacknowledged, and a node that missed START can ask
+// for it. A node ignores either message if the roles in it differ from the node's own cluster layout.
 
 type AnnouncementMessage = Exclude<ElectionMessage, { type: 'token' | 'token-ack' }>;
 
@@ -182,7 +193,7 @@ export type RoleAnnouncement = {
     phase: 'role' | 'start';
     readonly acknowledgedBy: Set<NodeId>;
   } | null;
-  /** The election number and the winner, from the first START message. Null before it arrives. */
+  /** The outcome of the election, from the first START message that this node received or sent. Null until then. */
   electionResult: { readonly election: number; readonly leader: NodeId } | null;
 };
 
@@ -198,7 +209,10 @@ export function createAnnouncement(self: NodeId, configuration: ClusterLayout): 
   };
 }
 
-/** Announces the roles after this node was elected. It tells each node its role, and then sends START. */
+/**
+ * Called when this node has won the election. It first tells each node its role, then ends the election with a START
+ * message.
+ */
 export function announceRoles(announcement: RoleAnnouncement, election: number): Effect[] {
   if (announcement.currentAnnouncement?.election === election) return [];
   announcement.currentAnnouncement = { election, phase: 'role', acknowledgedBy: new Set() };
@@ -251,7 +265,7 @@ export function handleAnnouncementTimer(
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 
-/** Asks one node after another for the START message. */
+/** Asks one peer for the election result (the START message). Each retry asks the next peer. */
 export function requestStartMessage(announcement: RoleAnnouncement, attempt: number): Effect[] {
   if (announcement.electionResult !== null) return [];
   const { ringPeers, self } = announcement;
@@ -261,7 +275,7 @@ export function requestStartMessage(announcement: RoleAnnouncement, attempt: num
   return [send([asked], { type: 'start-query' }), again];
 }
 
-/** Sets the timer after which a node first asks for the START message. */
+/** Sets a timer that makes the node ask for the election result (the START message) if it is still missing. */
 export const setStartQueryTimer = (): Effect =>
   setTimer({ type: 'start-query', attempt: 0 }, singleDecreeTimerWaits.startQuery, 0);
 

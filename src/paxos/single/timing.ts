@@ -1,4 +1,6 @@
-/** Retry delays and limits of the single-decree protocol, in milliseconds at full pace. */
+/**
+ * Retry delays and limits of the single-decree protocol. Delays are in milliseconds, before slow motion stretches them.
+ */
 import type { TimerWait } from '../timing.js';
 
 export const singleDecreeTimerWaits = {
@@ -25,8 +27,8 @@ export const singleDecreeTimerWaits = {
 /** Number of times that a token is sent to one neighbour before this neighbour is skipped. */
 export const tokenSendsMax = 4;
 /**
- * Maximum number of times that the election's winner sends a node its role. After that, the winner ends the election
- * with START, even without the node's acknowledgement.
+ * Maximum number of times that the election's winner sends a node its role. After that, the winner stops waiting for an
+ * acknowledgement and broadcasts the election result.
  */
 export const roleMessageSendsMax = 3;
 /** Number of times that the election result (START) is sent to one node. After that, the node has to ask for it. */
@@ -34,8 +36,9 @@ export const startMessageSendsMax = 6;
 /** Number of times that a decision is sent to one node. After that the node has to ask for it. */
 export const decisionSendsMax = 6;
 /**
- * An idle proposer starts a ballot once the same node has asked it this many times for a decision. The number doubles
- * after each such ballot, up to `queriesBeforeBallotMax`. The cap ensures that a chosen value is found within a minute.
+ * Number of queries from one node after which an idle proposer runs a ballot to find out whether a value was chosen.
+ * The number doubles after each such ballot, up to `queriesBeforeBallotMax`. The cap ensures that a chosen value is
+ * found within a minute.
  */
 export const queriesBeforeBallot = 4;
 export const queriesBeforeBallotMax = 16;
@@ -43,12 +46,12 @@ export const queriesBeforeBallotMax = 16;
 export const requestSendsMax = 2;
 
 /**
- * Only this many of the latest decrees are active, so that undecided decrees do not cause traffic forever. Nodes resend
- * the messages of an older decree only when some node asks for its decision.
+ * Nodes resend messages only for this many of the latest decrees, the "active" ones. Otherwise undecided decrees would
+ * cause traffic forever. A proposer resumes an older decree when some node asks for its decision.
  */
 export const activeDecreesMax = 8;
 /**
- * Number of timer firings for which a proposer keeps working on an inactive decree after a node asks about it. That is
- * enough to resend some lost messages and to start one higher ballot.
+ * A query about an old decree (see `activeDecreesMax`) makes the proposer resume that decree for this many timer
+ * firings. That is enough to resend some lost messages and to start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

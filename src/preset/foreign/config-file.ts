@@ -32,9 +32,9 @@ const localHosts = ['localhost', '127.0.0.1'];
 const replicasMax = 63;
 
 /**
- * Parses the file, skipping blank lines and # comments. `f` is the number of failures to tolerate, or null to derive it
- * from the number of lines. `remoteHostAdvice` is the error text for a line that names a remote host, or null to allow
- * remote hosts.
+ * Parses config.txt, skipping blank lines and # comments.
+ * - `f` is the number of failures to tolerate. If null, it is derived from the number of lines.
+ * - `remoteHostAdvice` is the error text for a line that names a remote host. If null, remote hosts are allowed.
  */
 export function parseReplicasConfig(
   text: string,

@@ -1,6 +1,6 @@
 /**
- * Recognises a file by its name and its content. The program can read some kinds of files. For other known kinds, it
- * gives advice.
+ * Works out what kind of file the user gave, from the file's name and content. For a known but unsupported kind, such
+ * as a Python script, returns advice on what to do instead.
  */
 import { shellQuoted } from '../../views/words/words.js';
 import { parseReplicaLine } from './config-file.js';
@@ -9,7 +9,7 @@ import { fileAndLine } from '../problem.js';
 
 type FileKind = 'yaml' | 'run script' | 'hosts' | 'config' | 'groups';
 
-/** The kind of a file. `reason` begins with the name of the file. */
+/** The kind of a file. For an unsupported file, `reason` is the error message, which begins with the file's name. */
 type RecognisedFile = { readonly kind: FileKind } | { readonly kind: 'other'; readonly reason: string };
 
 /** Recognises a file by its content and its name. */
@@ -24,7 +24,10 @@ export function recogniseFile(file: string, text: string): RecognisedFile {
   return { kind: /\.txt$/i.test(file) ? 'hosts' : 'yaml' };
 }
 
-/** Checks that a node started by hand was given the `wanted` kind of file. Returns an error text if not, else null. */
+/**
+ * Checks the file that a user passed when starting a single node by hand. Returns an error message if the file is of a
+ * different kind than `wanted`, otherwise null.
+ */
 export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, text: string): string | null {
   const stranger = unsupportedFileReason(file, text);
   if (stranger !== null) return stranger;
@@ -51,7 +54,10 @@ function fileKindByContent(text: string): Exclude<FileKind, 'yaml'> | null {
 
 const libPaxosConfigPattern = /^[ \t]*(?:replica|acceptor|proposer|a|p)[ \t]+\d+[ \t]+\d+\.\d+\.\d+\.\d+[ \t]+(\d+)/im;
 
-/** Returns a sentence about a known kind of file that the program cannot read, or null. */
+/**
+ * Returns an error message if the file is of a known kind that cannot be used here, such as a recording. Otherwise
+ * returns null.
+ */
 function unsupportedFileReason(file: string, text: string): string | null {
   const name = shellQuoted([file]);
   const first = text.trimStart();
@@ -82,7 +88,8 @@ const configFileAdvice = (exampleLine: string): string =>
   `Instead of this file, use a config.txt with one line per replica, such as "${exampleLine}"`;
 
 /**
- * Matches the lines in which other systems list their nodes: `acceptor.1=localhost`, `acceptor 0 00:24:81:b4:1c:49`.
+ * Matches a node's line in the configuration files of other Paxos implementations, such as `acceptor.1=localhost` or
+ * `acceptor 0 00:24:81:b4:1c:49`.
  */
 const otherPaxosConfigPattern = /^[ \t]*(?:acceptor|proposer|replica)(?:\.\d+[ \t]*=|[ \t]+\d+[ \t]+[\w-]+[:.]).*/im;
 
@@ -106,8 +113,8 @@ function unsupportedProgramReason(file: string, text: string): string | null {
 }
 
 /**
- * Recognises the shell scripts of the multicast course (docs/multicast.md). We cannot read these scripts, so the result
- * is advice for the user. Returns null for other files.
+ * Recognises the shell scripts of a university course on atomic broadcast (docs/multicast.md). These scripts cannot be
+ * loaded as presets, so this returns advice on how to run them. Returns null for other files.
  */
 function unsupportedCourseScriptReason(file: string, text: string): string | null {
   if (!/\.sh$/i.test(file) || /\b(?:con|cli)driver\.py\b/.test(text)) return null;

@@ -56,8 +56,8 @@ export function parseHostsFile(lines: readonly HostsLine[]): HostsFileResult {
 }
 
 /**
- * Checks that the file has one node line for each proposer, acceptor and learner that its first lines announce. Node
- * lines end in `con`, and must come before the client lines.
+ * Checks that the role counts at the top of hosts.txt add up to the number of node lines (those ending in `con`). Also
+ * checks that the node lines come before the client lines.
  */
 function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFile): Mistake | null {
   const late = processes.find(({ isClient }, index) => !isClient && processes[index - 1]?.isClient === true);

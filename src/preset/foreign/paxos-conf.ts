@@ -15,7 +15,7 @@ type PaxosConf = {
   /** The IPv4 address of the interface; null if the file has none. */
   readonly interface: string | null;
   readonly timeoutSeconds: number | null;
-  /** Lines that have no effect. */
+  /** A warning for each line that is ignored because its key is unknown. */
   readonly ignoredLines: readonly Mistake[];
 };
 
@@ -31,8 +31,8 @@ const confKeys: readonly ConfKey[] = [...groupNames, ...optionalKeys];
 const roleAddressPattern = /^\s*(?:client|proposer|acceptor|learner)s?[\s=]+\d+\.\d+\.\d+\.\d+/im;
 
 /**
- * Whether the file is a paxos.conf, not a hosts.txt. In both, lines begin with a role. In paxos.conf an address follows
- * the role; in hosts.txt only a count follows.
+ * Tells a paxos.conf from a hosts.txt. In both files, lines begin with a role. In paxos.conf the role is followed by an
+ * address, and in hosts.txt by a count.
  */
 export const isPaxosConf = (text: string): boolean =>
   /^\s*(?:clients|proposers|acceptors|learners)\s(?!\s*\d+\s*(?:#.*)?$)/m.test(text) || roleAddressPattern.test(text);

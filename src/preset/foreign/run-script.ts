@@ -1,7 +1,7 @@
 /**
- * Reads run scripts such as `run.sh`, which write hosts.txt and start condriver.py and clidriver.py. The script is
- * never executed. Only the commands that define the cluster are interpreted. Every other line that could change the
- * cluster is reported.
+ * Reads the cluster from a launch script such as `run.sh`, without executing the script. Such a script writes
+ * hosts.txt, then starts the nodes (condriver.py) and the clients (clidriver.py). Only these commands are interpreted.
+ * Any other line that could change the cluster is reported as an error.
  */
 import type { HostsFile, HostsLine } from './hosts-file.js';
 import type { Mistake } from '../problem.js';
@@ -20,7 +20,7 @@ import {
 type ProcessLaunch = {
   readonly id: number;
   readonly lineNumber: number;
-  /** The value and the proposer of a client; null for all other nodes. */
+  /** The value that a client submits, and the proposer to send it to. Null if the process is not a client. */
   readonly client: { readonly value: string; readonly proposerIndex: number } | null;
 };
 
@@ -126,8 +126,8 @@ const withoutFirstWord = ({ command, line }: CommandStep): CommandStep => ({
 });
 
 /**
- * Commands that do not change the cluster. They are not needed, since paxos-tui itself waits until all nodes are ready,
- * and cleans up at the end.
+ * Commands that are skipped, because they do not affect which nodes the cluster has. Many of them wait for the nodes or
+ * clean up, and paxos-tui does both itself.
  */
 const ignoredCommands = new Set([
   ...['sleep', 'wait', 'set', 'cd', 'pushd', 'popd', 'pkill', 'killall', 'kill', 'clear', 'reset', 'trap', 'ulimit'],
@@ -136,7 +136,7 @@ const ignoredCommands = new Set([
 const fileCommands = new Set(['rm', 'mkdir', 'touch', 'chmod']);
 const commandPrefixes = new Set(['nohup', 'time', 'exec', 'command', 'env', 'setsid', 'export']);
 
-/** Limit for the commands that nested loops can produce. No cluster needs more. */
+/** Maximum number of commands to interpret, so that nested loops cannot run for too long. No cluster needs more. */
 const commandsMax = 20_000;
 
 /** Interprets the commands, one after the other. */
@@ -171,7 +171,7 @@ class ScriptInterpreter {
     this.#addMistake(lineNumber, `this line is not supported in a run script: ${found}`);
   }
 
-  /** Reports a line. A line in a loop is reported only once. */
+  /** Records a mistake in a line of the script. Each line is reported only once, even if it is in a loop. */
   #addMistake(lineNumber: number, reason: string): void {
     if (!this.mistakes.some((other) => other.lineNumber === lineNumber)) this.mistakes.push({ lineNumber, reason });
   }
@@ -201,7 +201,7 @@ class ScriptInterpreter {
 
   #runStep({ command, line }: CommandStep): void {
     this.#commandCount++;
-    if (command.precedingOperator === '||') return; // A command after `||` runs only if the previous one fails.
+    if (command.precedingOperator === '||') return; // Assume that commands succeed, so the one after `||` never runs.
     const words = command.words.map((word) => expandWord(word, this.#variables));
     if (words.some((word) => word.length > wordLengthMax)) {
       this.#addMistake(line.lineNumber, `expected words of at most ${wordLengthMax} characters, found a longer one`);
@@ -216,7 +216,10 @@ class ScriptInterpreter {
     if (!isFollowed) this.#refuseLine(line);
   }
 
-  /** Interprets a command that reads from a pipe. Such a command starts no process, but may write hosts.txt. */
+  /**
+   * Interprets a command that reads from a pipe, such as `tee hosts.txt`. Returns false if the command is unsupported,
+   * for example if it starts a node.
+   */
   #runPiped(words: readonly string[], command: ShellCommand, line: ScriptLine): boolean {
     const [name, ...copies] = words;
     if (name === 'tee') return this.#writeHostsLines(this.#printedLines, command, line, copies);
@@ -252,7 +255,10 @@ class ScriptInterpreter {
     return true;
   }
 
-  /** Adds lines to hosts.txt. Returns false if the command writes to another file. */
+  /**
+   * If the command's output goes to hosts.txt, applies the write to `hostsLines`. Returns false if the output depends
+   * on an unknown value, or if lines that belong in hosts.txt go to another file.
+   */
   #writeHostsLines(
     printed: readonly string[],
     command: ShellCommand,
@@ -308,9 +314,10 @@ function printedLinesOf(
 }
 
 /**
- * Parses `python3 condriver.py ID` or `python3 clidriver.py ID VALUE PROPOSER`. Two older forms are accepted too:
- * condriver.py with an extra true or false (whether this is the last node), and clidriver.py without PROPOSER, which
- * means the first proposer.
+ * Parses `python3 condriver.py ID` (a node) or `python3 clidriver.py ID VALUE PROPOSER` (a client). Two older forms are
+ * accepted too:
+ * - condriver.py with an extra true or false, which says whether this is the last node.
+ * - clidriver.py without PROPOSER. The client then uses the first proposer.
  */
 function parseLaunch(words: readonly string[]): Omit<ProcessLaunch, 'lineNumber'> | null {
   const [python = '', ...rest] = words;

@@ -1,6 +1,6 @@
 /**
- * Parses the commands of a run script: their words, variables and redirections. Nothing is executed. A line with other
- * features of a shell is reported as not understood.
+ * Parses the commands of a shell script into words, variables and redirections. Nothing is executed. A line that uses
+ * any other shell feature is reported as unsupported.
  */
 import { unreachable } from '../../paxos/effect.js';
 
@@ -140,8 +140,8 @@ function wordAt(line: string, start: number): { readonly word: ShellWord; readon
 }
 
 /**
- * Returns the end of a text in double quotes. A command substitution within the text may contain quotes itself:
- * "$(dirname "$0")".
+ * Returns the position at which a double-quoted string ends. Skips quotes that are nested in a command substitution, as
+ * in "$(dirname "$0")".
  */
 function endOfQuotes(line: string, start: number): number | null {
   let offset = start;
@@ -242,7 +242,7 @@ export function parseCountingLoop(
   return { name, values: end < from ? [] : numberRange(from, end, 1) };
 }
 
-/** Maximum length of a sequence. No cluster needs longer sequences. */
+/** Maximum number of values in a sequence such as `{0..2}` or `seq 0 2`. No cluster needs more. */
 const loopValuesMax = 1_000;
 
 function numberRange(from: number, to: number, step: number): readonly string[] {

@@ -1,6 +1,6 @@
 /**
- * The model of a space-time diagram. It has lifelines, moments on them, and arrows between moments. The other files in
- * this folder draw it.
+ * The model of a space-time diagram. Each node has a vertical lifeline, each event is a point on a lifeline (a
+ * `Moment`), and each message is an arrow. The other files in this folder draw this model.
  */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import {
@@ -31,8 +31,8 @@ export type Lifeline = {
 };
 
 /**
- * A point on a lifeline. Moments are sorted by time, and a cause comes before its effect. No node has two moments at
- * the same time.
+ * An event of a node, drawn as a point on its lifeline. Moments are sorted by time, and a cause comes before its
+ * effect.
  */
 export type Moment = {
   readonly node: NodeId;
@@ -57,7 +57,10 @@ export type Arrow = {
   readonly endMomentIndex: number | null;
   /** The fate of the message. 'unseen' means that it had not arrived by the end of the time window. */
   readonly deliveryOutcome: ArrowOutcome;
-  /** Whether the message has several receivers. Its labels are then near the receivers. */
+  /**
+   * Whether the message has several receivers. If so, each arrow is labelled near its receiver, so that the labels do
+   * not overlap.
+   */
   readonly hasManyReceivers: boolean;
   /** Whether this is a copy of a message that has already arrived. */
   readonly isDuplicate: boolean;
@@ -74,8 +77,8 @@ export type Diagram = {
 };
 
 /**
- * Number of turning points (such as a chosen value or a new leader) that are kept. They are read after every event, so
- * the limit only has to cover a single event.
+ * Maximum number of cluster-wide changes ("turning points", such as a chosen value or a new leader) to buffer.
+ * `diagramOf` reads the buffer after every event, so it only has to hold the changes of one event.
  */
 const turningPointsPerEventMax = 100;
 
@@ -97,7 +100,7 @@ export function diagramOf(run: RunStartRecord, records: readonly TraceRecord[], 
     );
   }
   const busy = drawing.activeNodes();
-  // Clients that were started by hand are missing in the configuration.
+  // `busy` adds the clients that were started by hand, which the configuration does not list.
   const lifelines = [...new Set([...lifelineOrder(configuration), ...busy])]
     .filter((node) => (selection.nodes === null ? busy.has(node) : selection.nodes.has(node)))
     .map((node) => ({
@@ -120,8 +123,8 @@ class DiagramBuilder {
   readonly #moments: Moment[] = [];
   readonly #arrows: Arrow[] = [];
   /**
-   * Messages that have not arrived yet, by key. Each has the moment of sending, or null if it was sent before the
-   * window.
+   * Messages that have not arrived yet, by message key. `sent` is the index in `#moments` of the send, or null if the
+   * send was before the time window.
    */
   readonly #inFlight = new Map<string, SentCopy & { readonly from: NodeId; readonly sent: number | null }>();
   /** Messages that arrived or were lost. They are kept in case a duplicate arrives later. */
@@ -149,7 +152,10 @@ class DiagramBuilder {
     return withoutEmptyMoments(this.#moments, this.#arrows);
   }
 
-  /** Adds an event. `rules` are notes on what it means for the whole cluster, such as that a value is now chosen. */
+  /**
+   * Adds a node's event to the diagram. `rules` holds notes on the consequences for the whole cluster, such as a chosen
+   * value.
+   */
   addEvent(happening: NodeEvent, rules: readonly string[]): void {
     const { node, atMs, record } = happening;
     if (atMs > this.selection.toMs || !isSelected(this.selection, node)) return;
@@ -176,7 +182,7 @@ class DiagramBuilder {
     const isShown = isInWindow(this.selection, atMs);
     const moment = isShown && (marks.length > 0 || sends.length > 0 || isArrivalShown) ? this.#moments.length : null;
     if (moment !== null) this.#moments.push({ node, atMs, marks, clusterNotes });
-    // Heartbeats are drawn only if they caused something.
+    // A received heartbeat is drawn only if its step puts a mark on the lifeline, such as a decision.
     const isNews = isArrivalShown && (marks.length > 0 || !isHeartbeat(input.message));
     if (isArrivalShown) this.#addArrival(node, cause, input.message, isNews ? moment : null);
     for (const copy of sends) this.#inFlight.set(messageKeyText(copy.key), { ...copy, from: node, sent: moment });
@@ -215,7 +221,7 @@ class DiagramBuilder {
   }
 }
 
-/** Removes moments that have neither a mark nor an arrow. */
+/** Removes the points on the lifelines that have nothing to draw: no text and no arrow. */
 function withoutEmptyMoments(
   moments: readonly Moment[],
   arrows: readonly Arrow[],
@@ -243,7 +249,7 @@ function withoutEmptyMoments(
 
 type NodeEvent = { readonly node: NodeId; readonly atMs: number; readonly record: NodeRecord | ProcessRecord };
 
-/** Minimum time between send and receipt. It is the resolution of the clock. */
+/** The diagram puts each receipt at least this long after its send. The value is the resolution of the clock. */
 const receiptDelayMinMs = 0.001;
 
 function nodeEventsOf(records: readonly TraceRecord[]): readonly NodeEvent[] {
@@ -293,12 +299,12 @@ export type DiagramSelection = {
 export const isInWindow = ({ fromMs, toMs }: DiagramSelection, atMs: number): boolean => atMs >= fromMs && atMs <= toMs;
 export const isSelected = ({ nodes }: DiagramSelection, node: NodeId): boolean => nodes === null || nodes.has(node);
 
-// Selects the records for a diagram of a time window. Records from long before the window are dropped, unless they
-// still matter, such as a change of leader (see `hasLastingEffect`).
+// Collects the records that are needed to draw a time window. Records from long before the window are dropped to save
+// memory. Those with a lasting effect, such as a change of leader, are kept (see `hasLastingEffect`).
 
 /**
- * Number of records in memory at which we start to drop old ones. A shorter recording is kept whole. If dropping frees
- * too little room, the limit is raised to twice the number of remaining records.
+ * Once this many records are in memory, those from long before the time window are dropped. If that frees too little
+ * room, the limit is raised to twice the number of remaining records.
  */
 const keptRecordsMax = 40_000;
 /**
@@ -311,12 +317,12 @@ const lateRecordToleranceMs = 5_000;
 
 export class TimeWindowRecords {
   keptRecords: TraceRecord[] = [];
-  /** Whether the window has more records than could be kept. */
+  /** Whether reading stopped early because the time window has too many records. */
   isIncomplete = false;
   readonly #lookBackLength: number;
 
   /**
-   * When the time window has many records, `isEnough` decides whether reading stops. It returns true if more records
+   * `isEnough` is called with the kept records whenever they pile up. It returns true to stop reading, if more records
    * would make the diagram too large.
    */
   constructor(
@@ -346,13 +352,13 @@ export class TimeWindowRecords {
     const gone = this.keptRecords.slice(0, recent);
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // Each node's last old record stays in `left`. That record's sequence number tells `CausalOrder` not to wait for
-    // the node's dropped records.
+    // `left` includes the newest of each node's old records. From its sequence number, `CausalOrder` knows that it need
+    // not wait for the dropped records before it.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }
 
-/** Whether the record is about membership, configuration or leadership. */
+/** Whether an old record still matters for later events, such as a node's boot, a membership change or a new leader. */
 function hasLastingEffect(record: TraceRecord): boolean {
   if (record.node === null) return true;
   if (record.kind !== 'step') return false;

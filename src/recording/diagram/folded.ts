@@ -45,8 +45,8 @@ export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayo
 }
 
 /**
- * Merges nearby moments on a lifeline that several nodes share. `newIndexes` maps the old index of each moment to its
- * new one.
+ * Merges events (`Moment`s) that are close in time on a lifeline that several nodes share. `newIndexes[i]` is the new
+ * index of the moment that had index i.
  */
 function mergeMoments(
   { moments, arrows }: Diagram,
@@ -93,7 +93,10 @@ function mergeMoments(
   };
 }
 
-/** Merges equal marks into one, and appends the names of their nodes, as in "wants 57 (c13, c14)". */
+/**
+ * Merges identical marks (the texts on a lifeline) of several nodes into one that names the nodes, as in "wants 57
+ * (c13, c14)".
+ */
 function marksWithNodes(moments: readonly Moment[], labels: ReadonlyMap<NodeId, string>): readonly Mark[] {
   const found = new Map<string, { readonly mark: Mark; readonly nodes: Set<string> }>();
   for (const { node, marks } of moments) {

@@ -1,4 +1,7 @@
-/** The marks on a lifeline: promises, accepted values, decisions, and crashes and restarts of the process. */
+/**
+ * Marks are the short texts on a node's lifeline in a diagram. They show promises, accepted values, decisions, crashes
+ * and restarts.
+ */
 import type { BallotFormatter } from '../../paxos/ballot.js';
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import type { Protocol } from '../../paxos/configuration.js';
@@ -56,8 +59,8 @@ function abbreviateMarks(marks: readonly Mark[]): readonly Mark[] {
 }
 
 /**
- * Returns a function that creates the mark of an effect. `isLog` is set for a replicated log, whose slots hold batches
- * of client commands. In single-decree Paxos, a decree holds one value.
+ * Returns a function that turns an effect into a mark, a short text on the node's lifeline. `isLog` selects the
+ * wording: a slot of a replicated log holds a batch of commands, while a single decree holds one value.
  */
 const paxosMark =
   (isLog: boolean) =>
@@ -150,6 +153,6 @@ export function markOfProcess({ event }: ProcessRecord): Mark | null {
       if (!event.expected) return { type: 'crash', text: 'crashed' };
       return { type: 'crash', text: event.signal === 'SIGKILL' ? 'killed' : 'stopped' };
     default:
-      return null; // A restart needs no mark here, since the first step after it has one.
+      return null; // A restart is not marked here. The node's first step after the restart gets that mark.
   }
 }

@@ -1,9 +1,9 @@
 /**
  * Formats a recording as a log for ShiViz. The first line is the regular expression with which ShiViz parses the log.
- * The second line is for a delimiter between executions. It is empty, because the log has only one execution.
+ * The second line, the delimiter between executions, is empty because the log has only one execution.
  *
- * Vector clocks are computed from the causes in the trace. An event that the log omits does not advance a clock, but
- * its messages still pass the clock on.
+ * Vector clocks are computed from the sends and receipts in the trace. A step that is left out of the log does not
+ * increment its node's clock. Its messages still carry the clock, so causality is preserved.
  */
 import { CausalOrder } from '../../checker/verdict/causal.js';
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';

@@ -11,8 +11,8 @@ import type { Arrow } from './diagram.js';
 import { type Mark, markOfProcess, marksOfStep } from './marks.js';
 
 /**
- * A row shows either a message or just a note. A message has one arrow per receiver. Boxes below the arrows show the
- * effects of the message.
+ * A row of a slide. It shows either one message or a note. A message is drawn as one arrow per receiver, with its
+ * effects in boxes below the arrows.
  */
 export type SlideRow = {
   readonly arrows: SlideArrow[];
@@ -32,11 +32,11 @@ type Sent = Pick<Arrow, 'from' | 'to' | 'message'> & { readonly sender?: StepRec
 const outcomeWords = { delivered: '', lost: ' (lost)', refused: ' (refused)', unseen: ' (in flight)' } as const;
 
 /**
- * Returns the rows for the records after the event number `after`.
- * - A message appears where it arrives or is lost.
- * - A message still in flight appears at the bottom, if it is a request or was sent in the last step.
- * - Resends, replies beyond a quorum and routine messages are usually left out. They appear only if they had an effect,
- *   led to the last step, or were sent in the last step.
+ * Returns the rows of a slide. The first `after` records belong to earlier slides and get no rows.
+ * - A message appears at the point where it arrives or is lost.
+ * - A message still in flight appears at the bottom, if it is a client's request or was sent in the last step.
+ * - Resends, replies after a quorum is complete, and routine messages such as heartbeats are usually left out. They
+ *   appear only if they had an effect, led to the last step, or were sent in the last step.
  */
 export function slideRowsOf(records: readonly TraceRecord[], after: number, layout: ClusterLayout): SlideRow[] {
   const ballotText = ballotFormatterOf(layout);
@@ -44,7 +44,7 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
   const causeOf = (record?: TraceRecord): Sent | undefined => {
     if (record?.kind !== 'step' || record.input.type !== 'message') return undefined;
     const { node: to, cause, input } = record;
-    // A scenario can inject a message, which no step has sent.
+    // A scenario can inject a message that no node has sent. Such a message is missing from `sent`.
     const injected = { from: input.from, to, message: input.message, event: records.length };
     return (cause === null ? undefined : sent.get(messageKeyText(cause))) ?? injected;
   };
@@ -95,7 +95,10 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
   return rows;
 }
 
-/** Maximum number of turning points to keep. A few are enough: we only ask if a value was chosen in the latest step. */
+/**
+ * Maximum number of cluster-wide changes ("turning points", such as a chosen value) to keep. A few are enough, because
+ * only those of the latest record are read.
+ */
 const turningPointsMax = 20;
 
 function sentMessagesOf(records: readonly TraceRecord[]): ReadonlyMap<string, Sent> {
@@ -114,8 +117,8 @@ function labelOf(message: Message, ballotText: BallotFormatter): string {
 }
 
 /**
- * Adds the arrow to the last row with the same label. Starts a new row instead if the arrow would appear above an
- * earlier event of its sender or receiver.
+ * Adds the arrow to the last row with the same label, so that the copies of a broadcast share a row. Starts a new row
+ * if sharing would put the arrow above an earlier event of its sender or receiver.
  */
 function placeArrow(rows: SlideRow[], arrow: SlideArrow): SlideRow {
   const at = rows.findLastIndex(({ arrows }) => arrows[0]?.label === arrow.label);

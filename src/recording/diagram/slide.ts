@@ -103,7 +103,7 @@ function drawRow({ arrows, boxes, note }: SlideRow, nodeX: NodeX, noteColour: st
     return { height: arrowHeight, markup: element('line', line) + labelElement(note, width / 2, noteColour) };
   }
   const top = arrows.length === 0 ? 0 : arrowHeight;
-  // Nodes that share a lifeline show only their last box.
+  // If several nodes share a lifeline, only the last of their boxes is drawn.
   const boxesByX = new Map(boxes.map(({ node, marks }) => [nodeX(node), marks]));
   const drawn = [...boxesByX].map(([x, marks]) => {
     const distances = [...boxesByX.keys()].filter((other) => other !== x).map((other) => Math.abs(other - x));

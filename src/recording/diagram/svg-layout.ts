@@ -17,7 +17,10 @@ export type SvgLayout = {
 };
 
 export const diagramSizes = {
-  /** Distance between two lifelines. An arrow's label must fit between the boxes that are centred on them. */
+  /**
+   * Distance between two lifelines. It must leave room for an arrow's label between the boxes on neighbouring
+   * lifelines.
+   */
   column: 224,
   left: 92,
   /** Margin between the time axis and the first lifeline, and between the last lifeline and the right edge. */

@@ -261,7 +261,9 @@ function arrowLabelElement(arrow: Arrow, { start, end }: Line, ballotText: Ballo
   );
 }
 
-/** Returns the text of a label. This text is shorter than `messageWords`, since the arrow shows the rest. */
+/**
+ * Returns an arrow's label. It is a shortened form of `messageWords`, without details that the diagram shows elsewhere.
+ */
 function arrowLabelText(message: Message, ballotText: BallotFormatter): string {
   if (message.type === 'promise' && message.accepted !== null) {
     return `promise ${ballotText(message.ballot)}, had ${formatProposal(message.accepted, ballotText)}`;
@@ -298,8 +300,8 @@ const legendArrow = (x: number, y: number, end: Arrow['deliveryOutcome']): strin
 
 const boxCharactersMax = 22;
 /**
- * Types of marks, the most important first. If a moment has several marks, the first type in this list determines the
- * colour of the box.
+ * A box on a lifeline takes the colour of its most important mark (line of text). This list ranks the types of marks,
+ * most important first.
  */
 const markTypesByImportance: readonly MarkType[] = [
   'crash',

@@ -1,4 +1,4 @@
-/** The subjects of the model checker: single decrees, or a replicated log. Both use the same search. */
+/** Sets up the model checker for single-decree Paxos or for a replicated log. Both use the same search. */
 import type { PropertyName } from '../../checker/verdict/verdict.js';
 import { logNodeFunctions } from '../../paxos/log/replica.js';
 import { type BugName, bugsOf } from '../../paxos/bugs.js';
@@ -11,7 +11,7 @@ import type { SearchResult, StateSpace } from './search.js';
 import { type SingleDecreeWorldOptions, createSingleDecreeWorld, singleDecreeStateSpaceOf } from './single/world.js';
 import { singleDecreeFunctions, type SingleDecreeFunctions } from '../../paxos/single/machine.js';
 
-/** An exploration as plain data, so that it can be sent to threads. */
+/** The settings of one run of the model checker. They are plain data, so that they can be sent to worker threads. */
 export type Exploration = {
   readonly subject:
     | { readonly type: 'decree'; readonly bounds: SingleDecreeBounds }
@@ -29,7 +29,7 @@ export function stateSpaceFor({ subject, quirks, checkedProperties }: Exploratio
       );
 }
 
-/** Describes the shortest run to a violation. Returns null if nothing was violated. */
+/** Returns the shortest sequence of steps that leads to a violation, or null if the search found no violation. */
 export function findCounterexample(
   { subject, quirks, checkedProperties }: Exploration,
   result: SearchResult,
@@ -43,7 +43,7 @@ export function findCounterexample(
       );
 }
 
-/** Describes the shortest run to a violation. Returns null if nothing was violated. */
+/** Returns the shortest sequence of steps that leads to a violation, or null if the search found no violation. */
 export function findSingleDecreeCounterexample(
   { end }: SearchResult,
   options: SingleDecreeWorldOptions,

@@ -1,7 +1,7 @@
 /**
- * Content hashes of 64 bits. Threads may give different ids to the same content, but its hash is the same in every
- * thread. Each hash consists of two 32-bit halves ("lanes"), which are mixed in different ways. Only integer arithmetic
- * is used.
+ * 64-bit content hashes for the model checker. Each thread assigns its own ids to the parts of a state, but equal
+ * content has the same hash in every thread. A hash consists of two 32-bit halves ("lanes"), each with its own mixing
+ * function. Only integer arithmetic is used.
  */
 
 export type ContentHash = readonly [number, number];
@@ -17,7 +17,10 @@ export function hashOfText(text: string): ContentHash {
   return [finishHash(a), finishHash(b)];
 }
 
-/** Mixes a value into one lane of the hash. Two different values never give the same result for the same `hash`. */
+/**
+ * Mixes a value into the first 32-bit half ("lane A") of a hash. For a fixed `hash`, different values always give
+ * different results.
+ */
 export function mixHashLaneA(hash: number, value: number): number {
   const mixed = Math.imul(hash ^ value, 0x9e3779b1);
   return mixed ^ (mixed >>> 15);
@@ -46,12 +49,14 @@ export function hashOfSet(members: readonly ContentHash[]): ContentHash {
   return [finishHash(a), finishHash(b)];
 }
 
-// Interning: equal items get the same small number. The numbers differ between tables, but the hashes are the same
-// everywhere.
+// Interning: equal items get the same small integer id. An id is valid only within its table, whereas an item's hash is
+// the same in every table.
 
 export type InternTable<Item> = {
   readonly items: Item[];
-  /** The hashes of the items, by number. When the table grows, a longer array replaces this array. */
+  /**
+   * The two 32-bit halves of each item's hash, indexed by the item's id. The arrays are replaced when the table grows.
+   */
   hashLanesA: Int32Array;
   hashLanesB: Int32Array;
   readonly idsByKey: Map<string, number>;
@@ -62,8 +67,8 @@ export function createInternTable<Item>(): InternTable<Item> {
 }
 
 /**
- * Equal items must have the same `key`, and different items must have different keys. `hash` is called only for new
- * items.
+ * Returns the item's id, and adds the item to the table if it is new. Two items count as equal if they have the same
+ * `key`. `hash` is called only for new items.
  */
 export function intern<Item>(table: InternTable<Item>, key: string, item: Item, hash: () => ContentHash): number {
   const known = table.idsByKey.get(key);
@@ -96,8 +101,8 @@ export function withDoubleLength(array: Int32Array): Int32Array {
   return longer;
 }
 
-// Maps pairs of numbers to numbers. With a JavaScript Map, each pair would have to become one number that is too large
-// for V8's fast path. Speed matters, since every step of the search does several lookups.
+// A hash map from pairs of integers to integers. A built-in `Map` would need each pair packed into one key, and such
+// keys are too large for V8's fast path. Speed matters, since every step of the search does several lookups.
 
 export type PairMap = {
   /** Returns -1 if the pair is missing. */
@@ -109,8 +114,8 @@ export type PairMap = {
 const pairEntryLength = 3;
 
 /**
- * Creates a hash table with open addressing and linear probing. The table grows when it is two thirds full. Each entry
- * is `a`, `b` and `number + 1`. Adding 1 leaves 0 free to mark an empty entry.
+ * Creates a hash table with open addressing and linear probing, which grows when it is two thirds full. An entry
+ * consists of the key (`a`, `b`) and the value plus 1, so that 0 can mark an empty entry.
  */
 export function createPairMap(): PairMap {
   let table: Int32Array = new Int32Array(pairEntryLength << 10);

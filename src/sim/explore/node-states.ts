@@ -1,6 +1,6 @@
 /**
- * The states of single nodes, and the protocol's reaction to each input. The step for each pair of state and input is
- * computed once and cached. After that, the exploration works only with state ids.
+ * The model checker's view of one node in single-decree Paxos: its states, and the step that the real protocol code
+ * takes for each input. Each step is computed once and cached, so the search itself handles only integer ids of states.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { ballotFormatterOf, type ClusterLayout, consensusNodes } from '../../paxos/configuration.js';
@@ -39,12 +39,13 @@ type NodeState = {
 };
 
 /**
- * The disk of a node. Two disks have the same `key` if both of these hold:
- * - A restart from either disk gives the same node state.
- * - The checker sees the same ballots as persisted on both disks.
+ * The disk of a node. The search treats disks with the same `key` as equal. The key covers:
  *
- * Appending the same record to both disks keeps their keys equal, since a restart applies the record to the same state.
- * In a search without crashes, the key is empty.
+ * - the state that the node would have after a restart from this disk
+ * - the highest promised and accepted ballots on the disk, which the checker reads
+ *
+ * This is sound because equal disks stay equal when the same record is appended to both: a restart applies that record
+ * to the same state. In a search without crashes, the key is empty.
  */
 type Disk = { readonly records: readonly PersistRecord[]; readonly key: string };
 
@@ -59,7 +60,7 @@ export type NodeOutcome = {
   readonly effects: readonly Effect[];
   readonly sentMessages: readonly SentMessage[];
   readonly findings: readonly Finding[];
-  /** Whether the step exceeds the bounds, so that it is not taken. */
+  /** Whether the step starts a round above the limit. The search skips such a step. */
   readonly isOutOfBounds: boolean;
   /** Whether the node wrote to disk. If so, the search also tries a crash after the sync, before anything is sent. */
   readonly hasPersisted: boolean;
@@ -67,7 +68,7 @@ export type NodeOutcome = {
 
 export type NodeStates = {
   readonly stateTable: InternTable<NodeState>;
-  /** The history id for each state id. */
+  /** For each state id, the id of that state's history in `historyTable`. */
   readonly historyIds: number[];
   readonly historyTable: InternTable<NodeHistory>;
   initialStateOf(seat: NodeId): number;
@@ -80,8 +81,8 @@ export type NodeStates = {
   crash(state: number): NodeOutcome;
   withAcceptorsRenamed(state: number, rename: NodeRenaming): number;
   /**
-   * Hashes the places in this node's state that mention the acceptor, such as the set of acceptors that have promised.
-   * Symmetry reduction sorts the acceptors by this hash.
+   * Returns a hash that says which of this node's sets contain the acceptor. One such set is a proposer's set of
+   * acceptors that have promised. Symmetry reduction sorts the acceptors by this hash.
    */
   acceptorOccurrenceHash(state: number, acceptor: NodeId): number;
   /** Converts a state for other threads, and back. */
@@ -151,8 +152,8 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // Violations caused by the step are ignored here. The search also takes this step without a crash, and reports
-      // them then.
+      // We can ignore `told.findings`. The search also takes the same step without a crash, and reports any violations
+      // there.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {
@@ -168,7 +169,10 @@ export function createNodeStates(options: Options): NodeStates {
   };
 }
 
-/** Starts the node as if the election were over and the START message had arrived. The election is not explored. */
+/**
+ * Creates and boots a node. A real cluster first holds an election, which ends with a `start` message that assigns the
+ * roles. The model checker skips the election and delivers that message directly.
+ */
 function startNode(
   { core, configuration, bounds }: Options,
   seat: NodeId,
@@ -209,7 +213,7 @@ function timersAfter(
   return timers;
 }
 
-/** Timers of the election and of clients are not explored. */
+/** Whether the search may fire this timer. Election timers and client timers never fire. */
 function isExploredTimer(timer: Timer, bounds: SingleDecreeBounds): boolean {
   switch (timer.type) {
     case 'back-off':
@@ -226,7 +230,10 @@ function isExploredTimer(timer: Timer, bounds: SingleDecreeBounds): boolean {
 const persistedRecordsOf = (effects: readonly Effect[]): readonly PersistRecord[] =>
   effects.flatMap((effect) => (effect.type === 'persist' ? [effect.record] : []));
 
-/** Leaves out messages to clients, which change nothing. */
+/**
+ * Returns the protocol messages that a step sends, one entry per receiver. Messages to clients are left out, since the
+ * model has no clients.
+ */
 function sentMessagesOf(effects: readonly Effect[], participants: ReadonlySet<NodeId>): readonly SentMessage[] {
   return effects.flatMap((effect) => {
     if (effect.type !== 'send' || !('decree' in effect.message)) return [];

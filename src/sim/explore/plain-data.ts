@@ -1,23 +1,28 @@
 /**
- * Copies the state of a role, renames its acceptors for symmetry reduction, and computes a key that is equal for equal
- * states. These functions traverse any plain data, so a new field in a role needs no change here, unless the field must
- * be ignored.
+ * Helpers for the state of a proposer, acceptor or learner. They copy the state, rename the acceptors in it for
+ * symmetry reduction, and compute a key for comparing states.
+ *
+ * The helpers traverse any plain data, so they handle a new field automatically. To exclude a field from comparisons,
+ * add it to `ignoredCounters`.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { SingleDecreeNode } from '../../paxos/single/machine.js';
 
 /**
- * Maps an acceptor's old id to its new id. A role's state keeps acceptor ids only in sets. So a renaming is applied to
- * every `Set` of numbers, and to nothing else.
+ * Maps an acceptor's old id to its new id, for symmetry reduction. Proposers and learners store acceptor ids only in
+ * `Set`s. So we rename the numbers in every `Set`, and leave all other numbers alone.
  */
 export type NodeRenaming = (node: NodeId) => NodeId;
 
-/** Counters that only make timeouts longer. They make no difference, since an exploration ignores durations. */
+/**
+ * Fields that are ignored when states are compared. They only lengthen timeouts, and the model checker has no notion of
+ * time.
+ */
 const ignoredCounters = new Set(['preemptionCount']);
 
 /**
- * Copies the roles of a node. The rest of the node came with the START message and never changes during an exploration,
- * so the copy shares it with the original.
+ * Deep-copies the node's proposer, acceptor and learner. The other fields are set at startup and never change during
+ * the search, so the copy shares them with the original.
  */
 export function copyNode(node: SingleDecreeNode, rename: NodeRenaming | null): SingleDecreeNode {
   return {
@@ -58,7 +63,10 @@ function dataFieldsOf<Role extends object>(role: Role | null): Role | null {
   return Object.fromEntries(fields) as Role;
 }
 
-/** Returns the same key for two states that differ only in ignored counters. */
+/**
+ * Returns a string for comparing node states. It covers the proposer, acceptor and learner, except for the fields in
+ * `ignoredCounters`.
+ */
 export function keyOfNode({ proposer, acceptor, learner, canVote }: SingleDecreeNode): string {
   return `${canVote ? '' : 'silent '}${canonicalKeyOf(proposer)}${canonicalKeyOf(acceptor)}${canonicalKeyOf(learner)}`;
 }
@@ -76,7 +84,7 @@ export function canonicalKeyOf(value: unknown, leftOut: ReadonlySet<string> = ig
   if (value instanceof Set) return `{${Array.from(value, String).sort().join(',')}}`;
   if (Array.isArray(value)) return `[${value.map((each) => canonicalKeyOf(each, leftOut)).join(',')}]`;
   let fields = '';
-  // This function runs for every step, and `Object.keys` would make it twice as slow.
+  // This code runs for every step, and `for...in` makes it twice as fast as `Object.keys` would.
   for (const name in value) {
     const each: unknown = value[name as keyof typeof value];
     if (typeof each === 'function' || leftOut.has(name)) continue;

@@ -1,6 +1,7 @@
 /**
- * Breadth-first search with the states divided among shards. A depth is finished when every shard has expanded its
- * states at that depth, and no batch of states is in transit. The caller runs the shards in this process or on threads.
+ * The model checker's breadth-first search. The states are partitioned into shards, which the caller runs in this
+ * thread or in worker threads. The search moves on to the next depth once every shard has expanded its states at the
+ * current depth, and all successors have reached their shards.
  */
 import type { Finding } from './single/properties.js';
 import { createVectorList, drainVectors, pushNumber, pushVector, type VectorList } from './intern.js';
@@ -41,8 +42,8 @@ export type SearchOptions = {
 };
 
 /**
- * Number of states that a shard expands for one request. The number is small, so that the search ends soon after the
- * caller has stopped it.
+ * Maximum number of states that a shard expands in one task. The search checks for cancellation only between tasks, so
+ * the number is small.
  */
 const statesPerRequest = 4000;
 
@@ -113,7 +114,10 @@ function lowestViolation(answers: readonly ShardResult[]): ViolatingStep | null 
   return lowest;
 }
 
-/** Follows the parents back to the initial state, which is its own parent. */
+/**
+ * Returns the path from the initial state to `last`, by following parent links backwards. The initial state is
+ * recognised by being its own parent.
+ */
 async function findTrailTo(shards: readonly SendShardTask[], last: Fingerprint): Promise<readonly Fingerprint[]> {
   const trail = [last];
   for (let state = last; ; ) {
@@ -126,8 +130,9 @@ async function findTrailTo(shards: readonly SendShardTask[], last: Fingerprint):
   }
 }
 
-// The states are divided into shards by their fingerprints, and each thread owns one shard. A shard expands the states
-// of the current depth in batches, and returns the successors that belong to other shards.
+// Each thread owns one shard of the states; a state's fingerprint (its 64-bit hash) determines the shard. A shard
+// expands its states of the current depth in batches. Successors that belong to other shards are returned to the caller
+// for forwarding.
 
 export type Fingerprint = readonly [number, number];
 
@@ -178,8 +183,8 @@ export function createShard(space: StateSpace, index: number, count: number): Se
   let transitions = 0;
   let violatingStep: ViolatingStep | null = null;
   /**
-   * Fingerprint of the state that is being expanded. It is stored in two variables, since allocating a pair for every
-   * step would be slow.
+   * The two halves of the fingerprint of the state that is being expanded. Separate variables avoid allocating a pair
+   * for every step.
    */
   let parentA = 0;
   let parentB = 0;
@@ -272,8 +277,8 @@ function addInitialState(
 const isLowerFingerprint = (a: Fingerprint, b: Fingerprint): boolean => (a[0] === b[0] ? a[1] < b[1] : a[0] < b[0]);
 
 /**
- * Remembers states that were sent recently, so that they are not sent again. Their fingerprints go into a table of
- * fixed size, where a new one overwrites an older one in the same bucket.
+ * Returns a function that tells whether a state was recently sent to another shard, so that we can skip sending it
+ * again. The function keeps fingerprints in a direct-mapped cache: on a collision, the new one replaces the old one.
  */
 function createRecentlySentFilter() {
   const slots = 1 << 16;
@@ -292,12 +297,12 @@ function createRecentlySentFilter() {
 type StateVisitor = (next: Int32Array, findings: readonly Finding[]) => void;
 
 /**
- * States for another thread. A state contains numbers that stand for its parts, and each thread numbers these parts in
- * its own way. So the batch also defines every part that the receiver does not know yet.
+ * A batch of states for another thread. A state is a vector of ids, such as the ids of the nodes' states, and each
+ * thread assigns its own ids. So `definitions` carries the content for every id that is new to the receiver.
  */
 export type StateBatch = { readonly definitions: unknown; readonly states: Int32Array };
 
-/** In a batch, each state is followed by two fingerprints of two numbers each: its own and its parent's. */
+/** In a batch, each state is followed by four numbers: two for its own fingerprint, and two for its parent's. */
 export const numbersPerFingerprintPair = 4;
 
 export type StateSpace = {
@@ -305,13 +310,16 @@ export type StateSpace = {
   readonly numbersPerState: number;
   initialState(): Int32Array;
   /**
-   * Calls `reach` for each successor of the state at index `at` of `states`. All calls share one array, so a successor
-   * is valid only until the next call.
+   * Calls `reach` for each successor of the state that begins at `states[at]`. The array passed to `reach` is reused,
+   * so copy it to keep a successor.
    */
   expand(states: Int32Array, at: number, reach: StateVisitor): void;
-  /** Brings equivalent states into the same form, in place. */
+  /** Rewrites the state in place to its canonical form, so that symmetric states become identical. */
   canonicalize(state: Int32Array): void;
-  /** Writes the two numbers of the fingerprint to `lastFingerprint`. The second one is never 0. */
+  /**
+   * Computes the state's 64-bit hash and writes it to `lastFingerprint` as two 32-bit numbers. The second number is
+   * never 0, since 0 marks an empty bucket in the table of visited states.
+   */
   fingerprint(state: Int32Array): void;
   readonly lastFingerprint: Int32Array;
   /**

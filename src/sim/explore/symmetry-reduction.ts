@@ -18,7 +18,10 @@ import type { NodeStates } from './node-states.js';
 export type SymmetryReduction = {
   /** Sorts the acceptors of the state in place. */
   canonicalize(state: Int32Array): void;
-  /** Writes the two numbers of the fingerprint to `lastFingerprint`. The second one is never 0. */
+  /**
+   * Computes the state's 64-bit hash and writes it to `lastFingerprint` as two 32-bit numbers. The second number is
+   * never 0, since 0 marks an empty bucket in the table of visited states.
+   */
   fingerprint(state: Int32Array): void;
   readonly lastFingerprint: Int32Array;
   /** Returns how many distinct states result from reordering the acceptors of this state. */
@@ -108,7 +111,7 @@ function createSortKeys({ layout, acceptors, nodes, acceptorSteps }: Options) {
   };
 }
 
-/** Fills `order` with indexes in ascending order of their keys. Returns false if they are sorted already. */
+/** Fills `order` with the acceptors' indexes, sorted by key. Returns true if the sort moved any acceptor. */
 function sortByKeys(order: Int32Array, keysA: Int32Array, keysB: Int32Array): boolean {
   let isMoved = false;
   for (let place = 0; place < order.length; place++) {
@@ -127,7 +130,10 @@ function sortByKeys(order: Int32Array, keysA: Int32Array, keysB: Int32Array): bo
   return isMoved;
 }
 
-/** Renames the acceptors in the state of a node. `code` identifies the new order. */
+/**
+ * Returns a function that renames the acceptors in a node's state according to the permutation `order`. `code` is a
+ * number that identifies the permutation, and serves as a cache key.
+ */
 function createAcceptorRenaming({ acceptors, nodes }: Options) {
   const known = createPairMap();
   return (state: number, code: number, order: Int32Array): number => {

@@ -1,4 +1,7 @@
-/** The broken versions of Paxos: what is wrong with each, and which random faults show it. */
+/**
+ * The deliberately broken versions of Paxos. Each has a description of its bug, and settings for the random faults that
+ * expose the bug.
+ */
 import {
   type BroadcastBugName,
   broadcastBugNames,
@@ -56,7 +59,10 @@ export const allBrokenVersions: readonly BrokenVersion[] = [
   ...brokenBroadcastVersions,
 ];
 
-/** Returns the fault profiles for the first bug of the preset, or the default profiles if it has no bug. */
+/**
+ * Returns the settings for random faults that expose the preset's first deliberate bug. Returns the default settings if
+ * the preset has no bug, or if the bug is in the atomic broadcast.
+ */
 export function faultProfilesOf({ quirks }: Pick<Preset, 'quirks'>): {
   readonly profile: SingleDecreeFaultProfile;
   readonly logProfile: LogFaultProfile;
@@ -69,7 +75,9 @@ export function faultProfilesOf({ quirks }: Pick<Preset, 'quirks'>): {
     : { ...plain, profile: singleDecreeBugSetupOf(first).profile };
 }
 
-/** Returns the preset with the given bugs in every node. The title of the preset names these bugs. */
+/**
+ * Returns the preset with the given bugs switched on in every node. The names of the bugs are appended to its title.
+ */
 export function withBugs(preset: Preset, quirks: readonly BugName[]): Preset {
   const all = [...new Set([...(preset.quirks ?? []), ...quirks])];
   const untold = all.filter((quirk) => !preset.title.includes(quirk));

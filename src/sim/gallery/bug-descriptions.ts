@@ -5,9 +5,12 @@ import type { BroadcastBugName, SingleDecreeBugName, LogBugName } from '../../pa
 export type BugDescription = {
   /** Describes the bug in a few short sentences. */
   readonly sentence: string;
-  /** The property that is violated first when the bug strikes. Agreement does not count. */
+  /**
+   * The first property that the bug violates. If the bug violates a more specific property before it breaks agreement,
+   * this field names the more specific one.
+   */
   readonly breaks: PropertyName;
-  /** A system or paper that shipped or describes the bug; null if none is known for certain. */
+  /** A real system that had this bug, or a paper that describes it. Null if we know of none for certain. */
   readonly known: string | null;
 };
 

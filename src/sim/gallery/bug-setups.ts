@@ -1,6 +1,7 @@
 /**
- * For each bug, a cluster and random faults that expose it quickly. During the faults, every `decision` message is
- * lost. Otherwise a proposer would receive a decision and stop, and nothing more would be tested.
+ * For each deliberate bug, a cluster and random faults that expose the bug quickly. In single-decree Paxos, the faults
+ * usually drop every `decision` message. A proposer that received a decision would stop, and the rest of the run would
+ * test nothing.
  */
 import { type FaultRule, noFault } from '../../faults/settings.js';
 import { nodeId } from '../../paxos/ballot.js';
@@ -47,8 +48,8 @@ const lossyPhases: SingleDecreeFaultProfile = {
 };
 
 /**
- * Loses many prepares and delays accepts. So an acceptor may learn of a ballot only from an accept, and then receive
- * the accept of an older ballot.
+ * Drops many `prepare` messages and delays `accept` messages. An acceptor may then accept a ballot whose `prepare`
+ * never arrived, and afterwards receive a late `accept` from an older ballot.
  */
 const delayedAccepts: SingleDecreeFaultProfile = {
   ...lostDecisions,
@@ -65,8 +66,8 @@ const delayedAccepts: SingleDecreeFaultProfile = {
 };
 
 /**
- * Like `delayedAccepts`, but some accepts are lost. So a ballot gets too few votes, and its proposer begins the next
- * one.
+ * Like `delayedAccepts`, but also drops some `accept` messages. Ballots then get too few votes, so proposers retry with
+ * higher ballots.
  */
 const delayedLossyAccepts: SingleDecreeFaultProfile = {
   ...delayedAccepts,
@@ -114,7 +115,10 @@ const wipedAcceptors: SingleDecreeFaultProfile = {
   fixedRules: [lossRule(['decision'], 1), lossRule(['accept'], 0.6)],
 };
 
-/** Proposers crash and restart. They then get a request from a different client, and may propose another value. */
+/**
+ * Proposers crash and restart. A restarted proposer may get a request from a different client, and so propose a
+ * different value than before the crash.
+ */
 const crashingProposers: SingleDecreeFaultProfile = {
   ...crashingAcceptors,
   victims: 'proposers',
@@ -135,7 +139,10 @@ const defaultSetup: SingleDecreeBugSetup = {
 };
 const manyProposers = { proposers: 4, clients: 4 };
 
-/** Like `lossyPhases`, but nodes also crash. `fixedRules` drops no `accepted` messages, so some ballots succeed. */
+/**
+ * Drops half of the `accept` messages, and crashes nodes. Unlike `lossyPhases`, it has no fixed rule that drops the
+ * `accepted` replies, so some ballots succeed.
+ */
 const lossyAccepts: SingleDecreeFaultProfile = {
   ...lostDecisions,
   faultsMax: 8,
@@ -144,8 +151,8 @@ const lossyAccepts: SingleDecreeFaultProfile = {
 };
 
 /**
- * Many decrees run at the same time. Proposers receive few votes and begin ballot after ballot, while learners count
- * the votes.
+ * Drops 90% of the votes (`accepted` messages) sent to proposers. The proposers keep starting new ballots, while the
+ * learners still receive the votes. Many decrees run at the same time.
  */
 const lostVotes: SingleDecreeFaultProfile = {
   ...lostDecisions,
@@ -241,7 +248,7 @@ const lossyPhase2: LogFaultProfile = {
 /** Snapshots are frequent, so a lagging replica needs a snapshot to catch up. */
 const frequentSnapshots: LogFaultProfile = { ...changingLeaders, snapshotEveryChoices: [2, 3], windowChoices: [4] };
 
-/** Clients receive few replies, and repeat every request. */
+/** Most replies to clients are lost, so the clients keep resending their requests. */
 const lostReplies: LogFaultProfile = {
   ...changingLeaders,
   fixedRules: [lossRule(['client-reply'], 0.6)],
@@ -272,7 +279,10 @@ const partitionedLeaders: LogFaultProfile = {
   fixedRules: [lossRule(['heartbeat'], 0.6)],
 };
 
-/** Some clients reach a leader that the other clients and the replicas cannot reach. */
+/**
+ * Partitions the clients along with the replicas. So some clients may keep talking to a leader that is cut off from the
+ * rest of the cluster.
+ */
 const partitionedClients: LogFaultProfile = {
   ...changingLeaders,
   faults: ['split'],

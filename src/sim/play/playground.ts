@@ -1,8 +1,9 @@
 /**
- * The playground: a list of commands, and the world that results from them. Undo replays the list without its last
- * command. This is fast, since these worlds are tiny. Saving writes the list to a file.
+ * The playground, where the user drives a simulated cluster one command at a time. Its state is the list of commands
+ * played so far, and saving writes that list to a file. Undo replays all commands but the last, which is fast because
+ * the clusters are tiny.
  *
- * As long as the list contains only the first commands of a scenario, the user can continue with the next step of the
+ * The user can also step through a prepared scenario, as long as the commands played so far match the start of that
  * scenario.
  */
 import { isSameMessageKey } from '../../faults/held-messages.js';
@@ -47,12 +48,12 @@ type PlaygroundWorld = {
   votingStatus: VotingStatus;
   judge: Judge;
   /**
-   * A second checker, for runs with forged messages. `judge` gets stuck at a forged message: it waits for the step that
-   * sent the message, and no such step exists. This checker gets the same records, but without the link (`cause`) from
-   * the receiving step to the sending step.
+   * A second checker, used once the user has forged a message. The normal checker (`judge`) would wait forever for the
+   * step that sent the forged message, since no such step exists. This checker gets the same records, but with the link
+   * to that missing step (`cause`) removed.
    */
   lenientJudge: Judge;
-  /** Explanations of the current command. They also name the faults that have affected its messages. */
+  /** Sentences that explain to the user what the current command did. */
   explanations: string[];
   deliveryFaultRecords: DeliveryFaultRecord[];
   records: TraceRecord[];
@@ -149,10 +150,11 @@ class PlaygroundSession implements Playground {
     world.explanations = [];
     world.deliveryFaultRecords = [];
     const played = playCommand(world.scenario, command);
-    // A forged message can break agreement, so Paxos guarantees nothing after it.
+    // Paxos assumes that messages are never forged. After an `inject` command, even agreement may break.
     if (/^(?:quietly )?inject /.test(command)) world.votingStatus.isPaxosIntact = false;
     if (!played.ok) {
-      // A rejected command may have changed the world already, so the world is built again.
+      // A command that failed halfway may have changed the cluster, so rebuild the cluster by replaying the earlier
+      // commands.
       this.#rebuild(this.#playedCommands.map((page) => page.command));
       return played.reason;
     }
@@ -259,7 +261,10 @@ function clusterOf({ cluster }: ScenarioState): ScenarioCluster {
   return cluster;
 }
 
-/** Explains a command that changes messages but makes no node take a step. */
+/**
+ * Explains a command that affected messages but made no node take a step. For example, the command dropped, duplicated
+ * or forged a message.
+ */
 function explainMessageCommand(
   command: string,
   before: readonly Datagram[],
@@ -306,11 +311,11 @@ const isAcceptorProperty = (property: PropertyName): boolean =>
   property === 'promise-monotone' || property === 'accept-respects-promise';
 
 /**
- * Returns the verdict of the playground, which is normally the verdict of `judge`. After a forged message, `judge`
- * waits forever for the step that sent it, so the checker `lenient` is used instead (see `lenientJudge`).
+ * Returns the verdict that the playground shows, normally that of the checker `judge`. After a forged message, `judge`
+ * waits forever for the step that sent the message, so the checker `lenient` takes over.
  *
- * The verdict is then 'violated' only if an acceptor broke its own rules. Any other violation gives 'unknown', since
- * the forged message may have caused it.
+ * From then on, the verdict is 'violated' only if an acceptor broke the rules for acceptors. Any other violation gives
+ * 'unknown', since the forged message may be to blame.
  */
 function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const { state, violations, unknown, pending } = sortAgreementFirst(judge.verdict());
@@ -327,8 +332,8 @@ function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   return { state: 'unknown', property: consequence.property, text: `${consequence.text}, ${why}` };
 }
 
-// Lists what the playground shows: the state of each node, and the scenario command for each message in flight and each
-// timer.
+// These functions list what the playground shows: node states, messages in flight, and timers. Each message and timer
+// comes with the scenario command that delivers or fires it.
 
 /** Returns the messages in the order of sending. Messages that are held at their receivers come last. */
 function playMessagesOf(cluster: ScenarioCluster): readonly PlayMessage[] {
@@ -369,7 +374,10 @@ function describeDatagram(
   return { from: label(from), to: label(to), description: formatMessage(message, ballotText) };
 }
 
-/** Returns "Amy->Ben accept 1.Amy", followed by "[2]" if an earlier message has the same text. */
+/**
+ * Returns the text that selects this message in a command, such as "Amy->Ben accept 1.Amy". If an earlier message has
+ * the same text, the position among the matches is appended, such as "[2]".
+ */
 function messageSelector(
   datagram: Datagram,
   earlier: readonly Datagram[],

@@ -1,7 +1,7 @@
 /**
- * Questions that students ask, parsed from questions.txt. Each answer relies on a rule of Paxos, and two runs
- * demonstrate that rule. The first run follows the rule. The second run delivers the same messages to a version without
- * the rule, and ends at the worst violation.
+ * Questions that students ask, parsed from questions.txt. Each answer relies on a rule of Paxos, which two simulated
+ * runs demonstrate. The first run uses correct Paxos. The second run delivers the same messages to a Paxos that lacks
+ * the rule, and stops at the resulting violation.
  */
 import { createJudge } from '../../checker/judge.js';
 import type { PropertyName } from '../../checker/verdict/verdict.js';
@@ -30,7 +30,7 @@ export type Question = {
 export type QuestionRule = {
   /** The bug that switches off this rule of Paxos. */
   readonly bug: BugName;
-  /** The shipped scenario to play. Null means the example scenario of this broken version. */
+  /** The built-in scenario to play. Null means the example scenario that belongs to `bug`. */
   readonly scenario: string | null;
 };
 
@@ -83,18 +83,23 @@ export type QuestionRun = {
   readonly script: ScenarioScript;
   readonly trace: readonly TraceRecord[];
   readonly setUpStepCount: number;
-  /** Number of steps that are played before the first screen. They just set up the situation in the question. */
+  /**
+   * Number of steps that are already played when the demo opens. These steps only set up the situation that the
+   * question asks about.
+   */
   readonly openingStepCount: number;
 };
 
 /**
- * Shows why a rule of Paxos is needed, by playing a scenario twice. Impossible commands are skipped.
- * - `withRule` uses correct Paxos, and continues until the cluster has decided.
- * - `withoutRule` uses `bug`, which breaks the rule. It ends at the worst violation.
+ * Shows why a rule of Paxos is needed, by playing a scenario twice. A command is skipped if its message or timer does
+ * not exist.
+ * - `withRule` runs correct Paxos until the cluster has decided.
+ * - `withoutRule` turns on `bug`, which breaks the rule. This run stops at the violation (see `worstFailure`).
  *
- * The scenario's comments go to `withoutRule` if the scenario names the bug, and otherwise to `withRule`.
+ * The scenario's comments describe only one of the runs: `withoutRule` if the scenario itself turns on the bug,
+ * otherwise `withRule`.
  *
- * `galleryText` is the bug's own example scenario. The rule is quoted from its opening comment.
+ * `galleryText` is the example scenario of the bug. Its opening comment supplies the wording of the rule.
  */
 export function playQuestion(
   scenario: string,
@@ -152,10 +157,11 @@ function questionRunOf(
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
   const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
-  // Where a comment is shown depends on its source:
-  // - A comment from the gallery describes the commands up to the next comment. It is shown after those commands.
-  // - A comment from a scenario describes the next command, and is shown with that command.
-  // - A scenario's opening comment is dropped. It describes the whole run, and so would repeat `Question.answer`.
+  // When a scenario's comment is shown depends on the kind of scenario:
+  // - In a scenario that demonstrates a bug, a comment describes all commands up to the next comment, and is shown
+  //   after those commands.
+  // - In any other scenario, a comment describes the next command, and is shown with that command. The opening comment
+  //   is dropped, since it sums up the whole run and would repeat `Question.answer`.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
     const decisive = index === decisiveStep ? [decisiveComment] : [];
@@ -182,7 +188,10 @@ function questionRunOf(
  * without the bug, this command is appended so that the cluster decides.
  */
 const soundEnding = 'deliver everything';
-/** In a log or a broadcast, clients may have to repeat their requests, so the run also continues for a while. */
+/**
+ * Like `soundEnding`, but for a replicated log or an atomic broadcast. The extra wait gives clients time to resend
+ * their requests.
+ */
 const soundLogEnding = 'deliver everything\n\nwait 0.4s';
 const looksOnly = /^(?:verdict|applied|state|timers|in-flight|obstacle|held)\b/;
 const setsUp = /^(?:quietly )?(?:cluster|found|lead|start|deliver everything|timer \S+ heartbeat)\b/;
@@ -206,7 +215,10 @@ type Failure = {
   readonly text: string;
 };
 
-/** Finds the first violation of agreement. If there is none, finds the first violation of the given property. */
+/**
+ * Finds the violation to show: the first violation of agreement if there is one, otherwise the first violation of the
+ * property `breaks`.
+ */
 function worstFailure(played: readonly CommandBlock[], trace: readonly TraceRecord[], breaks: PropertyName): Failure {
   const { violations } = judgeEndedTrace(trace);
   const worst =

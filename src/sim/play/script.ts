@@ -11,7 +11,7 @@ import type { CommandBlock } from '../scenario/replay.js';
 type ScriptStep = {
   readonly command: string;
   readonly comment: readonly string[];
-  /** Number of events that the run contains after this command. */
+  /** Total number of trace events once this command has run. */
   readonly eventCount: number;
 };
 
@@ -21,7 +21,9 @@ export type ScenarioScript = {
   readonly closingComment: readonly string[];
 };
 
-/** Parses the text of a scenario. The scenario must have been replayed before, so that every command in it works. */
+/**
+ * Parses the text of a scenario into steps. Replay the scenario first: this function assumes that every command works.
+ */
 export function parseScript(
   text: string,
   commands: readonly Pick<CommandBlock, 'line' | 'command' | 'eventCount'>[],
@@ -78,7 +80,10 @@ type CommandPattern = readonly [pattern: RegExp, sentence: (...parts: readonly s
 const messageWords = (from = '', to = '', words = ''): string =>
   `${words.trim() === '' ? 'A message' : `The message "${words.trim()}"`} from ${from} to ${to}`;
 
-/** Quotes a message whose type would read as an adjective, as in `Amy's message "accepted 1.Amy"`. */
+/**
+ * Turns the description of a message into a noun phrase. "Amy's accepted 1.Amy" would be hard to read, so `accepted`
+ * and `rejected` are quoted: `Amy's message "accepted 1.Amy"`.
+ */
 const messageAsNoun = (words = ''): string => (/^(?:accepted|rejected)\b/.test(words) ? `message "${words}"` : words);
 
 /** The commands of scenarios, with a sentence for each. The first pattern that matches is used. */
@@ -147,8 +152,8 @@ const commandPatterns: readonly CommandPattern[] = [
 ];
 
 /**
- * Describes a command in a sentence, for readers who do not know the language of scenarios. `records` are the events
- * that the command caused, or none if it was not played yet. `outcome` is what these events led to, or null.
+ * Describes a command in plain English, for readers who do not know the scenario syntax. `records` are the events that
+ * the command caused (empty if the command has not run yet). `outcome` is the result of those events, or null.
  */
 export function commandSentence(
   text: string,

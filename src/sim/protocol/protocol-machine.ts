@@ -1,6 +1,7 @@
 /**
- * Runs one node of a user's protocol as a `Machine`. So the protocol gets the simulator's network, disks and faults.
- * Its trace has the same format as a hosted program's, so every view, recording and export understands it.
+ * Wraps one node of a user-written protocol in the `Machine` interface, so that the protocol runs on the simulator's
+ * network and disks, with its faults. The trace has the same format as for an external program that paxos-tui runs, so
+ * all views, recordings and exports work.
  */
 import { type Ballot, decreeNumber, type NodeId, type Slot } from '../../paxos/ballot.js';
 import type { Effect, Input, PersistRecord } from '../../paxos/effect.js';
@@ -37,8 +38,8 @@ export function protocolProblem(given: unknown): string | null {
 const nodesMax = 64;
 
 /**
- * Creates the state machine. `onCreated` is called with each new node, since the invariants read the fields of the
- * nodes.
+ * Creates the state machine for one node of the user's protocol. Each start creates a new node object and passes it to
+ * `onCreated`, so that the caller can check the user's invariants on that object.
  */
 export function createProtocolMachine(
   protocol: UserProtocol,
@@ -79,7 +80,7 @@ export function createProtocolMachine(
 
 const functionOf = ({ type }: Input): string => (type === 'boot' ? 'start()' : `${type}()`);
 
-/** Prints a line that the checker reports as a broken invariant. */
+/** Returns a `print` effect whose line the checker reports as a broken invariant. */
 export const brokenRule = (text: string): Effect => ({
   type: 'print',
   text: `${brokenInvariantPrefix}${text}`,
@@ -87,8 +88,8 @@ export const brokenRule = (text: string): Effect => ({
 });
 
 /**
- * Returns the value that a node saved last. There is no record type for such values, so they are stored as the text of
- * a snapshot.
+ * Returns the value that the user's node last saved to disk. User data has no record type of its own, so it is stored
+ * as JSON in a `log-snapshot` record.
  */
 function savedDataIn(recovered: readonly PersistRecord[]): unknown {
   const last = recovered.findLast(({ type }) => type === 'log-snapshot');

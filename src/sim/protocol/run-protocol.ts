@@ -15,7 +15,8 @@ import { createWorld, loopbackPace, type World } from '../world/world.js';
 import { brokenRule, createProtocolMachine, type UserNode, type UserProtocol } from './protocol-machine.js';
 
 /**
- * Network faults that apply from the start, and faults that happen at given times. All of them end before the run does.
+ * The faults of one run. `rules` are network faults that apply from the start, and `events` are faults at given times.
+ * All faults end before the run does.
  */
 export type ProtocolFaults = { readonly rules: readonly FaultRule[]; readonly events: readonly TimedEvent[] };
 
@@ -35,7 +36,10 @@ const quietMs = 10_000;
 /** Maximum number of events in a run, since some protocols never stop sending. */
 const eventsMax = 100_000;
 
-/** Returns the preset for the recording. This preset contains none of the user's code. */
+/**
+ * Returns the preset (the description of the cluster and its faults) to store in the recording. It contains none of the
+ * user's code.
+ */
 function presetOf(protocol: UserProtocol, name: string, seed: number, { rules, events }: ProtocolFaults): Preset {
   const nodes = Array.from({ length: protocol.nodes }, (_, id) => nodeId(id));
   const guests = { workload: 'protocol', nodes, services: [] } as const;
@@ -76,7 +80,8 @@ export function runProtocol(protocol: UserProtocol, name: string, seed: number, 
     seed,
     onRecord,
     pace: loopbackPace,
-    // Messages to oneself take time, too. Otherwise a node that answers itself forever would stop the clock.
+    // A message from a node to itself is delayed like any other. Otherwise a node that keeps messaging itself would
+    // keep virtual time from advancing.
     isSentToSelf: () => true,
     createMachine: ({ self }) => createProtocolMachine(protocol, self, (node) => live.set(self, node)),
   });

@@ -14,13 +14,16 @@ import { shortOperation } from '../../views/words/log-words.js';
 import { hexId } from '../world/disk.js';
 import { secondProcessKey } from '../world/nodes.js';
 
-/** The seed of every scenario, so that its disks always have the same ids. */
+/** The fixed seed of all scenarios. Disk ids derive from the seed, so they are the same in every replay. */
 export const scenarioSeed = 0;
 
 /** Returns the id of a node's n-th disk. The first disk has n = 1. "a2#2" is acceptor 2 with its second disk. */
 export const nthDiskId = (node: NodeId, nth: number): string => hexId(scenarioSeed, node + 1, nth - 1);
 
-/** A node's first nine disks are named by number, as in "a2#3". Any other disk is named by a prefix of its id. */
+/**
+ * A node gets a new disk with each wipe. Its first nine disks are shown by number: "a2#3" is the third disk of a2. Any
+ * other disk is shown by the first characters of its id.
+ */
 const namedDisksMax = 9;
 const namedProcessesMax = 3;
 
@@ -45,7 +48,7 @@ export function describeBroadcastMessage(message: Message, ballotText: BallotFor
   return `status ${[hearsLeader ? 'hears a leader' : 'hears no leader', ...promise, ...slots, world].join(', ')}`;
 }
 
-/** Example: "configuration 1 of a1 a2#2 a3", in which a2 has its second disk. */
+/** Example: "configuration 1 of a1 a2#2 a3", where "a2#2" means acceptor a2 with its second disk. */
 const describeConfiguration = ({ number, members }: MemberConfiguration): string =>
   `configuration ${number} of ${members.map(describeMember).join(' ')}`;
 
@@ -110,7 +113,10 @@ export function describeBroadcastEffect(effect: Effect, ballotText: BallotFormat
 
 const describeValue = (value: string): string => (value === '' ? 'an empty line' : shortOperation(value));
 
-/** Whether the latest active configuration lists this acceptor under a disk id other than `disk`. */
+/**
+ * Whether the latest active configuration lists this acceptor with a disk other than `disk`. If so, the acceptor that
+ * runs on `disk` is not a member, since a member is identified by both its node id and its disk id.
+ */
 export function isMemberReplaced(trace: readonly TraceRecord[], node: NodeId, disk: string): boolean {
   let latest: MemberConfiguration | null = null;
   for (const record of trace) {

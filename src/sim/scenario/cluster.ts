@@ -78,8 +78,8 @@ export function parseCluster(words: readonly string[]): ({ readonly ok: true } &
 }
 
 /**
- * Creates the preset event that marks a node as starting late. `atMs` has no effect: in a scenario, the node stays down
- * until a command starts it.
+ * Marks a node as starting late, by giving it a `start` event in the preset. Scenarios ignore `atMs`: the node stays
+ * down until a command starts it.
  */
 const lateStartEventOf = (node: NodeId): Preset['events'][number] => ({ atMs: 0, action: { type: 'start', node } });
 
@@ -96,7 +96,7 @@ function parseClusterLayout(words: readonly string[]): ParseResult<ClusterLayout
   return { ok: false, reason: `quorum=${quorum}, but there are ${formatQuantity(acceptors.length, 'acceptor')}` };
 }
 
-/** Options that every cluster has. */
+/** Whether the word is an option that the `cluster` command accepts for every protocol. */
 const isCommonOption = (word: string): boolean => /^(storage|crash|quirk|late)=/.test(word);
 
 type ClusterOptions = {
@@ -207,8 +207,9 @@ export function clusterPreset(
 }
 
 /**
- * Parses a planned crash, such as "a2:before-send:promise:1". In clusters whose labels are a letter and the node id,
- * the letter is ignored: "x2" means the same node as "a2".
+ * Parses a planned crash. For example, "a2:before-send:promise:1" crashes node a2 just before it sends its first
+ * promise. If the cluster's labels are just a letter and the node id, the letter is ignored: "x2" means the same node
+ * as "a2".
  */
 function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | null {
   const [label = '', point, on = '', nth = '1'] = text.split(':');
@@ -249,9 +250,9 @@ const defaultLogOptions: LogClusterOptions = {
 };
 
 /**
- * Parses the cluster of a replicated log. Members get the lowest ids, then joining nodes, then clients, as in
- * "r0 r1 r2 r3 c4". By default the window is 4, each slot holds one client command, and snapshots are rare. Returns
- * null for an unknown word.
+ * Parses the `cluster` options of a replicated log. Ids go first to the initial members, then to replicas that join
+ * later, then to clients, as in "r0 r1 r2 r3 c4". By default, 4 slots may be in flight, each slot holds one client
+ * command, and snapshots are rare. Returns null for an unknown option.
  */
 function parseLogLayout(words: readonly string[]): ClusterLayout | null {
   const draft = { ...defaultLogOptions };
@@ -295,7 +296,9 @@ const isBroadcastCluster = (words: readonly string[]): boolean => words.includes
 
 /** An address for fields that need one. No datagram is ever sent to it, since commands deliver the messages. */
 const unusedAddress = { address: '0.0.0.0', port: 0 };
-/** An interval so long that no snapshot is ever taken: the acceptors of a broadcast compact nothing. */
+/**
+ * A snapshot interval too long to ever be reached, since the acceptors of an atomic broadcast never compact their log.
+ */
 const snapshotEvery = 1_000_000_000;
 
 const defaultBroadcastOptions = {

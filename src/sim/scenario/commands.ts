@@ -223,7 +223,7 @@ function proposeCommand(
     /^(?:to=(\S+) )?value=(\S+(?: (?!(?:to|filled)=)\S+)*)(?: filled=(\d{1,5}))?(?: to=(\S+))?$/.exec(
       words.join(' '),
     ) ?? [];
-  // A word such as "too=p1" in the value is probably a mistyped "to=", so the command is rejected.
+  // Rejects a value that contains a word such as "too=p1", which is probably a typo for "to=p1".
   const [odd] = value?.split(' ').filter((word) => cluster.nodesByName.has(/^\w+=(.*)$/.exec(word)?.[1] ?? '')) ?? [];
   const to = before ?? behind ?? null;
   const proposer = to === null ? null : (cluster.nodesByName.get(to) ?? null);
@@ -262,7 +262,10 @@ function submitCommand(
   });
 }
 
-/** Fires a timer. With "times=3" at the end it fires three times, and the node must set the timer again each time. */
+/**
+ * Fires a timer. With "times=3", the timer fires three times in a row, which works only if the node sets it again each
+ * time.
+ */
 function timerCommand(
   scenario: ScenarioState,
   cluster: ScenarioCluster,
@@ -370,7 +373,8 @@ function crashCommand(
   if (how !== undefined && how !== 'written')
     return requestRejected(`expected "crash ${name}" or "crash ${name} written"`);
   return runWithNode(cluster, name, (node) => {
-    // Discards the pending sync, by calling `holdDisk` again. Later syncs still wait for a `sync` command.
+    // If the scenario is holding back this node's disk syncs, the crash must discard the pending sync. Calling
+    // `holdDisk` again does that, and keeps later syncs waiting for a `sync` command.
     if (cluster.world.heldDisks.has(node)) holdDisk(cluster.world, node);
     endNode(cluster.world.nodes, node, 'kill', how === 'written');
     return describeNewRecords(scenario, cluster);
@@ -391,15 +395,18 @@ function restartCommand(
     const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
     skipElection(cluster.world, [node]);
     scenario.newRecords = [];
-    // The restarted node asks for the election's result (START). The output omits this, since the scenario skips the
-    // election.
+    // On boot, the node asks for the result of the election that assigns the roles. This scenario skips that election,
+    // so the output shows only the restart itself.
     return commandSucceeded(
       boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
     );
   });
 }
 
-/** Starts a node that is late or down. With "again", starts a second process of a running proposer. */
+/**
+ * Starts a node that has not started yet or is down. "start p1 again" starts a second process for the running proposer
+ * p1.
+ */
 function startCommand(
   scenario: ScenarioState,
   cluster: ScenarioCluster,
@@ -446,7 +453,7 @@ function describeDiskState(cluster: ScenarioCluster, node: NodeId): string {
   const { nodes } = cluster.world;
   const latest = new Map<string, string>();
   for (const record of readDisk(diskOf(nodes, node))) {
-    // In a replicated log, a disk can hold several records of one type. Their first slot tells them apart.
+    // Records of one type are kept apart by their decree or, in a replicated log, by the first slot that they cover.
     const place = isSingleDecreeRecord(record) ? record.decree : 'first' in record ? record.first : '';
     const protocol = paxosProtocolOf(cluster.preset.configuration);
     latest.set(`${record.type} ${place}`, formatPersist(record, cluster.ballotText, protocol));

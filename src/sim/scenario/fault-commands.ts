@@ -1,6 +1,6 @@
 /**
- * Scenario commands for faults. Their syntax is that of the dashboard's `:` commands. Their output is worded as in
- * released versions, so that older scenarios still work.
+ * Scenario commands that inject faults. They have the same syntax as the dashboard's `:` commands. Their output keeps
+ * the wording of earlier releases, because existing scenario files contain it as expected output.
  */
 import { requestRejected } from '../../schema/session.js';
 import type { ReleaseAction } from '../../faults/held-messages.js';
@@ -60,8 +60,8 @@ export const faultCommands: { readonly [name: string]: ScenarioCommand } = {
 };
 
 /**
- * Changes the fault settings, and records them in the trace. The checker needs this record to explain why nothing is
- * decided.
+ * Changes the fault settings, and writes them to the trace. If the cluster gets stuck, the checker uses that record to
+ * explain why.
  */
 function changeFaultSettings(world: ScenarioCluster['world'], change: Partial<FaultSettings>): void {
   world.settings = { ...world.settings, ...change };
@@ -84,7 +84,10 @@ const parseScenarioFault = (cluster: ScenarioCluster, text: string): ParseResult
     ),
   );
 
-/** Begins or ends a fault within a node: "crash a2 before-persist accept", "spare a2", "lie a2", "honest a2". */
+/**
+ * Turns a fault inside a node on or off. "crash a2 before-persist accept" plans a crash, and "spare a2" cancels it.
+ * "lie a2" makes the node's disk lie about syncs, and "honest a2" ends that.
+ */
 export function nodeFaultCommand(
   scenario: ScenarioState,
   cluster: ScenarioCluster,
@@ -135,8 +138,8 @@ function cutCommand(cluster: ScenarioCluster, words: readonly string[], isCut: b
 }
 
 /**
- * Holds the named messages at their receivers, as in `hold prepare p0 -> a2`. Each `hold` command replaces the previous
- * one. The command `hold nothing` stops holding messages.
+ * Makes matching messages wait at their receivers instead of being handled, as in `hold prepare p0 -> a2`. Each `hold`
+ * command replaces the previous one, and `hold nothing` turns holding off.
  */
 function holdCommand(cluster: ScenarioCluster, words: readonly string[]): CommandResult {
   const { world } = cluster;

@@ -1,4 +1,7 @@
-/** Commands that run a whole election, for scenarios whose subject is not the election. */
+/**
+ * Shortcut commands that run a whole leader election, so that a scenario about something else need not deliver each
+ * election message.
+ */
 import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { selectByPaxosProtocol } from '../../paxos/configuration.js';
@@ -19,15 +22,15 @@ import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import type { Timer } from '../../paxos/effect.js';
 
 /**
- * Commands that run an election, completely or up to a certain point.
+ * Commands that run a leader election, completely or up to a certain point.
  * - `found p1 with a1,a2` only bootstraps an atomic broadcast: p1 makes a1 and a2 the voting acceptors.
- * - `campaign r2 with r1`: r1 times out on its leader, so that it will support r2. Then r2 wins a pre-vote and sends
- *   its prepares, which stay in flight.
+ * - `campaign r2 with r1` first fires r1's election timeout, so that r1 will grant a pre-vote. Then r2 wins the
+ *   pre-vote and sends its prepares, which stay in flight.
  * - `lead r2 with r1` goes further: r2 receives the promises and becomes leader, and r1 receives r2's first heartbeat.
  *   The proposals of r2 stay in flight.
  *
- * The voters are the nodes after "with". Without "with", all running nodes vote. All other messages of the election are
- * lost. In a broadcast, the proposer campaigns as soon as an active configuration contains it.
+ * The nodes after "with" are the voters; the default is all running nodes. Election messages to and from other nodes
+ * are dropped. In a broadcast, the proposer campaigns as soon as it has an active configuration.
  */
 export const leaderCommands: { readonly [name: string]: ScenarioCommand } = {
   found: (scenario, cluster, words) =>
@@ -74,8 +77,8 @@ const electionStepsOf = ({ preset: { configuration } }: ScenarioCluster): Electi
   });
 
 /**
- * A scenario command fires a node's election timer at most this many times. Once may not be enough: if the node has
- * heard from the leader since the timer was set, it just restarts the timer.
+ * Limit on how often a command fires a node's election timer to make the node time out. Once may not be enough: a node
+ * that has heard from the leader since setting the timer just restarts the timer.
  */
 const electionTimeoutsMax = 3;
 
@@ -112,7 +115,8 @@ function campaign(election: ScenarioElection): string | null {
     const before = new Set(inFlight);
     if (!expireElectionTimer(cluster, voter, () => hasNoLeader(cluster, voter)))
       return `${cluster.label(voter)} hears a leader`;
-    // Drops the pre-vote requests that the voter has just sent. Otherwise it could become a candidate, too.
+    // The timeout made the voter send pre-vote requests of its own. Drop them, so that the voter cannot become a rival
+    // candidate.
     dropMessages(cluster, (datagram) => !before.has(datagram));
   }
   // Whether the message is a pre-vote of the candidate.
@@ -178,7 +182,10 @@ function dropMessages({ world }: ScenarioCluster, isGone: (datagram: Datagram) =
 
 // The same commands for an atomic broadcast. In a broadcast, proposers lead and acceptors vote.
 
-/** Maximum number of status messages that an acceptor sends before it reports that it has no leader. */
+/**
+ * To make an acceptor give up on its leader, `campaignInBroadcast` fires the acceptor's status timer at most this many
+ * times.
+ */
 const acceptorStatusesMax = 6;
 /** `bootstrapBroadcast` gives up after it has fired the candidate's probe timer this many times. */
 const acceptorProbesMax = 16;
@@ -186,9 +193,9 @@ const acceptorProbesMax = 16;
 const discoveryMessageTypes: readonly MessageType[] = ['acceptor-probe', 'acceptor-status', 'catch-up', 'decisions'];
 
 /**
- * Makes the candidate create and activate a configuration whose members are the voters. If a configuration exists
- * already, the candidate learns it instead. Probes and replies that are still in flight at the end are dropped. Returns
- * the reason for a failure, or null.
+ * Bootstraps an atomic broadcast: the candidate creates and activates a configuration with the voters as members. If a
+ * configuration already exists, the candidate only learns that configuration. Leftover probes and replies are dropped.
+ * Returns the reason for a failure, or null.
  */
 function bootstrapBroadcast(election: ScenarioElection): string | null {
   const { cluster, candidate, voters } = election;
@@ -206,8 +213,9 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
 }
 
 /**
- * Makes the candidate campaign. First the voters report that they have no leader. Then the candidate sends probes until
- * a configuration with the voters is active. Finally it sends its prepares. Returns the reason for a failure, or null.
+ * Drives the candidate to the start of phase 1. First the voters' timers fire until the voters give up on their leader.
+ * Then the candidate probes the voters until it has an active configuration and sends its prepares. Returns the reason
+ * for a failure, or null.
  */
 function campaignInBroadcast(election: ScenarioElection): string | null {
   const { cluster, candidate, voters } = election;
@@ -280,7 +288,10 @@ type ScenarioElection = {
   readonly traceStartIndex: number;
 };
 
-/** Whether a step of this node, by default the candidate, has had an effect of this type since the election began. */
+/**
+ * Whether the node (by default the candidate) has emitted an effect of this type since the election began. 'scout'
+ * means that it started phase 1, and 'adopted' that it became leader.
+ */
 const hasEffect = (
   { cluster, candidate, traceStartIndex }: ScenarioElection,
   type: 'scout' | 'adopted' | 'configured',
@@ -290,7 +301,7 @@ const hasEffect = (
     .slice(traceStartIndex)
     .some((record) => isStepOf(cluster, record, node) && record.effects.some((effect) => effect.type === type));
 
-/** Whether the node has no leader, according to its latest step that reported a leader change. */
+/** Whether the node currently follows no leader, judging by its last leader change in the trace. */
 function hasNoLeader(cluster: ScenarioCluster, node: NodeId): boolean {
   const last = cluster.trace.findLast(
     (record): record is StepRecord =>

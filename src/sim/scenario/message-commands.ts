@@ -34,8 +34,8 @@ import {
 const deliveriesMax = 10_000;
 
 /**
- * Applies an action to one message, or to all selected messages in the order of sending. The selection is made first,
- * so it excludes messages that the action causes.
+ * Applies an action to one message, or to all selected messages in the order they were sent. Messages that nodes send
+ * as a result of the action are not included.
  */
 export function forEachSelectedMessage(
   scenario: ScenarioState,
@@ -99,8 +99,8 @@ type MessageParser = {
   /** Describes the valid messages. An error shows this text after the word "expected". */
   readonly expected: string;
   /**
-   * Parses a sender and its disk: "a1#9" means a1 with its ninth disk. A scenario can forge a message from an earlier
-   * run by naming a disk other than the sender's current disk.
+   * Parses a sender with a disk number: "a1#9" means a1 with its ninth disk. By naming a disk that the sender does not
+   * have, a scenario can forge a stray message from an earlier cluster.
    */
   parseSender(
     sender: string,

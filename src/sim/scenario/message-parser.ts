@@ -87,7 +87,8 @@ function parseBallot(text: string): Ballot {
   return { round: Number(round), node: nodeId(Number(node)) };
 }
 
-// Messages of a replicated log. Those that contain a client's command cannot be parsed, and so cannot be forged.
+// Parsing the messages of a replicated log. There is no syntax for messages that carry a client command, so scenarios
+// cannot forge those.
 
 export const logMessageSyntaxes = [
   'prepare BALLOT from slot N',
@@ -100,7 +101,7 @@ export const logMessageSyntaxes = [
   'join',
 ] as const;
 
-/** A nonce that no leader uses. So no leader counts the replies to a forged heartbeat. */
+/** The nonce of forged heartbeats. Real leaders never use this value, so they do not count the replies. */
 const unusedNonce = 0;
 
 /** Parses a message of a replicated log. Returns null if the text matches none of `logMessageSyntaxes`. */
@@ -166,7 +167,7 @@ function parseMembers(text: string, nodes: NodesByName): MemberConfiguration | n
   return { number: Number(number), from: decreeNumber(0), members, quorums: majorityQuorums(members.length) };
 }
 
-/** Creates a status message of an acceptor that knows no decision. */
+/** Creates the status message of an acceptor that has not learned any decision yet. */
 function acceptorStatusOf(configuration: MemberConfiguration | null): Message | null {
   if (configuration === null) return null;
   const slots = { decidedBelow: decreeNumber(0), endSlot: decreeNumber(0) };
@@ -182,8 +183,8 @@ function acceptorStatusOf(configuration: MemberConfiguration | null): Message | 
 }
 
 /**
- * Parses a node with its disk: "a2#3" means the third disk of node a2. A scenario may name a disk that the node never
- * had, to simulate a message from another run.
+ * Parses a node with a disk number: "a2#3" means a2 with its third disk. A scenario may name a disk that the node never
+ * had, to forge a stray message from another cluster.
  */
 export function parseNodeWithDisk(
   text: string,

@@ -1,8 +1,10 @@
 /**
- * Compares the answers (the output of commands) recorded in a scenario file with the current ones. The file may come
- * from a released version, which used other words. So some sentences count as equal if they name the same property,
- * nodes, ballots and numbers. This applies to verdicts, to answers of the `obstacle` command, and to a node's reasons
- * for refusing a message.
+ * Keeps scenario files from earlier releases passing. A scenario file contains the expected output of each command, but
+ * the wording of that output has changed since.
+ *
+ * Three kinds of sentences count as equal if they name the same property, nodes, ballots and numbers: the checker's
+ * verdicts, explanations of why nothing is decided (the `obstacle` command), and a node's reasons for refusing a
+ * message.
  */
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -18,9 +20,11 @@ import {
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
 /**
- * Pairs of released and current wording. The replacements also run on lines that are already current, so a pair's
- * pattern must not match its own replacement. A verdict, obstacle or refusal needs a pair only if it mentions no node
- * or number (see `factsOf`).
+ * Maps the wording of earlier releases to the current wording. The replacements also run on current output, so a
+ * pattern must not match its own replacement.
+ *
+ * Most verdicts, refusals and explanations of a stuck cluster need no entry, since they are compared only by the nodes
+ * and numbers in them (see `factsOf`). Those without any node or number do need one.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -56,7 +60,8 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['is asked to end its load', 'stops sending its stream of requests'],
 
   // Members:
-  [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot form)/g, ''], // Released lists of nodes had no commas.
+  // Earlier releases listed the nodes without commas.
+  [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot form)/g, ''],
   [
     ' are up, and the first members have not met',
     ' are running, but the cluster cannot form until all its members have started',
@@ -74,7 +79,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     'waits for $2 to catch up with the log; the change removes $1, which must run until then',
   ],
 
-  // Verdicts and obstacles:
+  // Verdicts, and explanations of why nothing is decided:
   [/ \([RAC]\d(?:, [RAC]\d)?\)$/, ''],
   ['nobody leads yet: ', 'there is no leader yet: '],
   ['nobody leads yet, and START was not heard: the ring election goes on', 'the ring election has no winner yet'],
@@ -90,8 +95,8 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
 ];
 
 /**
- * Matches sentences that put an operation or a key in quotes. Released versions printed no quotes there. The quotes are
- * removed, so that `factsOf` finds the same facts in the old and the new sentence.
+ * Matches sentences that now quote an operation or a key, where earlier releases printed no quotes. These quotes are
+ * stripped before comparing, so that old and new output still match.
  */
 const newQuotePatterns: readonly RegExp[] = [
   /(still waits for the answer to )"(.*)"(, although there were no faults)/,
@@ -125,8 +130,8 @@ const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
 };
 
 /**
- * Rewrites the values in a verdict in the style of earlier versions, which wrote `2.r0 = put a 1 in slot 3` for today's
- * `"put a 1" for slot 3 in ballot 2.r0`. `factsOf` then finds the same facts in the old and the new wording.
+ * Rewrites today's `"put a 1" for slot 3 in ballot 2.r0` to `2.r0 = put a 1 in slot 3`, as earlier releases wrote it.
+ * Verdicts in old scenario files then still match the current output.
  */
 const withPlainSlotValues = (sentence: string): string =>
   sentence
@@ -137,8 +142,8 @@ const withPlainSlotValues = (sentence: string): string =>
 const judgedSentencePattern = /^(\S+ is violated: |not everything is known: |(?:\S+| ) refuses [^:]+: )(.*)$/u;
 
 /**
- * Returns the facts of a sentence: its nodes, numbers, ballots, proposed values and quoted words, in alphabetical
- * order. Returns null if there are none.
+ * Reduces a sentence to the parts that survive rewording: node names, numbers, ballots, proposed values and quoted
+ * text, sorted alphabetically. Returns null if the sentence has no such parts.
  */
 function factsOf(sentence: string, nodesByName: ReadonlyMap<string, NodeId>): string | null {
   const words = sentence.match(/"[^"]*"|= [^\s,:;]+|[\p{L}\p{M}\d_.'-]*[\p{L}\p{M}\d_'-]/gu) ?? [];

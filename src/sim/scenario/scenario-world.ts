@@ -1,4 +1,7 @@
-/** The state of a scenario: a simulated cluster that moves only on command. Also defines the results of commands. */
+/**
+ * The state of a running scenario: a simulated cluster in which nothing happens until a command says so. Also defines
+ * the result type of commands.
+ */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import {
@@ -23,7 +26,7 @@ import { describeRecord, describeSend, type NodeLabel, describeMilestones } from
 
 export type CommandResult =
   | { readonly ok: true; readonly lines: readonly string[] }
-  /** One sentence: what was expected, or what is missing. */
+  /** The command failed. `reason` is one sentence that says what was expected or what is missing. */
   | { readonly ok: false; readonly reason: string };
 
 export type ScenarioState = {
@@ -47,7 +50,10 @@ export type ScenarioCluster = {
   readonly decodeValues: (line: string) => string;
   /** Processes by name: p1, and p1' for the second process of a node. */
   readonly nodesByName: Map<string, NodeId>;
-  /** Whether the scenario skips the election. Then every node receives the START message as soon as it runs. */
+  /**
+   * Whether the scenario skips the initial election, whose winner tells the nodes their roles. If so, each node is
+   * handed the list of roles (the START message) as soon as it boots.
+   */
   readonly skipsElection: boolean;
   /** Every record since the cluster started. The checker needs all of them. */
   readonly trace: TraceRecord[];
@@ -67,8 +73,8 @@ export function createScenarioState(
 }
 
 /**
- * Creates a cluster. With `hasElection`, the first election is in progress. Otherwise it is over, and every node has
- * received the START message.
+ * Creates and starts a cluster. A single-decree cluster begins with an election, whose winner tells the nodes their
+ * roles. With `hasElection`, the scenario plays that election. Otherwise the nodes know their roles at once.
  */
 export function createScenarioCluster(
   scenario: ScenarioState,
@@ -108,7 +114,7 @@ export function createScenarioCluster(
   return startCluster(scenario, cluster, ids, hasElection);
 }
 
-/** The start of a cluster, which differs by protocol. */
+/** The protocol-specific parts of setting up a scenario's cluster. */
 type ClusterSetup = {
   readonly decodeValues: (line: string) => string;
   startCluster(
@@ -141,8 +147,8 @@ function startSingleDecreeCluster(
 }
 
 /**
- * Starts the cluster of a log. Afterwards the members know each other, unless one of them starts later. Joining nodes
- * have just asked for admission.
+ * Starts and bootstraps the cluster of a replicated log. The bootstrap is skipped if an initial member starts late.
+ * Replicas that are to join later have only sent their join requests.
  */
 function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids: readonly NodeId[]): CommandResult {
   const late = nodesStartedLater(cluster.preset);
@@ -156,7 +162,10 @@ function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids:
   return reportClusterStarted(scenario, cluster, ids, 'know the first members');
 }
 
-/** Returns the command output "... are up and ...". The output omits the individual steps of the startup. */
+/**
+ * Returns a one-line summary of the startup, such as "p0 a1 a2 are up and know their roles", in place of the individual
+ * steps.
+ */
 function reportClusterStarted(
   scenario: ScenarioState,
   { label }: ScenarioCluster,
@@ -168,7 +177,7 @@ function reportClusterStarted(
   return commandSucceeded([`${ids.map(label).join(' ')} are up and ${knowing}`, ...more]);
 }
 
-/** Describes a quorum size other than a majority. */
+/** Returns the output that reports a custom quorum size. Empty if the cluster uses the default, a majority. */
 function quorumLines(configuration: ClusterLayout): readonly string[] {
   const { acceptors, quorum } = configuration;
   if (quorum === undefined) return [];
@@ -201,7 +210,10 @@ export function takeRecordLines(scenario: ScenarioState, cluster: ScenarioCluste
   return lines.map(cluster.decodeValues);
 }
 
-/** Returns the function that labels a record's nodes. If p1 was started twice, its second process is labelled p1'. */
+/**
+ * Returns the function that names nodes when `record` is printed. If two processes run as p1, the second one is named
+ * p1'.
+ */
 function processLabelFor({ label, world }: ScenarioCluster, record: TraceRecord): NodeLabel {
   const { nodes } = world;
   if (nodes.secondProcesses.length === 0) return label;

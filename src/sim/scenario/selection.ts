@@ -55,7 +55,8 @@ export function selectDatagram(
 const selectionPattern = /^([^\s,]+?) ?(?:->|\u2192) ?([^\s,]+(?:, ?[^\s,]+)*)(?: (.*))?$/u;
 
 /**
- * Finds all messages with this type, sender or receiver: "accepted from=a2 to=l5". Without words, returns all messages.
+ * Finds all messages in flight that match filters on type, sender and receiver, such as "accepted from=a2 to=l5". With
+ * no filters, returns all messages.
  */
 export function selectAllMatching(
   inFlight: readonly Datagram[],
@@ -78,7 +79,7 @@ export function selectAllMatching(
   return { ok: true, datagrams };
 }
 
-/** Parses "[n]" at the end of the words. n counts from 1, and is 1 if it is missing. */
+/** Parses a trailing "[n]", with which a command selects the n-th match. n counts from 1, and defaults to 1. */
 export function parseNth(words: readonly string[]): { readonly nth: number; readonly rest: readonly string[] } {
   const [, nth] = /^\[(\d+)\]$/.exec(words.at(-1) ?? '') ?? [];
   return nth === undefined ? { nth: 1, rest: words } : { nth: Number(nth), rest: words.slice(0, -1) };

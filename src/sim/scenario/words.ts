@@ -45,7 +45,10 @@ type ProtocolFormatter = {
   effect(effect: Effect, ballotText: BallotFormatter): string | null;
   /** Types of the effects that are still printed when a command has the prefix `quietly`. */
   readonly milestoneTypes: ReadonlySet<Effect['type']>;
-  /** Text for a node that starts without the disk with which it became a member. */
+  /**
+   * Appended to the output line "starts with ..." if the node has lost the disk with which it joined, and so may not
+   * vote.
+   */
   readonly notMemberText: string;
   /** Describes the request to propose a value. */
   request(value: string): string;
@@ -154,8 +157,8 @@ function describeStep(record: StepRecord, label: NodeLabel, ballotText: BallotFo
 }
 
 /**
- * Describes the milestones of a record, with one line for each: who leads, and what is proposed, decided, applied and
- * answered.
+ * Describes only the main events of a record, one line each: new leaders, proposals, decisions, applied values and
+ * replies to clients.
  */
 export function describeMilestones(
   record: TraceRecord,
@@ -165,7 +168,7 @@ export function describeMilestones(
 ): string[] {
   if (record.kind !== 'step') return describeRecord(record, label, ballotText, protocol);
   const { node, effects } = record;
-  // A new leader also reports that it follows itself. This report is left out.
+  // A new leader emits both `adopted` and a `leader-changed` that names itself. Print only the first.
   const leads = effects.some(({ type }) => type === 'adopted');
   const known = formattersByProtocol[protocol].milestoneTypes;
   const told = effects.filter(({ type }) => known.has(type) && !(leads && type === 'leader-changed'));
@@ -264,8 +267,9 @@ export function describeEffect(
 }
 
 /**
- * Describes a proposal or decision in a slot, such as "proposes 2.2 = put b 2 in slot 1, adopted from 1.0". A value
- * that was not adopted is described as "its own value", unless it is a no-op.
+ * Describes a proposal or decision in a slot, such as "proposes 2.2 = put b 2 in slot 1, adopted from 1.0". "Adopted
+ * from" names the earlier ballot whose value the leader found in phase 1. Any other proposed value, except a no-op, is
+ * called "its own value".
  */
 function describeSlotEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   if (effect.type !== 'propose' && effect.type !== 'decide') return null;
@@ -279,7 +283,7 @@ function describeSlotEffect(effect: Effect, ballotText: BallotFormatter): string
   return `proposes ${value}${effect.adoptedFrom === null ? own : `, adopted from ${ballotText(effect.adoptedFrom)}`}`;
 }
 
-/** The first decree is not named, so that scenarios with one decree stay short. */
+/** Returns " in decree N", or nothing for the first decree, so that the output of one-decree scenarios stays short. */
 const decreeSuffix = (decree: Decree | null): string => (decree === null || decree === 0 ? '' : ` in decree ${decree}`);
 
 const logFormatter: ProtocolFormatter = {
@@ -300,7 +304,7 @@ const formattersByProtocol: { readonly [Name in Protocol]: ProtocolFormatter } =
     effect: (effect, ballotText) =>
       describeBroadcastEffect(effect, ballotText) ?? describeSlotEffect(effect, ballotText),
     milestoneTypes: broadcastMilestoneTypes,
-    notMemberText: '', // Not needed: the answer shows the configuration, which names the members.
+    notMemberText: '', // No note is needed: the printed configuration already lists the members.
     request: (value) => `submit ${shortOperation(value)}`,
   },
   guests: {

@@ -1,9 +1,9 @@
 /**
- * A random schedule of an atomic broadcast. Each round has two phases. In the first phase, random faults happen while
- * clients submit values. In the second phase, the cluster heals, and every learner must get every value as often as it
- * was submitted.
+ * A randomized fault test ("schedule") for an atomic broadcast. Each round has two phases. First, random faults happen
+ * while clients submit values. Then the cluster heals, and every learner must receive each value as many times as the
+ * value was submitted.
  *
- * At most one acceptor may lose its disk, and only if a quorum remains without it.
+ * At most one acceptor may lose its disk, and only if the other acceptors still form a quorum.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { logSettingsOf } from '../../paxos/configuration.js';
@@ -42,11 +42,11 @@ import type { MessageType } from '../../paxos/message.js';
 import { withLossRatio } from '../../faults/rules.js';
 
 export type BroadcastScheduleOptions = WorldOptions & {
-  /** Minimum number of events. Further rounds follow until it is reached. */
+  /** The test keeps adding rounds of faults and recovery until it has produced at least this many events. */
   readonly eventsMin?: number;
   /**
-   * How often a schedule ends with only a bare quorum of acceptors. For example, 4 means one schedule in four. The
-   * default is `defaultRunsPerMinimalQuorum`.
+   * With a value of n, one run in n ends by permanently stopping all acceptors but a bare quorum. The default is
+   * `defaultRunsPerMinimalQuorum`.
    */
   readonly runsPerMinimalQuorum?: number;
 };
@@ -129,8 +129,8 @@ function createFinalPhase(
 }
 
 /**
- * Cuts the link between a client and a proposer in one direction. If this proposer is the leader, the client's values
- * must reach it through another proposer.
+ * Permanently cuts the link between a client and a proposer in one direction. If that proposer is the leader, another
+ * proposer may have to relay the client's values.
  */
 function cutLinkPermanently(broadcastFaultContext: BroadcastFaultContext, random: Random): void {
   const { clients, proposers } = broadcastFaultContext.preset.configuration;
@@ -158,7 +158,7 @@ function reportOf(view: ClusterView, mustFinish: boolean) {
 const unfinishedWorkIn = (view: ClusterView): string | null =>
   notLearnedReason(view) ?? learnerOutputChecks(view).find(({ state }) => state !== 'OK')?.text ?? null;
 
-/** Chooses random settings for each schedule. Clients submit only a few values, so that many schedules run quickly. */
+/** Randomizes the preset's settings for one run. Clients submit only a few values, to keep the run short. */
 function drawPreset(random: Random, preset: Preset): Preset {
   const { configuration } = preset;
   const log = logSettingsOf(configuration);
@@ -190,7 +190,7 @@ function drawPreset(random: Random, preset: Preset): Preset {
   };
 }
 
-/** Returns the acceptor that may lose its disk, or null if every acceptor is needed. */
+/** Picks the one acceptor whose disk may be wiped in this run. Returns null if a quorum needs every acceptor. */
 function drawWipeableAcceptor(random: Random, { configuration }: Preset): NodeId | null {
   const { acceptors } = configuration;
   return acceptors.length > logSettingsOf(configuration).quorums.phase2 ? pick(random, acceptors) : null;
@@ -256,15 +256,18 @@ function injectBroadcastFault(broadcastFaultContext: BroadcastFaultContext): voi
   }
 }
 
-/** Submits a value: a new one, an earlier one again, or the empty line. */
+/**
+ * Makes a random client submit a value. There are only four values, including the empty string, so that duplicates are
+ * common.
+ */
 function submitRandomValue({ world, random, preset }: BroadcastFaultContext): void {
   const client = pick(random, preset.configuration.clients);
   if (isUp(world.nodes, client)) world.propose(client, pick(random, ['one', 'two', 'three', '']), null);
 }
 
 /**
- * Returns the processes that may be killed. With storage in memory, a killed acceptor loses its promises, so only
- * `wipeableAcceptor` may be killed then.
+ * Returns the nodes that a random fault may kill. With in-memory storage, killing an acceptor erases its promises, so
+ * `wipeableAcceptor` is then the only acceptor in the list.
  */
 function killableNodes({ nodes, wipeableAcceptor, preset }: BroadcastFaultContext): readonly NodeId[] {
   const { acceptors } = preset.configuration;

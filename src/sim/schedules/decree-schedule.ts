@@ -1,6 +1,6 @@
 /**
- * A random schedule of single decrees. Each round has two phases: random faults, then a phase in which at least a
- * majority is healthy and must decide the open decree.
+ * A randomized fault test ("schedule") for single-decree Paxos. Each round has two phases. First, random faults happen.
+ * Then at least a majority is healed, and must decide the current decree.
  */
 import { type Decree, formatBallot, type NodeId } from '../../paxos/ballot.js';
 import { allNodes } from '../../paxos/configuration.js';
@@ -35,9 +35,11 @@ import { getOrAdd } from '../../paxos/update.js';
 
 export type SingleDecreeScheduleOptions = WorldOptions & {
   readonly profile?: SingleDecreeFaultProfile;
-  /** Minimum number of events. Further rounds and decrees follow until it is reached. */
+  /**
+   * The test keeps adding rounds of faults, each with a new decree, until it has produced at least this many events.
+   */
   readonly eventsMin?: number;
-  /** With a value of n, 1 in n schedules ends with just enough nodes running to decide. */
+  /** With a value of n, one run in n ends by permanently stopping nodes until just enough remain to decide. */
   readonly runsPerMinimalQuorum?: number;
 };
 
@@ -68,9 +70,9 @@ export function runSingleDecreeSchedule(options: SingleDecreeScheduleOptions): S
 }
 
 /**
- * Creates the final phase of a schedule: some nodes stop for good, and some links stay cut in one or both directions.
- * The other nodes wait for a decision. The decision must come if a value is already chosen, or if one of the remaining
- * clients has a value.
+ * Creates the last phase of a run, which tests liveness: some nodes stop for good, and some links stay cut. The
+ * surviving learners and clients must still learn a decision, provided that a value is already chosen or a surviving
+ * client has a value to propose.
  */
 function createFinalPhase(seed: number, decisions: DecisionTracker): FinalPhase<SingleDecreeFaultContext> {
   const random = seededRandom(hashNumbers(seed, 0x1ef7));
@@ -85,7 +87,8 @@ function createFinalPhase(seed: number, decisions: DecisionTracker): FinalPhase<
       stopNodesExcept(decreeFaultContext, random, {
         survivors,
         leavesNodesDown,
-        // A node without a disk would forget its votes or its last ballot, so it does not restart.
+        // With in-memory storage, a restart would erase an acceptor's votes or a proposer's last ballot, so the test
+        // does not restart those nodes.
         mayRestart: (node) => preset.storage === 'disk' || ![...acceptors, ...proposers].includes(node),
         eventCounters: [],
       });
@@ -135,9 +138,9 @@ function drawFewestNodes(
 }
 
 /**
- * Arranges for a value to be chosen without any node learning it:
+ * Stages a situation in which a value is chosen but no node knows it:
  * - Sometimes the cluster first idles for a long time, while learners ask for the decision.
- * - The acceptors vote, but their `accepted` messages are lost.
+ * - The acceptors vote, but their `accepted` messages are dropped.
  * - The nodes outside `survivors` are killed, and the survivors may restart.
  */
 function chooseUnlearnedValue(
@@ -222,7 +225,10 @@ function isDecisionExpected(
   return decisions.isChosen(decree, majorityQuorums(configuration.acceptors.length).phase2) || clients.some(hasValue);
 }
 
-/** Chooses random settings for each schedule, since most bugs show only if some kinds of faults are absent. */
+/**
+ * Gives each run its own random settings and fault rates (swarm testing). Some runs lack certain faults entirely,
+ * because one kind of fault can hide a bug that another kind would expose.
+ */
 function drawPreset(random: Random, preset: Preset, profile: SingleDecreeFaultProfile): Preset {
   const rules = drawFaultRules(random, profile);
   const storage = pick(random, profile.storageChoices);
@@ -291,8 +297,8 @@ export function createDecisionTracker(): DecisionTracker {
         submitted.set(node, new Set());
       }
       for (const effect of effects) {
-        // A learner knows a decision once it emits `decide`. A node that is not a learner, for example one that is both
-        // proposer and client, knows it once it has counted a quorum of votes (`chosen`).
+        // A learner knows the decision once it emits `decide`. Other nodes, such as a proposer that is also a client,
+        // know the decision once they have counted a quorum of votes (`chosen`).
         const isLearned = effect.type === 'decide' || (effect.type === 'chosen' && !learners.includes(node));
         if (isLearned) known.get(node)?.add(effect.decree);
         if (effect.type === 'submit') submitted.get(node)?.add(effect.decree);

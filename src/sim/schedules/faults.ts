@@ -1,6 +1,6 @@
 /**
- * Random faults for the phase of a schedule in which only safety matters: kills, restarts, wiped disks, pauses, lossy
- * nodes, cut links and partitions. Each fault ends by itself. Extra proposals and new decrees are mixed in with the
+ * Injects random faults: kills, restarts, wiped disks, pauses, message loss, cut links and partitions. While these
+ * faults last, only safety is checked. Each fault ends by itself. Extra proposals and new decrees are mixed in with the
  * faults. The seed determines every choice.
  */
 import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
@@ -15,7 +15,10 @@ import type { World } from '../world/world.js';
 
 export type SingleDecreeFaultContext = FaultContext & {
   readonly profile: SingleDecreeFaultProfile;
-  /** Whether so many acceptors may be lost that no decision is possible. If so, only safety is checked. */
+  /**
+   * Whether the faults in this run may permanently take away the quorum of acceptors. Once the quorum is lost, only
+   * safety is checked.
+   */
   readonly mayLoseQuorum: boolean;
 };
 
@@ -26,7 +29,7 @@ export type FaultContext = {
   readonly preset: Preset;
   readonly profile: NetworkFaultProfile;
   readonly nodes: readonly NodeId[];
-  /** The current rules. A fault adds its own rules and removes them later. */
+  /** The network fault rules in effect. Each temporary fault adds rules here, and removes them when it ends. */
   rules: readonly FaultRule[];
   partitionGroups: FaultSettings['groups'];
 };
@@ -35,7 +38,8 @@ export function injectFault(decreeFaultContext: SingleDecreeFaultContext): void 
   const { world, random, nodes, preset } = decreeFaultContext;
   const { acceptors, proposers } = preset.configuration;
   const { faults, victims } = decreeFaultContext.profile;
-  // Half of the faults hit proposers and acceptors, since a cluster may have many more learners and clients.
+  // Half of the time, the victim is picked only among proposers and acceptors. Otherwise a cluster with many learners
+  // and clients would rarely see a fault where it matters.
   const anyone = random.between(0, 1) === 0 ? nodes : [...proposers, ...acceptors];
   const node = pick(random, victims === null ? anyone : preset.configuration[victims]);
   switch (pick(random, faults)) {
@@ -84,8 +88,8 @@ const shortBurst: BurstLoss = { enterRatio: 0.05, leaveRatio: 0.3, lossRatio: 1 
 const longBurst: BurstLoss = { enterRatio: 0.02, leaveRatio: 0.1, lossRatio: 0.8 };
 
 /**
- * Returns a random rule for the whole network, and the fixed rules of the profile. The random rule also reorders
- * messages, since each message gets its own delay.
+ * Returns the network faults for a run: one rule with random rates for all links, plus the profile's fixed rules. The
+ * random rule delays each message independently, which also reorders messages.
  */
 export function drawFaultRules(random: Random, profile: NetworkFaultProfile): readonly FaultRule[] {
   const rule: FaultRule = {
@@ -148,7 +152,7 @@ export function cutLinksTemporarily(faultContext: FaultContext, cuts: readonly F
   setRules(faultContext, [...faultContext.rules, ...cuts]);
   world.schedule(world.nowMs() + random.between(20, profile.linkCutMaxMs), () => {
     const others = faultContext.rules.filter((rule) => !cuts.includes(rule));
-    // If the cluster was healed in the meantime, these cuts no longer exist, and nothing changes.
+    // Removes the cuts, unless healing the cluster has already removed them.
     if (others.length < faultContext.rules.length) setRules(faultContext, others);
   });
 }

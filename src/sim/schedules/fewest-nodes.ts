@@ -1,9 +1,9 @@
 /**
- * The final phase of a schedule: no new faults happen, but some nodes stop for good. The survivors continue over
- * perfect links, some of them after a restart. They must still answer every client.
+ * The last phase of a randomized test. The random faults end, and some nodes are stopped for good. The survivors, some
+ * of them freshly restarted, must still answer every client over fault-free links.
  *
- * A node is stopped at a random moment, or right after an event such as an election. The second case tests whether the
- * survivors depend on what the stopped node did last.
+ * A node is stopped either at a random moment or right after an event such as an election. Stopping right after an
+ * event tests whether the survivors can cope with work that the node left half done.
  */
 import { isolationRules } from '../../faults/rules.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -11,7 +11,10 @@ import type { Random } from '../../faults/random.js';
 import { isDown, isUp } from '../world/nodes.js';
 import { pick, type FaultContext, setFaults } from './faults.js';
 
-/** Maximum virtual time until every request is answered. It is many times longer than any timeout. */
+/**
+ * The surviving nodes must answer every request within this much virtual time. The limit is many times longer than any
+ * timeout of the protocol.
+ */
 export const survivorRecoveryMaxMs = 120_000;
 
 /** Upper limits for two random delays: until a node restarts, and until the next node is stopped for good. */
@@ -21,13 +24,16 @@ const stopDelayMaxMs = 2500;
 type StopOptions = {
   readonly survivors: ReadonlySet<NodeId>;
   /**
-   * Applies to nodes that must stop for good and are already down. If true, they simply stay down. If false, they are
-   * started once more and then stopped.
+   * What to do with a non-survivor that is already down. True: leave it down. False: restart it, and stop it for good
+   * later, like the other non-survivors.
    */
   readonly leavesNodesDown?: boolean;
-  /** Whether this node, which is up, may be restarted. */
+  /** Whether the test may restart this running node. */
   mayRestart(node: NodeId): boolean;
-  /** Counters of events, such as elections. A node may be stopped right after one of the counters goes up. */
+  /**
+   * Each function counts one kind of event, such as elections. The test watches these counts so that it can stop a node
+   * right after such an event.
+   */
   readonly eventCounters: readonly (() => number)[];
 };
 
@@ -59,13 +65,16 @@ export function stopNodesExcept(faultContext: FaultContext, random: Random, stop
   const end = world.nowMs() + Math.max(restartDelayMaxMs, faultContext.profile.restartDelayMaxMs);
   world.runUntil(() => false, { atMs: end, events: world.eventCount() + eventsMax });
   for (const node of survivors) if (isDown(world.nodes, node)) world.act({ type: 'restart', node, wipe: false });
-  // An earlier random fault may have scheduled a restart, so some nodes in `gone` may be running again.
+  // Kills the stopped nodes again, in case a restart scheduled by an earlier random fault has revived them.
   for (const node of gone) if (!isDown(world.nodes, node)) world.act({ type: 'kill', node });
 }
 
 const eventsMax = 100_000;
 
-/** Waits for a random time, or for the next event of a random kind, or does not wait. */
+/**
+ * Lets time pass before the next node is stopped. Picks one of three at random: no wait, a random delay, or a wait for
+ * an event such as an election.
+ */
 function waitBeforeStop({ world }: FaultContext, random: Random, eventCounters: readonly (() => number)[]): void {
   const how = random.between(0, 1 + 2 * eventCounters.length);
   if (how === 0) return;

@@ -1,7 +1,7 @@
 /**
- * Tracks which acceptors have persisted the active configuration, so that a schedule can stop or wipe acceptors without
- * losing the quorum. An acceptor that has lost its disk counts towards the quorum again only once a new active
- * configuration contains it.
+ * Tracks which acceptors of an atomic broadcast have persisted the active configuration, so that a randomized test can
+ * stop or wipe acceptors without losing the quorum. A wiped acceptor stops counting towards the quorum until a new
+ * active configuration includes that acceptor.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { isSameConfiguration, noDisk } from '../../paxos/broadcast/configurations.js';
@@ -57,9 +57,9 @@ export class PersistedConfigurations {
 
   /**
    * Whether the cluster can continue without the nodes in `gone`. Two conditions must hold:
-   * - The latest active configuration still has a quorum.
-   * - The acceptors that do not know this configuration cannot form a quorum. Otherwise they could bootstrap the
-   *   cluster again.
+   * - The remaining members of the latest active configuration form a quorum.
+   * - Fewer than a quorum of acceptors are unaware of that configuration. A quorum of unaware acceptors could bootstrap
+   *   a second cluster.
    */
   canLoseNodes(gone: readonly NodeId[]): boolean {
     const configuration = this.#latestActive();
@@ -68,8 +68,8 @@ export class PersistedConfigurations {
   }
 
   /**
-   * Whether this node may lose its disk, and with it its knowledge of the latest active configuration. The acceptors
-   * that do not know this configuration must never form a quorum.
+   * Whether the test may wipe this node's disk. A wiped acceptor forgets the latest active configuration. Such unaware
+   * acceptors must stay fewer than a quorum, or they could bootstrap a second cluster.
    */
   canLoseDisk(node: NodeId): boolean {
     const configuration = this.#latestActive();
@@ -92,8 +92,8 @@ export class PersistedConfigurations {
   }
 
   /**
-   * Counts the acceptors that do not know that the configuration is active. The acceptor `lost` is counted, too, since
-   * it will lose its disk.
+   * Counts the acceptors that are unaware that `configuration` is active. `lost` is an acceptor whose disk is about to
+   * be wiped, so it counts as unaware too.
    */
   #countUnaware(configuration: MemberConfiguration, lost: NodeId | null): number {
     const aware = this.#membersOnTheirDisk(configuration).filter(

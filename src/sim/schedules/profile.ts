@@ -1,6 +1,6 @@
 /**
- * A profile lists the faults and settings from which a random schedule picks. To make an entry twice as likely, list it
- * twice. The default profile is for general use. Other profiles make one kind of fault common.
+ * A fault profile lists the faults and settings from which a randomized test picks. To make an entry twice as likely,
+ * list it twice. The default profile is for general use. Each other profile makes one kind of fault common.
  */
 
 import type { FaultRule } from '../../faults/settings.js';
@@ -12,11 +12,11 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly SingleDecreeFaultName[];
   /** The nodes that the faults hit. Null: any node, but proposers and acceptors more often than others. */
   readonly victims: 'proposers' | 'acceptors' | null;
-  /** How often a schedule may lose its quorum. For example, 20 means one schedule in twenty. */
+  /** With a value of n, one run in n allows faults that destroy the quorum for good. */
   readonly runsPerQuorumLoss: number;
   /**
-   * The entry 'decree' in `faults` does nothing once this many decrees exist. A long schedule can still have more,
-   * since every new round of faults opens a decree too.
+   * Limits how many decrees the random action 'decree' (in `faults`) may open: the action does nothing once this many
+   * exist. A long run can still exceed the limit, since each new round of faults also opens a decree.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];
@@ -39,10 +39,7 @@ export type NetworkFaultProfile = {
   readonly delayMaxMsChoices: readonly number[];
   /** Possible values for the maximum delay of a message that no fault affects. */
   readonly baseDelayMaxMsChoices: readonly number[];
-  /**
-   * How often a schedule makes every message slow, as if all nodes were far apart. For example, 12 means one schedule
-   * in twelve. 0 means never.
-   */
+  /** With a value of n, one run in n slows down every message, as if the nodes were far apart. 0 means never. */
   readonly runsPerDistantNodes: number;
   readonly syncMaxMs: number;
   /** Rules that apply in every phase with random faults, in addition to the random rules. */

@@ -1,6 +1,7 @@
 /**
- * The rounds of every random schedule. Each round has two phases: random faults, then a healed cluster that must finish
- * its work in bounded time. The protocols differ in their faults, in the nodes that stay healthy, and in the work.
+ * The main loop of the randomized fault tests ("schedules"), shared by all protocols. Each round has two phases: random
+ * faults, then a healed cluster that must finish its work in bounded time. Each protocol supplies its own faults, its
+ * choice of nodes to heal, and its definition of finished work.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { allNodes } from '../../paxos/configuration.js';
@@ -13,11 +14,14 @@ import type { NetworkFaultProfile } from './profile.js';
 import { scheduleRestart, drawFaultRules, healCluster, pick, setRules, type FaultContext } from './faults.js';
 import { createWorld, type World } from '../world/world.js';
 
-/** The work of a cluster after the faults. */
+/** Reports whether the cluster finished its work (deciding and answering requests) after the faults ended. */
 type WorkReport = {
   /** Number of decrees, or of slots of a log. */
   readonly decrees: number;
-  /** Whether all work must be finished: enough nodes are left, and a client has asked for something. */
+  /**
+   * Whether unfinished work counts as a liveness failure. True if enough nodes are left to make progress and a client
+   * has made a request.
+   */
   readonly mustFinish: boolean;
   /** Describes the finished work, as in "decree 3 was decided". */
   readonly finishedWork: string;
@@ -54,14 +58,14 @@ export type ProtocolSchedule<Context extends FaultContext> = {
   /** The preset with the random settings of this schedule. */
   readonly preset: Preset;
   readonly profile: NetworkFaultProfile;
-  /** Processes each record, before anything else reads it. */
+  /** Called with each trace record before any other consumer sees the record. */
   fold(record: TraceRecord): void;
   /** Extends the common `FaultContext` to this protocol's own `Context`. */
   faultContextOf(faultContext: FaultContext): Context;
   injectFault(faultContext: Context): void;
   /**
-   * Whether, after a planned crash, the node restarts during the phase of random faults. Otherwise it restarts when the
-   * cluster heals.
+   * Applies to a node that crashes as planned, at a chosen point in its code. If true, the node restarts while the
+   * random faults are still going on. If false, it restarts when the cluster heals.
    */
   readonly restartsDuringFaults: boolean;
   /** Chooses at random the nodes that are healthy once the faults have ended. */
@@ -75,7 +79,7 @@ export type ProtocolSchedule<Context extends FaultContext> = {
   readonly finalPhase?: FinalPhase<Context>;
 };
 
-/** One more phase of faults, after which some nodes stop for good and the others must continue. */
+/** The last phase of a run: some nodes stop for good, and the survivors must still make progress. */
 export type FinalPhase<Context extends FaultContext> = {
   /** Chooses at random the nodes that survive. Returns null if no node can be spared. */
   drawSurvivors(faultContext: Context): ReadonlySet<NodeId> | null;
@@ -85,8 +89,9 @@ export type FinalPhase<Context extends FaultContext> = {
 export const eventsMax = 200_000;
 
 /**
- * Returns the limits for the phase after the faults. If the cluster can finish its work, the time limit is several
- * times longer than any timeout. Otherwise only safety is checked, and a few seconds are enough.
+ * Returns the time and event limits for the recovery after the faults. If the cluster is expected to finish its work
+ * (`canFinish`), the time limit is several times longer than any protocol timeout. Otherwise only safety is checked,
+ * and a few seconds are enough.
  */
 export const recoveryLimits = (
   world: World,
@@ -97,8 +102,9 @@ export const recoveryLimits = (
 });
 
 /**
- * Whether the schedule ends with only as many nodes as a quorum needs. One in `runsPerMinimalQuorum` schedules does; 0
- * means never. The choice uses a separate hash of the seed, so it does not shift the other random choices.
+ * Whether this run ends by stopping all nodes but a bare quorum. One run in `runsPerMinimalQuorum` does; 0 means never.
+ * The choice comes from a hash of the seed, not from the shared random generator, so the run's other random choices
+ * stay the same.
  */
 export const endsWithMinimalQuorum = (seed: number, runsPerMinimalQuorum: number): boolean =>
   runsPerMinimalQuorum > 0 && hashNumbers(seed, 0x5ba2) % runsPerMinimalQuorum === 0;
@@ -130,7 +136,8 @@ export function runFaultRounds<Context extends FaultContext>(
     onExit = schedule.restartsDuringFaults ? (node) => scheduleRestart(faultContext, node) : () => {};
     injectFaults(faultContext, schedule.injectFault);
     const healthyNodes = schedule.drawHealthyNodes(faultContext);
-    // A planned crash may also happen after the cluster has healed. Then the node restarts.
+    // A crash that was planned during the faults may trigger only now, after the healing. If the node is meant to be
+    // healthy, restart it.
     onExit = (node) => {
       if (healthyNodes.has(node)) scheduleRestart(faultContext, node);
     };

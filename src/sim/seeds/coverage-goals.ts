@@ -43,8 +43,8 @@ const logOnlyCoverageGoals = [
 type LogCoverageGoal = (typeof logOnlyCoverageGoals)[number];
 
 /**
- * Whether the effect shows that a node has learned a new decision. A learner emits `decide`. An acceptor of a broadcast
- * instead persists the slot up to which it knows the decisions.
+ * Whether the effect shows that a node has learned a new decision. Learners emit `decide`. The acceptors of an atomic
+ * broadcast instead persist a `log-known` record, which says up to which slot the log is decided.
  */
 const isNewDecision = (effect: Effect): boolean =>
   effect.type === 'decide' || (effect.type === 'persist' && effect.record.type === 'log-known');
@@ -56,7 +56,10 @@ const acceptsMoreSlotsThan =
 
 class LogCoverage {
   #ballot: Ballot | null = null;
-  /** Every proposed slot is below `#proposedTo`, and every slot that a replica has applied is below `#appliedTo`. */
+  /**
+   * One past the highest slot that was proposed. `#appliedTo` is one past the highest slot that any replica has
+   * applied.
+   */
   #proposedTo = 0;
   #appliedTo = 0;
   /** The slot in which a command was decided, by session and sequence number. */
@@ -226,7 +229,10 @@ const burstLossesMin = 4;
 
 export type CoverageGoal = (typeof singleDecreeCoverageGoals)[number] | (typeof logCoverageGoals)[number];
 
-/** Display texts for goals with unclear names. The names cannot change, since JSON reports use them as keys. */
+/**
+ * Clearer wording for some coverage goals, used in the printed report. The goals cannot simply be renamed, since JSON
+ * reports use their names as keys.
+ */
 const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGoal, string>([
   ['a message lost', 'a lost message'],
   ['a message duplicated', 'a duplicated message'],
@@ -276,7 +282,7 @@ const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGo
   ['votes of several steps in one message', 'an acceptor that answered several accept messages with one reply'],
 ]);
 
-/** Returns the words for a goal in the printed report. A name that is plain enough is returned unchanged. */
+/** Returns the text for a coverage goal in the printed report: its description if it has one, otherwise its name. */
 export const describeCoverageGoal = (name: string): string => coverageGoalDescriptions.get(name) ?? name;
 
 /** Returns the goals for runs of this preset. */
@@ -313,14 +319,14 @@ class TraceCoverageCounter implements CoverageCounter {
   readonly #counts = new Map<CoverageGoal, { count: number }>();
   /** The last ballot of each proposer. */
   readonly #ballots = new Map<NodeId, Ballot>();
-  /** Proposers that were pre-empted in the current decree. Two such proposers duel. */
+  /** Proposers that a higher ballot has pre-empted in the current decree. Two or more count as duelling proposers. */
   readonly #preempted = new Set<NodeId>();
   #decree = 0;
   /** Nodes whose disk was replaced, so they may not vote. */
   readonly #wipedNodes = new Set<NodeId>();
   /**
-   * Whether consecutive losses count as a burst. True while a fault rule drops messages in bursts. False during a
-   * partition, since a partition causes consecutive losses too.
+   * Whether consecutive message losses count towards the coverage goal for burst loss. True while a fault rule drops
+   * messages in bursts, except during a partition, which also causes consecutive losses.
    */
   #isBursty = false;
   /** Losses since the last message that arrived, by sender and receiver. */

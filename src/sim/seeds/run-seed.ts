@@ -1,6 +1,7 @@
 /**
- * Runs and checks one seed in one of three modes: the preset as written, random faults, or a random walk. The same
- * options give the same trace, and so the same hash, on any machine.
+ * Simulates and checks one seed. There are three modes: the preset with its own faults, the preset with random faults,
+ * or a random walk, in which each step is chosen at random. The same options give the same trace, and so the same trace
+ * hash, on any machine.
  */
 import { createEndRecord, type TraceRecord } from '../../schema/trace.js';
 import { decisionUnitOf, type PaxosProtocol, paxosProtocolOf } from '../../paxos/configuration.js';
@@ -39,13 +40,16 @@ export type SeedResult = {
   /** Number of decrees, or of slots of a log. */
   readonly decrees: number;
   readonly verdict: Verdict;
-  /** The result of checking `preset.expect`. With random faults, we expect instead that everything gets decided. */
+  /**
+   * Whether the run met its expectation. That is normally `preset.expect`. With random faults, the expectation is that
+   * everything gets decided.
+   */
   readonly outcome: ExpectationState;
   /** The reason why nothing is decided. Null if something is decided, or if `findsBlockedReason` is false. */
   readonly stuck: string | null;
   /**
-   * Results of the checks on the learners' output (see course-checks.ts). Present only for an atomic broadcast that ran
-   * with its preset's own faults (`runPreset`), not with random ones.
+   * Results of checking the learners' output (see course-checks.ts). Present only when `runPreset` ran an atomic
+   * broadcast.
    */
   readonly checks?: readonly LearnerOutputCheck[];
   /** Hash of the trace; null if `isHashed` is false. */
@@ -59,16 +63,16 @@ type SeedRunDetails = { readonly isHashed: boolean; readonly findsBlockedReason:
 
 const allDetails: SeedRunDetails = { isHashed: true, findsBlockedReason: true };
 
-/** Minimum number of events in a schedule of single decrees. */
+/** Minimum number of events in a random-fault run of single-decree Paxos. */
 export const singleDecreeEventsMin = 2_000;
 /**
- * Minimum number of events in a schedule of a log. It is enough for a whole phase of faults and the recovery. Further
- * events would mostly be heartbeats.
+ * Minimum number of events in a random-fault run of a replicated log. This covers one phase of faults and the recovery.
+ * Further events would mostly be heartbeats.
  */
 const logEventsMin = 600;
 /**
- * Minimum number of events when an atomic broadcast is simulated. It is higher than for a log, since a datagram to a
- * group is one event at every receiver.
+ * Minimum number of events in a random-fault run of an atomic broadcast. A broadcast needs more events than a
+ * replicated log, since each multicast counts once per receiver.
  */
 const broadcastEventsMin = 3_000;
 const eventsMax = 1_000_000;
@@ -192,8 +196,8 @@ function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): Expec
 }
 
 /**
- * Returns the verdict of a walk. If a node was started twice, the full checker cannot judge the walk, so the verdict
- * contains only the violation that `QuickChecker` found.
+ * Returns the verdict of a random walk. The full checker cannot handle two processes running as the same node. For such
+ * a walk, the verdict rests on `QuickChecker` alone.
  */
 function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict): Verdict {
   if (canRunFullChecker && heard.state === 'violated') return heard;
@@ -218,8 +222,8 @@ export const seedRunners: { readonly [way in RunMode]: (options: SeedRunOptions)
 };
 
 /**
- * Runs the seed a second time, and returns the hash of the trace. The hash must equal that of the first run. Unlike the
- * first run, this one has no checker, and encodes its messages as bytes.
+ * Runs the seed a second time to test determinism, and returns the trace hash, which must equal that of the first run.
+ * Unlike the first run, this run has no checker and encodes its messages as bytes.
  */
 export function hashRandomRun(options: Omit<SeedRunOptions, 'onRecord'>): string {
   const hash = createTraceHash();
@@ -229,8 +233,8 @@ export function hashRandomRun(options: Omit<SeedRunOptions, 'onRecord'>): string
 }
 
 /**
- * Checks and hashes the records of a run. It adds an end record, which completes a recording but is not part of the
- * hash.
+ * Checks and hashes the records of a run. Also appends the end record that a recording needs; that record is not
+ * hashed.
  */
 class TraceJudge {
   readonly #judge: Judge;
@@ -281,8 +285,9 @@ const hashPrimes = [0x01000193, 0x85ebca6b] as const;
 const typeTags = { null: 1, false: 2, true: 3, integer: 4, fraction: 5, text: 6, list: 7, object: 8, end: 9 } as const;
 
 /**
- * Two 32-bit FNV-1a hashes with different constants, joined into 64 bits. They cover all field names and values as a
- * recording would store them. Hashing the fields directly is twice as fast as converting each record to JSON first.
+ * Hashes a trace with two 32-bit FNV-1a hashes that use different constants and together give 64 bits. The input is
+ * every field name and value, in the form that a recording stores. Hashing the fields directly is twice as fast as
+ * converting each record to JSON first.
  */
 function createTraceHash(): TraceHash {
   const hash = new TwoLaneHash();

@@ -7,7 +7,10 @@ import { createCoverageCounter } from './coverage-goals.js';
 export type SeedFailure = {
   readonly seed: number;
   readonly trial: SeedResult;
-  /** Hash of the second run if it differs from the hash of the first run; otherwise null. */
+  /**
+   * Set if the seed was not deterministic: the trace hash of the second run, which differs from that of the first run.
+   * Otherwise null.
+   */
   readonly otherHash: string | null;
 };
 
@@ -21,8 +24,8 @@ export type SeedsReport = {
   /** Failures in ascending order of the seeds. */
   readonly failures: readonly SeedFailure[];
   /**
-   * Coverage counts, by name. With random faults, each count is the number of seeds that reached a coverage goal. With
-   * random walks, each count says how often one kind of receiver got one kind of message.
+   * Coverage counts, by name. With random faults, a count is the number of seeds that reached one coverage goal. With
+   * random walks, a count is the number of times that one type of message reached one kind of receiver.
    */
   readonly sightings: { readonly [name: string]: number };
 };
@@ -72,8 +75,8 @@ export function runSeedWalk(options: Omit<SeedRunOptions, 'onRecord'>, isRepeate
 }
 
 /**
- * Returns the reason why nothing was decided. It runs the seed again, which is affordable because few seeds end without
- * a decision.
+ * Finds out why a seed decided nothing, by running it again with the slow analysis turned on. The second run is
+ * affordable, since few seeds end without a decision.
  */
 const findBlockedReason = (options: Omit<SeedRunOptions, 'onRecord'>): string | null =>
   runWithRandomFaults({ ...options, onRecord: () => {} }, { isHashed: false, findsBlockedReason: true }).stuck;

@@ -1,6 +1,7 @@
 /**
- * A command for `ManualWorld`, such as "deliver this message". Scenarios contain commands as text; here they are plain
- * data, so that the shrinker can change them.
+ * A command that drives a simulated cluster (`ManualWorld`) by one step, such as "deliver this message". Scenario files
+ * contain commands as text. Here they are plain data, so that the shrinker can edit them while minimizing a failing
+ * run.
  */
 import type { Ballot, BallotFormatter, Decree, NodeId } from '../../paxos/ballot.js';
 import { isLogTimer, type Timer } from '../../paxos/effect.js';
@@ -9,9 +10,9 @@ import { formatMessage, formatTimer, type NodeLabel } from '../scenario/words.js
 
 export type ManualCommand = {
   readonly action: ManualAction;
-  /** The ballot that a proposer began because of this command in the latest replay. */
+  /** The ballot that this command made a proposer start in the latest replay, or null. */
   readonly openedBallot: Ballot | null;
-  /** Which of several messages or timers with the same text is meant, counting from 1. */
+  /** Selects the n-th match, counting from 1, if several messages or timers have the same description. */
   readonly nth: number;
 };
 
@@ -63,7 +64,7 @@ export function formatCommand(
 
 const proposerOption = (node: NodeId | null, label: NodeLabel): string => (node === null ? '' : ` to=${label(node)}`);
 
-/** Shortens a padded value: the padding is replaced by "filled=" and the length. */
+/** Abbreviates a value that is padded with dots. For example, "x" padded to 7000 characters becomes "x filled=7000". */
 function formatValue(value: string): string {
   const bare = value.replace(/\.{8,}$/, '');
   return bare === value ? value : `${bare} filled=${value.length}`;
@@ -131,8 +132,9 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 }
 
 /**
- * Substitutes new decree numbers, ballots and values in a message. A log message gets only a new ballot, and an
- * election message stays unchanged. That is enough for `matchingDatagram` to find the message during the replay.
+ * Applies a `Renaming` to the decree, ballots and value in a message. In a message of a replicated log, only the ballot
+ * is renamed, and election messages stay unchanged. That is enough for `matchingDatagram` to find the message during
+ * the replay.
  */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;

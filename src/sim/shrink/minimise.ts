@@ -21,7 +21,10 @@ export type MinimisedScript = {
  * Logs and broadcasts get less, since their commands take longer to replay.
  */
 const commandBudgets = { decrees: () => 2_000_000, log: () => 150_000, broadcast: () => 150_000 };
-/** Only scripts with at most this number of commands are also replayed loosely (see `#playLoosely`). */
+/**
+ * Longest script, in commands, for which the shrinker tries the slow fallback of substituting similar messages for
+ * missing ones (see `#playLoosely`).
+ */
 const lenientReplayCommandsMax = 120;
 
 export function minimiseScript(first: PlayedScript, runner: ScriptRunner): MinimisedScript {
@@ -129,8 +132,8 @@ class ScriptSearch {
   }
 
   /**
-   * Brings the commands into a readable order and simplifies values. Drops commands that the new order makes
-   * unnecessary.
+   * Reorders the commands and simplifies the values, to make the script easier to read. Drops any commands that become
+   * unnecessary after the reordering.
    */
   makeReadable(): void {
     for (let before = -1; before !== this.size && !this.isExhausted; ) {
@@ -138,7 +141,8 @@ class ScriptSearch {
       this.#arrange();
       this.dropCommands();
     }
-    // Operations of a log keep their text, since it determines what the replicas do. Other values get short names.
+    // Renames the values to short ones, except in a replicated log, where a value is an operation that the replicas
+    // execute.
     const { script } = this.bestScript;
     const told = byScriptProtocol<ShrinkScript | null>(script, {
       decrees: () => withPlainValues(script),
@@ -149,7 +153,10 @@ class ScriptSearch {
     if (plain !== null) this.bestScript = plain;
   }
 
-  /** Moves each delivery next to the previous one of the same type and ballot, if the script then still fails. */
+  /**
+   * Groups the deliveries of messages with the same type and ballot together. A move is kept only if the script still
+   * reproduces the violation.
+   */
   #arrange(): void {
     for (let place = 1; place < this.bestScript.script.commands.length; place++) {
       const { commands } = this.bestScript.script;
@@ -176,8 +183,8 @@ class ScriptSearch {
   }
 
   /**
-   * Replays the script loosely: if a message or timer does not exist, a similar one of another ballot is used. This is
-   * slow, so only short scripts are replayed this way.
+   * Replays the script with fuzzy matching: if a command's message or timer does not exist, a similar one from another
+   * ballot takes its place. This is slow, so long scripts just return null.
    */
   #playLoosely(script: ShrinkScript): PlayedScript | null {
     return script.commands.length > lenientReplayCommandsMax ? null : this.player.play(script, true);
@@ -233,8 +240,8 @@ const hasActionType =
     types.includes(action.type);
 
 /**
- * Kinds of faults that the shrinker tries to remove. If the violation also occurs without such faults, the scenario
- * does not contain them.
+ * Each predicate matches the commands of one kind of fault. The shrinker tries removing all such commands at once, and
+ * keeps the result if the violation still occurs.
  */
 const faultPredicates: readonly ((command: ManualCommand) => boolean)[] = [
   hasActionType('duplicate'),

@@ -1,7 +1,8 @@
 /**
- * Converts a trace to commands for `ManualWorld`. Network faults and pauses need no commands, since the order of the
- * nodes' steps already expresses them: a lost message is never delivered, a slow one is delivered later, and a paused
- * or isolated node takes no step. Only crashes, restarts, duplicates, and a crash's effect on a disk need commands.
+ * Converts a trace to a script: a list of commands that reproduces the run in `ManualWorld`. Most faults need no
+ * command of their own. A lost message is simply never delivered, a slow message is delivered later, and a paused or
+ * isolated node takes no step. The only faults with commands are crashes, restarts, duplicated messages, and a crash's
+ * effect on the disk.
  */
 import type { Ballot, Decree, NodeId } from '../../paxos/ballot.js';
 import { type ClusterLayout, multicastGroupOf } from '../../paxos/configuration.js';
@@ -34,7 +35,7 @@ export type TraceSelection = {
 
 export const wholeTrace: TraceSelection = { decree: null, includesElection: true };
 
-/** A record that a node reported as persisted, and the index of the command that caused it. */
+/** A record that a node reported as persisted, and the index of the command that caused the write. */
 type WrittenRecord = { readonly record: PersistRecord; readonly commandIndex: number };
 
 export function commandsFromTrace(
@@ -55,7 +56,7 @@ class TraceReader {
   /** The records that each node has written since its disk was formatted. */
   readonly #written = new Map<NodeId, WrittenRecord[]>();
   readonly #disks = new Map<NodeId, string>();
-  /** For each node, the index of the command after which it crashed last. */
+  /** For each node, the position in `#commands` of its latest crash. */
   readonly #crashes = new Map<NodeId, number>();
   readonly #requests: ClientRequest[] = [];
 
@@ -103,8 +104,8 @@ class TraceReader {
     const opens = ballotsOpenedBy(record).at(-1) ?? null;
     if (input.type === 'message') this.#delivery(record, input.from, input.message, opens);
     const isTimer = input.type === 'timer' && this.#isTimerNeeded(input.timer, effects);
-    // A client of a broadcast collects values until a timer fires, and then submits them together. The command `submit`
-    // collects and submits in one go, so this timer needs no command.
+    // In an atomic broadcast, a client batches values and sends the batch when a timer fires. The script's `submit`
+    // command does both at once, so that timer needs no command.
     const isGathered =
       multicastGroupOf(this.configuration, node) !== null && effects.some(({ type }) => type === 'invoke');
     if (isTimer && !isGathered) this.#addCommand({ type: 'timer', node, timer: input.timer }, opens);
@@ -133,8 +134,9 @@ class TraceReader {
   }
 
   /**
-   * Whether the script needs a command for this timer. Workload timers need none, since the script sends each request
-   * itself. In a log or a broadcast, timers that had no effect need none either.
+   * Whether the script needs a command to fire this timer. Timers that pace a client's workload are left out, since the
+   * script has a command for each request. In a replicated log or an atomic broadcast, timers that had no effect are
+   * left out too.
    */
   #isTimerNeeded(timer: Timer, effects: readonly Effect[]): boolean {
     if (isLogTimer(timer) || isBroadcastTimer(timer)) return timer.type !== 'lane-due' && effects.length > 0;
@@ -149,7 +151,8 @@ class TraceReader {
   }
 
   #delivery({ node: to, cause }: StepRecord, from: NodeId, message: Message, opens: Ballot | null): void {
-    if (from === to || cause === null) return; // A message of a node to itself was never on the network.
+    // A node's message to itself bypasses the network, so it needs no command.
+    if (from === to || cause === null) return;
     if (!this.#isSelected('decree' in message ? message.decree : null)) return;
     const key = deliveryKey(cause, to);
     const copies = this.copies.get(key) ?? 1;
@@ -159,8 +162,8 @@ class TraceReader {
   }
 
   /**
-   * Adds commands that make the disk's content match the trace. After a crash, the disk may contain more records than
-   * the node had reported, or fewer.
+   * Adds commands so that, in the replay, the node restarts with the same disk content as in the trace (`recovered`).
+   * After a crash, the disk may hold more records than the node had reported as written, or fewer.
    */
   #recover(node: NodeId, recovered: readonly PersistRecord[]): void {
     const written = this.#written.get(node) ?? [];
@@ -173,13 +176,14 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // The node may have crashed after a write reached the disk, but before the trace recorded that step. To reproduce
-    // the write, we insert extra deliveries just before the crash. They deliver copies, so the original messages stay
-    // in flight. Any messages that the node sends in response stay in flight, too.
+    // The disk may hold records that the trace never mentions, if the node crashed after a write but before reporting
+    // that step. To reproduce such a write, we insert extra deliveries just before the crash: those that could have
+    // caused the write. They deliver copies, so the original messages stay in flight. The node's replies stay in
+    // flight, too.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
-    // The node reported some records as written, but the crash lost them. To reproduce the loss, the script holds back
-    // the disk's syncs, starting at the first lost record.
+    // The crash may have lost records that the node had reported as written. To reproduce that loss, insert a
+    // `hold-disk` command before the first lost write, so that the writes from there on are not synced.
     const lost = written
       .slice(recovered.length)
       .find(({ record }) => this.#isSelected(isSingleDecreeRecord(record) ? record.decree : null));
@@ -212,9 +216,9 @@ class TraceReader {
 }
 
 /**
- * Adds `sync` commands for nodes that crash after a `hold-disk` command. The hold outlasts the crash, so the restarted
- * node's writes become durable only on a `sync`. From the crash on, one `sync` follows each delivery or timer at that
- * node.
+ * Adds the `sync` commands that a node needs after restarting. `hold-disk` blocks a node's syncs so that a crash loses
+ * its writes, but the block stays in place after the crash. So from the crash on, each delivery or timer at that node
+ * is followed by a `sync`.
  */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();
@@ -295,8 +299,9 @@ function commandsCausingWrite(
 }
 
 /**
- * Returns the commands that may have made a replica write a promise or a vote. Other records need no command. Their
- * content is already in the trace, or the replica can learn it again after the restart (a decision, for example).
+ * Returns the commands that may have made a replica write this record just before a crash. Only promises and votes need
+ * commands. Any other record holds data that is already in the trace, or that the replica can learn again after the
+ * restart, such as a decision.
  */
 function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {
   switch (record.type) {
@@ -335,7 +340,10 @@ function duplicateAndDeliver(
   ];
 }
 
-/** Returns the back-off timer of the node's previous ballot. The node begins its next ballot when this timer fires. */
+/**
+ * Returns the action that fires the back-off timer of the proposer's previous ballot. Firing that timer makes the
+ * proposer start its next ballot.
+ */
 function backOffTimers(
   node: NodeId,
   { decree, round }: Extract<SingleDecreeRecord, { type: 'round' }>,

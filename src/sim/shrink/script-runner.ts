@@ -1,6 +1,6 @@
 /**
- * Replays a script, skipping any command whose message, timer or node does not exist. The result lists the commands
- * that ran, rewritten with the ballots that actually occurred, so that it can be replayed exactly.
+ * Replays a script, skipping any command whose message, timer or node does not exist. The result is a script that can
+ * be replayed exactly: it has only the commands that ran, with the ballot numbers that actually occurred.
  */
 import { createEndRecord, type TraceRecord } from '../../schema/trace.js';
 import { type Ballot, formatBallot, isSameBallot, type NodeId } from '../../paxos/ballot.js';
@@ -70,8 +70,8 @@ export function createScriptRunner(
     play(script, isLoose = false) {
       const whole = playAll(script, isLoose);
       if (whole === null) return null;
-      // Two trace records prove the violation. The commands after both records are usually not needed, so the script is
-      // played again without them.
+      // The violation cites two trace records as evidence. Commands that come after both records are usually
+      // irrelevant, so try the script again without those commands.
       const places = whole.violation.evidence.map(
         (each) => whole.causalIndex.commandIndexOfStep.get(stepKey(each)) ?? Infinity,
       );
@@ -115,10 +115,13 @@ function performScript(
     broadcast: () => false,
   });
   if (skipsElection) skipElection(world, allNodes(preset.configuration));
-  /** Maps each ballot of the script to the ballot that replaces it in this run. */
+  /**
+   * Maps each ballot named in the script to the corresponding ballot of this replay. Ballot numbers can shift when the
+   * shrinker removes commands.
+   */
   const ballots = new Map<string, Ballot>();
   const names = { ...identityRenaming, ballot: (ballot: Ballot) => ballots.get(formatBallot(ballot)) ?? ballot };
-  commandIndexOfStep.clear(); // Steps before the first command are not caused by any command.
+  commandIndexOfStep.clear(); // Forgets the steps of the cluster's startup, which no command caused.
   for (const command of commands) {
     opened = [];
     const did = performAction(world, skipsElection, renameAction(command.action, names), isLoose);
@@ -170,7 +173,8 @@ function performAction(
       return expireMatchingTimer(world, wanted, isLoose);
     case 'crash':
       if (isDown(nodes, wanted.node)) return null;
-      // Discards the pending sync, by calling `holdDisk` again. Later syncs still wait for a `sync` command.
+      // If the script is holding back this node's disk syncs, the crash must discard the pending sync. Calling
+      // `holdDisk` again does that, and keeps later syncs waiting for a `sync` command.
       if (world.heldDisks.has(wanted.node)) holdDisk(world, wanted.node);
       endNode(nodes, wanted.node, 'kill', false);
       return performedAsRequested(wanted);
@@ -195,8 +199,8 @@ type DeliveryAction = Extract<ManualAction, { type: 'deliver' | 'duplicate' }>;
 
 function deliverOrDuplicate(world: ManualWorld, wanted: DeliveryAction, isLoose: boolean): PerformedCommand | null {
   if (isDown(world.nodes, wanted.to)) return null;
-  // If the receiver has a new disk, it ignores messages that are meant for the old one. These messages cannot be
-  // delivered.
+  // A node whose disk was replaced ignores messages addressed to its old disk, so leave those messages out of the
+  // search.
   const mail = hasNewDisk(world, wanted.to)
     ? world.inFlight.filter((each) => isForCurrentDisk(world, each))
     : world.inFlight;
@@ -240,7 +244,8 @@ function expireMatchingTimer(
   return { action: { type: 'timer', node: wanted.node, timer: pending.timer }, nth, sendingStep: null };
 }
 
-// Commands were recorded in an earlier run. These functions find the matching message or timer in this run.
+// A script's commands come from an earlier run, so their messages and timers may differ slightly in this replay. These
+// functions find the best match.
 
 /**
  * Returns the message in flight that a script command refers to. An exact match is preferred. Otherwise a message with
@@ -258,20 +263,23 @@ function matchingDatagram(inFlight: readonly Datagram[], { from, to, message }: 
   if (candidates.length < 2) return candidates[0] ?? null;
   const words = formatMessage(message);
   const isAlike = (datagram: Datagram): boolean => formatMessage(datagram.message) === words;
-  // In a log or a broadcast, a request is repeated until it is answered. The latest copy is taken, since replies to
-  // earlier copies are ignored.
+  // In a replicated log or an atomic broadcast, a node resends a request until it gets an answer, and ignores replies
+  // to earlier attempts. So pick the latest attempt.
   if (isLogMessage(message) || isBroadcastMessage(message))
     return candidates.findLast(isAlike) ?? candidates.at(-1) ?? null;
   return candidates.find(isAlike) ?? candidates[0] ?? null;
 }
 
-/** Returns the latest similar message of the same sender, or else of any sender. */
+/**
+ * Fuzzy match: returns the latest message of the same kind to the same receiver, whatever its ballot. Prefers a message
+ * from the same sender.
+ */
 function similarDatagram(inFlight: readonly Datagram[], { from, to, message }: DeliveryAction): Datagram | null {
   const candidates = inFlight.filter((datagram) => datagram.to === to && isSameKind(datagram.message, message));
   return candidates.findLast((datagram) => datagram.from === from) ?? candidates.at(-1) ?? null;
 }
 
-/** Compares the types of two messages, and their decrees, slots or parts. */
+/** Whether two messages have the same type and concern the same decree, first slot and part number. */
 const isSameKind = (one: MessageFields, other: MessageFields): boolean =>
   ['type', 'decree', 'first', 'part'].every((field) => one[field] === other[field]);
 
@@ -285,7 +293,8 @@ function matchingTimer(own: readonly PendingTimer[], wanted: Timer, isLoose: boo
   return exact ?? similar ?? null;
 }
 
-// Finds the commands of a script that led to its violation. The others had no influence on it, so they can be removed.
+// Finds the script commands in the causal past of a violation. The other commands did not influence the violation, so
+// the shrinker can remove them.
 
 /** Links commands and steps of a replayed script. */
 type CausalIndex = {
@@ -302,9 +311,9 @@ type StepId = { readonly node: NodeId | null; readonly incarnation: number; read
 const stepKey = ({ node, incarnation, sequence }: StepId): string => `${node}.${incarnation}.${sequence}`;
 
 /**
- * Returns the script commands in the causal past of the two records that prove the violation. For each record, this
- * includes the earlier commands that changed the record's node. If that node received a message, it also includes the
- * commands that led to the message, and so on.
+ * Returns the script commands in the causal past (happens-before) of the two trace records that prove the violation.
+ * The causal past of a record includes all earlier commands on the same node. For each delivered message, it also
+ * includes the causal past of the step that sent the message.
  */
 export function causalPast(
   commands: readonly ManualCommand[],

@@ -1,6 +1,6 @@
 /**
- * The script of the shrinker: a cluster and its commands. This file also writes the arguments of a scenario's `cluster`
- * command.
+ * Defines the script that the shrinker minimises: the description of a cluster, and a list of commands to run on that
+ * cluster. Also formats the description as the arguments of a scenario's `cluster` command.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
@@ -35,15 +35,15 @@ type BroadcastClusterSpec = {
 export type ShrinkScript = {
   /** Number of nodes by role. For a replicated log, only the number of clients is used. */
   readonly counts: RoleCounts;
-  /** The replicated log; null for single decrees. */
+  /** The settings of the replicated log; null for other protocols. */
   readonly log: LogClusterSpec | null;
   /** The atomic broadcast; absent for other protocols. */
   readonly broadcast?: BroadcastClusterSpec;
   /** The bugs that every node has. */
   readonly quirks: readonly BugName[];
   /**
-   * Whether the script begins with the election. If false, the script begins later: every node has received the
-   * election's result (START) or, in a replicated log, every replica knows the initial members.
+   * Whether the script includes the initial leader election. If false, the script's commands begin on a cluster that is
+   * already set up: every node knows the election's result or, in a replicated log, the initial members.
    */
   readonly hasElection: boolean;
   readonly commands: readonly ManualCommand[];
@@ -53,7 +53,7 @@ type ScriptCluster = Pick<ShrinkScript, 'counts' | 'quirks' | 'log' | 'broadcast
 
 type ClusterSpecs = { readonly decrees: null; readonly log: LogClusterSpec; readonly broadcast: BroadcastClusterSpec };
 
-/** Calls the function for the script's protocol. */
+/** Calls the function in `entries` that matches the script's protocol. */
 export function byScriptProtocol<Result>(
   { log, broadcast }: Pick<ShrinkScript, 'log' | 'broadcast'>,
   entries: { readonly [Name in PaxosProtocol]: (spec: ClusterSpecs[Name]) => Result },

@@ -17,8 +17,8 @@ export function* shorterLists<Item>(
     const before = best.length;
     for (let end = before; end > 0; end = Math.min(end - piece, best.length))
       best = (yield [...best.slice(0, Math.max(0, end - piece)), ...best.slice(end)]) ?? best;
-    // After a single item was removed, all remaining items are tried again: one of them might have been needed only for
-    // the removed item.
+    // The pass over single items repeats until it removes nothing. An item may become unnecessary once another item is
+    // gone.
     if (piece > 1) piece = Math.floor(piece / 2);
     else if (best.length === before) return undefined;
   }

@@ -43,7 +43,7 @@ export type ShrinkOutcome =
   | ShrunkSeed
   /** The seed violates no property. */
   | { readonly type: 'safe'; readonly seedResult: SeedResult }
-  /** The violation cannot be reproduced by commands. */
+  /** The seed violates a property, but the shrinker found no script of commands that reproduces the violation. */
   | { readonly type: 'not-by-hand'; readonly property: PropertyName };
 
 /**
@@ -172,9 +172,9 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // Some values cannot be written in the scenario syntax. A broadcast ignores the content of its values, so they can
-    // be replaced by short names. In a replicated log, values are operations and must not change. So a log's script is
-    // not played if one of its values cannot be written.
+    // A scenario file cannot express every value. If a broadcast has such a value, we replace its values with short
+    // names, since a broadcast ignores their content. If a replicated log has such a value, we skip the script, since a
+    // log's values are operations and must not change.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script

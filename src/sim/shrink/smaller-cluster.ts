@@ -90,7 +90,10 @@ function withoutIdleNodes(script: ShrinkScript, configuration: ClusterLayout): r
   return isSmaller ? [smaller] : [];
 }
 
-/** Removes two acceptors if possible, which reduces the majority by one; otherwise removes one. */
+/**
+ * Returns candidate scripts with fewer acceptors. Acceptors are removed in pairs where possible, since that makes the
+ * majority one vote smaller.
+ */
 function withFewerAcceptors(script: ShrinkScript, acceptors: readonly NodeId[]): readonly ShrinkScript[] {
   const configuration = nodeIdsByRole(script);
   const uses = (node: NodeId): number => script.commands.filter(({ action }) => nodesOf(action).includes(node)).length;
@@ -183,7 +186,8 @@ export function* smallerLogClusters(script: ShrinkScript, log: LogClusterSpec): 
     yield withRemainingReplicas(script, log, { ...all, clients: withoutNodes(clients, [gone]) });
   if (clients.length > 1 && first !== undefined)
     yield withRemainingReplicas(script, log, { ...all, clients: withoutNodes(clients, [first]) });
-  // A membership change names its members by their ids, so the ids must not change.
+  // Removing a replica renumbers the nodes, which would break the node ids in the text of a membership change. So a
+  // script with such a change keeps all its replicas.
   if (script.commands.some(({ action }) => action.type === 'propose' && action.value.startsWith('members'))) return;
   for (const gone of joiners)
     yield withRemainingReplicas(script, log, { ...all, joiners: withoutNodes(joiners, [gone]) });

@@ -21,13 +21,13 @@ export type BroadcastWalk = {
   readonly learners: readonly ManualProcess[];
   readonly clients: readonly ManualProcess[];
   /**
-   * The acceptor that may lose its disk. This may happen only after all acceptors have persisted the configuration.
-   * Null if no acceptor may lose its disk.
+   * The acceptor whose disk the walk may wipe, or null if there is none. The walk waits with the wipe until all
+   * acceptors have persisted the configuration.
    */
   readonly acceptorLosingDisk: ManualProcess | null;
   /**
-   * A function that checks if an acceptor can safely lose its disk (see `PersistedConfigurations.canLoseDisk`). Without
-   * this function, only `acceptorLosingDisk` may lose its disk.
+   * Returns whether the walk can safely wipe an acceptor's disk (see `PersistedConfigurations.canLoseDisk`). If this
+   * field is null, the walk may wipe only the acceptor `acceptorLosingDisk`.
    */
   readonly mayLoseDisk: ((node: NodeId) => boolean) | null;
   /** Average number of steps between changes of the connectivity. */
@@ -41,8 +41,8 @@ export type BroadcastWalk = {
 type BroadcastWalkStep = (broadcastWalk: BroadcastWalk) => string | null;
 
 /**
- * Tests that the acceptors do not lose track of the active configuration. The walk creates configurations that only a
- * few acceptors persist. Meanwhile, some acceptors start late or lose their disks.
+ * Stages membership changes that reach only a few acceptors, while some acceptors start late or lose their disks. This
+ * tests that the acceptors still keep track of the active configuration.
  */
 export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void {
   const { walk, proposers, acceptors, mayLoseDisk } = broadcastWalk;
@@ -97,8 +97,8 @@ function runCampaignOf(
 ): string | null {
   const { walk, acceptors } = broadcastWalk;
   if (isSure || !walk.chanceOneIn(4)) {
-    // An acceptor supports a campaign only if it has no leader. So we first fire its status timer until it reports
-    // having no leader.
+    // An acceptor supports a campaign only if it has no leader. So we first fire each acceptor's status timer often
+    // enough for the acceptor to give up on its leader.
     for (const acceptor of acceptors)
       for (let turn = 0; turn < 5; turn++) walk.expireTimer(acceptor, 'acceptor-status', true);
   }
@@ -233,7 +233,10 @@ const resendSubmission: BroadcastWalkStep = ({ walk, clients }) => {
   return isAsked ? `${node.name} resends its values` : null;
 };
 
-/** Restarts a node. Learners always lose their disk, proposers sometimes, and acceptors only if the rules allow it. */
+/**
+ * Restarts a random node. A learner always gets an empty disk, and a proposer half of the time. An acceptor sometimes
+ * gets one, if the cluster can safely lose that acceptor's data.
+ */
 const restartNode: BroadcastWalkStep = ({ walk, proposers, acceptors, learners, acceptorLosingDisk, mayLoseDisk }) => {
   const node = walk.pick([...proposers, ...acceptors, ...acceptors, ...learners]);
   const isAcceptor = acceptors.includes(node);
@@ -250,7 +253,7 @@ const restartNode: BroadcastWalkStep = ({ walk, proposers, acceptors, learners, 
   return `${node.name} restarts${isAcceptor && isWiped ? ' with another disk' : ''}`;
 };
 
-/** Whether the acceptor knows an active configuration that contains all acceptors with their current disks. */
+/** Whether the latest active configuration on this acceptor's disk lists the current disk id of every acceptor. */
 function knowsAllAcceptorDisks(acceptor: ManualProcess, all: readonly ManualProcess[]): boolean {
   const members = acceptor.disk.syncedRecords.flatMap((record) =>
     'type' in record && record.type === 'log-members' && record.configurations.length > 1
@@ -270,8 +273,8 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // All disks are wiped, except those of the leader and a few acceptors. We pick acceptors that have not promised the
-  // leader's ballot, so that the old leader keeps resending its prepare in the new cluster.
+  // The leader and a few acceptors keep their disks; all other disks are wiped. We spare acceptors that have not
+  // promised the leader's ballot, so that the old leader keeps resending its prepare after the new bootstrap.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -353,8 +356,8 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
 };
 
 /**
- * The leader adds acceptors, but an existing acceptor misses the change. The leader then restarts, and that acceptor is
- * the first to answer it.
+ * Stages a membership change that one acceptor misses: the leader adds acceptors while that acceptor is cut off. The
+ * leader then restarts, and the first answer comes from the outdated acceptor.
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
@@ -399,8 +402,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
 };
 
 /**
- * An acceptor that started late is offered membership. Only one other acceptor learns of the offer, and then the late
- * acceptor loses its disk.
+ * Stages a half-finished membership change: the leader begins to add an acceptor that started late, but only one other
+ * acceptor hears of the change. Then the late acceptor loses its disk.
  */
 const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -426,8 +429,8 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
 const isActiveAcceptorStatus = (message: Message): boolean => message.type === 'acceptor-status' && message.isActive;
 
 /**
- * Replaces the leader, and then restarts all acceptors. Heartbeats, which announce decisions, are lost meanwhile. So
- * the acceptors may miss the latest decisions, although the new leader assumes that they know them.
+ * Stages a failover, followed by a restart of all acceptors. The heartbeats that announce decisions are dropped
+ * meanwhile. So the acceptors may lack the latest decisions, while the new leader assumes that the acceptors have them.
  */
 const restartAfterFailover: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -436,7 +439,7 @@ const restartAfterFailover: RareSituation = (broadcastWalk) => {
   runCampaignOf(broadcastWalk, leader, {}, true);
   const first = walk.statusOf(leader)?.appliedBelow ?? 0;
   for (const client of broadcastWalk.clients) submitFromClient(broadcastWalk, client);
-  // Only the votes for the first slot arrive, so the acceptors do not learn that the later slots are decided.
+  // Delivers only the votes for the first slot, so that the acceptors do not learn that the later slots are decided.
   walk.deliverAll({
     lostTypes: ['heartbeat'],
     isDelivered: ({ message }) => message.type !== 'broadcast-accepted' || message.first <= first,
@@ -453,8 +456,9 @@ const restartAfterFailover: RareSituation = (broadcastWalk) => {
 };
 
 /**
- * A learner receives messages of the old run only after the cluster has bootstrapped again and so begun a new run. The
- * same proposer leads both runs with the same ballot.
+ * Holds back the messages to one learner, wipes all disks so that the cluster bootstraps again, and then delivers the
+ * old messages. The same proposer leads the old and the new cluster with the same ballot, so old and new messages look
+ * alike.
  */
 const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors, learners } = broadcastWalk;
@@ -474,8 +478,8 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   const hearPast = (types: readonly MessageType[]): void => {
     for (const inFlight of past) if (types.includes(inFlight.message.type)) walk.deliverMessage(inFlight);
   };
-  // A learner finds out from status messages which run a vote belongs to. Half of the time, the old run's status
-  // messages are withheld. That tests whether the learner then counts votes of the new run for a value of the old run.
+  // The acceptors' status messages tell a learner whether a vote is from before or after the new bootstrap. Half of the
+  // time, we withhold the old status messages, to test whether the learner then counts new votes for an old value.
   if (walk.chanceOneIn(2)) hearPast(['acceptor-status']);
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);

@@ -31,9 +31,9 @@ export function startLogInRareSituation(logWalk: LogWalk, losesSome: boolean): b
 }
 
 /**
- * Isolates one member while the others decide the first slots. Then this member learns the decisions from the leader,
- * although it has not voted for them. Finally the leader and this member restart, and know only the content of their
- * disks.
+ * Stages a member that knows decisions without having voted for them. The member is cut off while the others decide the
+ * first slots, and then catches up. Finally the leader and this member restart, which leaves each with only the data on
+ * its disk.
  */
 function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas } = logWalk;
@@ -108,8 +108,9 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
 }
 
 /**
- * Delays the replies to a leader's heartbeat. Meanwhile another replica becomes leader and answers a command. The old
- * replies must not confirm later reads at the old leader.
+ * Tries to provoke a stale read. The replies to a leader's heartbeat are held back while another replica takes over and
+ * completes a write. Then the old leader receives a read, followed by the old replies. It must not take these replies
+ * as proof that it still leads.
  */
 function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   const { walk, replicas, clients } = logWalk;
@@ -153,12 +154,12 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
 }
 
 /**
- * A read races with a membership change:
- * - Only one other member has promised the leader's ballot, and that member is being removed.
- * - The leader receives a read.
- * - Before enough replicas have confirmed the read, the removed member is added again with its old disk.
+ * Stages a race between a read and two membership changes:
+ * 1. The leader is elected with the promise of just one other member, and begins to remove that member.
+ * 2. The leader receives a read.
+ * 3. Before a quorum has confirmed the leadership for the read, the removed member is added again with its old disk.
  *
- * The leader then needs promises from more members for the new configuration.
+ * In the new configuration, the leader then needs promises from more members.
  */
 function removeAndAddMember(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -170,7 +171,10 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   // We want the membership change to complete while the read is still unconfirmed. That takes at least five members.
   // With fewer, the same replies would complete the change and confirm the read.
   if (members.length > logSettings.members.length || members.length < 5) return false;
-  /** Sends a request through the client. Returns the heartbeat replies that follow, which are not delivered yet. */
+  /**
+   * Makes the client send a request, and delivers all resulting messages except the heartbeat replies. Returns those
+   * replies, so that the caller can deliver them later.
+   */
   const tell = (client: ManualProcess, value: string): readonly InFlightMessage[] => {
     const answers: InFlightMessage[] = [];
     cluster.handleInput(client, { type: 'propose', decree: firstDecree, value, proposer: node.node });
@@ -201,7 +205,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // Adds `leaver` again. The leader gets enough replies to complete this change, but too few to confirm the read.
+  // Adds the removed member (`leaver`) again. We deliver enough heartbeat replies for the leader to complete this
+  // change, but too few to answer the pending read.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));
@@ -212,8 +217,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
 }
 
 /**
- * Delays a catch-up reply across a crash. A leader requests the decisions that it lacks, then crashes and forgets what
- * it had learned. When it campaigns again, the old reply arrives before the promises.
+ * Stages a stale catch-up reply. A leader requests the decisions that it lacks, and the reply is held back. The leader
+ * crashes, forgets what it had learned, and campaigns again. The old reply then arrives before the promises.
  */
 function delayCatchUpReply(logWalk: LogWalk): boolean {
   const { walk, replicas, clients } = logWalk;

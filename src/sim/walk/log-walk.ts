@@ -44,8 +44,8 @@ const connectedReplicas = ({ walk, replicas }: LogWalk, node: ManualProcess): re
 export const electLeader: LogWalkStep = (logWalk, node) => {
   const { walk } = logWalk;
   const voters = connectedReplicas(logWalk, node);
-  // Voters support a campaign only if they hear no leader, so we fire their election timeouts first. We drop their own
-  // pre-votes, since these would make them campaign as well.
+  // A voter supports a campaign only if it has no leader, so we first fire the voters' election timeouts. We drop the
+  // pre-vote requests that the voters send as a result, so that only `node` campaigns.
   for (const voter of voters) {
     if (!walk.isLeader(voter)) for (let turn = 0; turn < 3; turn++) walk.expireTimer(voter, 'election-timeout', true);
   }
@@ -155,7 +155,10 @@ const restartReplica: LogWalkStep = (logWalk, node) => {
   return `${node.name} restarts${isWiped ? ' with an empty disk' : ''}`;
 };
 
-/** Wipes several disks at once, beginning with this replica's, but no more than the quorums can spare. */
+/**
+ * Wipes the disks of several replicas at once, beginning with `node`. A replica is skipped if the members with intact
+ * disks could no longer form quorums without it.
+ */
 const loseDisks: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, voterTracker, changesMembership } = logWalk;
   if (!changesMembership) return null;
@@ -175,8 +178,8 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
  * Requests a membership change. If a member has lost its disk, the request adds this member again. Otherwise the
  * request adds, removes or replaces a member.
  *
- * Sometimes the walk requests a change while another is still pending. It never does so while a member's disk is lost:
- * one of the two changes could be decided much later and leave the cluster without a quorum.
+ * Sometimes the walk requests a second change while the first is pending, but only if all members have their disks.
+ * With a disk lost, one of the two changes could be decided much later and leave the cluster without a quorum.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
@@ -189,8 +192,8 @@ const changeMembers: LogWalkStep = (logWalk, node) => {
   const comers = replicas.filter((each) => newestConfiguration.members.every((member) => member.node !== each.node));
   const { length: size } = newestConfiguration.members;
   const forms: (readonly [change: string, sizeAfter: number])[] = size > 2 ? [[`remove ${leaver}`, size - 1]] : [];
-  // The command names the disk. Otherwise a leader that has not heard of the replica's new disk would add the replica
-  // with its old disk.
+  // The command includes the replica's current disk id. Otherwise the leader might know only the id from before a wipe,
+  // and add the replica with that old id.
   for (const { node: comer, disk } of comers) {
     forms.push([`add ${comer}:${disk.id}`, size + 1], [`remove ${leaver} add ${comer}:${disk.id}`, size]);
   }
@@ -274,8 +277,8 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
 }
 
 /**
- * Ends the session of a random client. The reply to this request may be lost. A client without a session can send
- * nothing more, so it is restarted the next time that this step picks it.
+ * Ends the session of a random client, and drops the reply half of the time. A client needs a session to send requests,
+ * so if the chosen client has already ended its session, this step restarts the client instead.
  */
 const endSession: LogWalkStep = ({ walk, clients, clientsWithoutSession }, node) => {
   const [, ...others] = clients;
@@ -351,8 +354,8 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
   }
   const { phase1, phase2 } = logSettings.quorums;
   const leaders = replicas.filter((node) => walk.isLeader(node));
-  // The side of the partition without the leader must still have a phase-1 and a phase-2 quorum. That leaves at most
-  // this many members for the leader's side.
+  // The largest number of members that can be cut off, including the leader, while the rest still form a phase-1 and a
+  // phase-2 quorum.
   const few = logSettings.members.length - Math.max(phase1, phase2);
   const isCutOff = draw <= 8 && leaders.length > 0 && few > 0;
   const count = isCutOff ? few : walk.random.between(1, replicas.length);
@@ -362,9 +365,9 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
   return `a partition separates ${processNamesOf([...side])} from the others`;
 }
 
-// Tracks the voters of a log, to tell which disks a test may wipe. A membership change counts as complete once its
-// client has the answer, since the client then relies on the new members. From then on, any node's disk may be wiped,
-// as long as the members with intact disks still form quorums.
+// Tracks the voters of a log, to tell which disks a test may wipe. A wipe is allowed if no membership change is pending
+// and the members with intact disks still form quorums. A change stops being pending when its client gets the answer,
+// since the client then relies on the new members.
 
 export class VoterTracker {
   /** The latest configuration that any node reported; null before there is one. */
@@ -406,8 +409,8 @@ export class VoterTracker {
   }
 
   /**
-   * Whether the disk of a node may be lost now. If the nodes are started by hand, at least one of the initial members
-   * must keep its disk. Otherwise the initial members would bootstrap a new log.
+   * Whether the test may wipe this node's disk now. Without a supervisor (`isStandalone`), at least one initial member
+   * must keep its disk, or the initial members would bootstrap a new log.
    */
   mayLoseDisk(node: NodeId): boolean {
     const { newestConfiguration } = this;

@@ -60,7 +60,10 @@ export type ManualClusterOptions = {
   readonly onRecord: (record: TraceRecord, manualProcess: ManualProcess | null) => void;
   /** Called when a broken invariant ends a process. */
   readonly onFailure: (manualProcess: ManualProcess, reason: string) => void;
-  /** Whether the nodes are started by hand. Then every node may use any disk, and no node knows the disks of others. */
+  /**
+   * Whether to simulate nodes that run without a supervisor. Such a node may vote with any disk, and does not know the
+   * disk ids of the other nodes.
+   */
   readonly isStandalone: boolean;
   /** Nodes that may have a second process at the same time. */
   readonly duplicateNodes: readonly NodeId[];
@@ -132,7 +135,7 @@ export class ManualCluster {
     );
   }
 
-  /** Stops a process. A batch that was being written may have reached the disk, although it was never reported. */
+  /** Kills a process. A write whose sync is still pending survives half of the time. */
   stopProcess(manualProcess: ManualProcess): void {
     if (manualProcess.runner === null) return;
     this.#recordEvent(manualProcess, { type: 'ending', how: 'kill' });

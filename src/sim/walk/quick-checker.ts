@@ -23,7 +23,7 @@ import type { StepRecord } from '../../schema/trace.js';
 import { getOrAdd } from '../../paxos/update.js';
 import { plainIgnoredReason } from '../../views/words/recorded-words.js';
 
-/** The first violation. */
+/** The first violation that the quick checker found. */
 export type QuickFinding = { readonly text: string; readonly slot: Slot | null; readonly record: StepRecord | null };
 
 type BallotVotes = { readonly ballot: Ballot; readonly value: string; readonly voters: Set<string> };
@@ -67,9 +67,15 @@ export class QuickChecker {
   readonly #ballotText: BallotFormatter;
 
   constructor(
-    /** In a broadcast, votes are still counted after a membership change, since the quorum size stays the same. */
+    /**
+     * Whether the cluster is an atomic broadcast. Its quorum size never changes, so the checker can keep counting votes
+     * after a membership change.
+     */
     private readonly isBroadcast: boolean,
-    /** Disks of an earlier run. Steps of the processes with these disks are not checked. */
+    /**
+     * Ids of the disks that are left over from before the cluster bootstrapped again. The checker ignores the processes
+     * that use these disks.
+     */
     private readonly disksOfEarlierRun: ReadonlySet<string> = new Set(),
   ) {
     this.#ballotText = isBroadcast ? broadcastBallotText : formatLogBallot;
@@ -85,7 +91,8 @@ export class QuickChecker {
     const { node, incarnation, input } = record;
     if (input.type === 'boot') this.#disks.set(`${node}.${incarnation}`, input.disk ?? '');
     const disk = this.#disks.get(`${node}.${incarnation}`);
-    if (disk === undefined || this.disksOfEarlierRun.has(disk)) return; // The process began before this run.
+    // The process is left over from before the latest bootstrap.
+    if (disk === undefined || this.disksOfEarlierRun.has(disk)) return;
     for (const effect of record.effects) {
       const wrong = this.#checkEffect(record, effect);
       if (wrong === null) continue;
@@ -245,9 +252,9 @@ export class QuickChecker {
   }
 
   /**
-   * Checks a leader's claim that all slots below `decided` are decided. A replica trusts the claim: it treats each
-   * value that it accepted in those slots with the leader's ballot as decided. So each value that the leader proposed
-   * in those slots must be the chosen one.
+   * Checks a leader's claim that all slots below `decided` are decided. On this claim, a follower commits every value
+   * in those slots that it accepted with the leader's ballot. So each value that the leader proposed in those slots
+   * must be the chosen one.
    */
   #checkDecidedBelow({ ballot, decided }: { readonly ballot: Ballot; readonly decided: Slot }): FindingInStep | null {
     for (const [slot, value] of this.#proposed.get(formatBallot(ballot)) ?? []) {
@@ -295,8 +302,8 @@ export class QuickChecker {
   #checkAnswers({ session, answers }: { readonly session: number; readonly answers: string }): FindingInStep | null {
     for (const { sequence, result } of answersOf(answers) ?? []) {
       const key = commandKeyOf({ session, sequence });
-      // A repeated request must get the same result, but only if the request was decided in a slot. Reads are not
-      // compared: their result depends on how many slots the replica has applied when it answers.
+      // A retried request that was decided in a slot must always get the same result. Reads are exempt, since a read's
+      // result depends on how many slots the replica has applied by then.
       const before = this.#slotsByCommand.has(key) ? (this.#answers.get(key) ?? result) : result;
       if (before !== result)
         return { text: `command ${sequence} has two results, "${before}" and "${result}"`, slot: null };

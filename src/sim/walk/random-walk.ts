@@ -18,7 +18,10 @@ import {
   type ManualProcess,
 } from './manual-cluster.js';
 
-/** Selects the messages that are delivered in one step. A cut link also blocks messages, unless overridden here. */
+/**
+ * Selects the messages that are delivered in one step. Cut links block messages as well, except those that
+ * `ignoresConnectivity` lets through.
+ */
 export type DeliveryFilter = {
   /** Message types that are lost, from any sender. */
   readonly lostTypes?: readonly MessageType[];

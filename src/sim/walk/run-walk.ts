@@ -35,8 +35,8 @@ export type WalkRunOptions = {
   /** Whether the walk ends by stopping all nodes that the cluster can spare. By default, half of the walks do. */
   readonly losesNodes?: boolean;
   /**
-   * Maximum number of steps. If walks are short, more of them run in the same time, and the end of the walk is tested
-   * more often.
+   * Maximum number of random steps. Shorter walks mean more walks in the same time, and so more tests of the cluster's
+   * recovery at the end of a walk.
    */
   readonly stepsMax?: number;
 };
@@ -124,8 +124,9 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // Nodes that are started by hand do not know each other's disk ids. So a node with a new disk cannot tell that a
-  // message was meant for its old disk. To test this, the walk delivers copies of the first messages late.
+  // Without a supervisor, messages do not carry the receiver's disk id. So a wiped node cannot recognise a message that
+  // was sent to it before the wipe. To test this case, the walk keeps copies of the first messages and delivers them
+  // late.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
   // Some nodes run as two processes. The second process starts only now, after the log exists. If the two processes
@@ -156,7 +157,9 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
 const shouldLoseNodes = ({ seed, losesNodes: isSaid }: WalkRunOptions): boolean =>
   isSaid ?? hashNumbers(seed, 0x5ba2) % 2 === 0;
 
-/** Picks as many replicas as can be spared, whether they are members or not. */
+/**
+ * Picks replicas to stop for good: as many as the cluster can lose and still form quorums. Non-members are picked too.
+ */
 function pickLostReplicas({ walk, replicas, voterTracker }: LogWalk): readonly ManualProcess[] {
   const gone: ManualProcess[] = [];
   const others = [...replicas];
@@ -203,8 +206,8 @@ const withIdleClients = (preset: Preset): Preset => ({
 function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome {
   const preset = withIdleClients(options.preset);
   const { acceptors, proposers, learners, clients } = preset.configuration;
-  // A walk either runs two processes of one node or stops nodes for good, but never does both. With a node that runs
-  // twice, the walk could not tell how many nodes must keep running.
+  // A walk may run one node as two processes, or stop nodes for good, but not both. With a duplicated node, the walk
+  // could not tell how many nodes must keep running.
   const isLosing = shouldLoseNodes(options);
   const duplicateNodes = random.between(0, 1) === 1 && !isLosing ? proposers.slice(0, 1) : [];
   const seating = new PersistedConfigurations(preset);
@@ -235,7 +238,7 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     hasStartedNewRun: false,
     stepsPerConnectivityChange: pick(random, [2, 4, 8]),
   };
-  // Some nodes start late, so a run may begin without them.
+  // Starts only a random subset of the nodes, so that the cluster may bootstrap without the rest.
   const lateOneIn = pick(random, [2, 4, 100]);
   for (const manualProcess of manualProcesses)
     if (random.between(1, lateOneIn) > 1) walk.cluster.startProcess(manualProcess);

@@ -51,7 +51,10 @@ export type ManualWorld = {
   readonly heldDisks: Map<NodeId, number | null>;
   /** Faults that apply when a message is delivered. */
   settings: FaultSettings;
-  /** Messages that a rule holds at their receivers, in the order of arrival. */
+  /**
+   * Messages that a fault rule holds back at their receivers, in the order of arrival. The messages wait there until
+   * they are released.
+   */
   readonly heldMessages: Datagram[];
   /** The clock of this world: one millisecond for each command so far. */
   clockMs: number;
@@ -59,7 +62,10 @@ export type ManualWorld = {
   injectedMessageCount: number;
 };
 
-/** The first step number of a forged message. No scenario has that many real steps. */
+/**
+ * A message's key contains the number of the step that sent the message. Forged messages get step numbers from this
+ * value up, which no real step of a scenario reaches.
+ */
 const firstInjectedStep = 1_000_000;
 
 /** Whether a command forged the message. */
@@ -107,8 +113,8 @@ export function createManualWorld(options: WorldOptions): ManualWorld {
 }
 
 /**
- * Ends the election for these nodes: each one receives the START message. Removes all other messages and timers of the
- * election.
+ * Skips the leader election by handing these nodes its result, a 'start' message that names the leader. Removes all
+ * other messages and timers of the election.
  */
 export function skipElection(world: ManualWorld, nodes: Iterable<NodeId>): void {
   const { configuration } = world.nodes.options.preset;
@@ -141,8 +147,8 @@ export function bootstrapCluster(world: ManualWorld): void {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // A sole initial member probes the joining nodes before it bootstraps the log. They do not answer here, so we fire
-  // the member's 'join-resend' timer until it stops waiting.
+  // If the log has only one initial member, this member probes the joining nodes before it bootstraps. The probes get
+  // no answer here, so we fire the 'join-resend' timer until the member stops waiting.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
   for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
     removeItem(world.timers, next);
@@ -154,8 +160,8 @@ export function bootstrapCluster(world: ManualWorld): void {
 }
 
 /**
- * Forges a message: puts it into flight, although its sender may never have sent it. Without `fromDisk`, the message
- * names the sender's current disk.
+ * Forges a message: puts it in flight as if node `from` had sent it. `fromDisk` is the sender's disk id in the header,
+ * and defaults to the sender's current disk.
  */
 export function injectMessage(
   world: ManualWorld,
@@ -215,8 +221,8 @@ export function releaseMessage(world: ManualWorld, datagram: Datagram, how: Rele
 }
 
 /**
- * Discards held messages whose receiver has exited. If `restarted` names a node, that node counts as exited, although
- * it is already running again.
+ * Discards the held messages of receivers that are down. Also discards those of the node `restarted`, since the process
+ * that held them has exited.
  */
 export function discardHeldMessages(world: ManualWorld, restarted: NodeId | null = null): void {
   retainItems(world.heldMessages, ({ to }) => to !== restarted && !isDown(world.nodes, to));
@@ -226,7 +232,7 @@ export function dropMessage(world: ManualWorld, datagram: Datagram): void {
   removeItem(world.inFlight, datagram);
 }
 
-/** Loses the message like `drop`, but the receiver records the loss in the trace, if it is running. */
+/** Like `dropMessage`, but a running receiver also records the loss in the trace. */
 export function loseMessage(world: ManualWorld, datagram: Datagram): void {
   removeItem(world.inFlight, datagram);
   deliverDatagram(world.nodes, datagram, { fate: 'lost', delayMs: 0 });

@@ -64,8 +64,8 @@ export type WorldOptions = {
    */
   readonly isStandalone?: boolean;
   /**
-   * Joins the messages of several steps, as workers do under load. A node then handles all messages that have arrived
-   * as one batch. If this is absent, each step sends its messages separately.
+   * The function that merges the outgoing messages of several steps, as real workers do under load. If it is given, a
+   * node handles all messages that have arrived as one batch. Otherwise each step sends its messages separately.
    */
   readonly joinSends?: typeof joinSends;
 };
@@ -255,8 +255,8 @@ export function endNode(nodes: SimulatedNodes, node: NodeId, how: 'stop' | 'kill
 }
 
 /**
- * Restarts the node, and kills it first if it is running. If the node is wiped or its storage is in memory, it gets a
- * new disk. It has then lost its promises, so it may no longer vote.
+ * Restarts the node, and kills it first if it is running. With `wipe` or in-memory storage, the node gets an empty
+ * disk. The node has then forgotten its promises, so it loses the right to vote (see `hasVotingDisk` for exceptions).
  */
 export function restartNode(nodes: SimulatedNodes, node: NodeId, wipe: boolean, keepsUnsynced: boolean): void {
   endNode(nodes, node, 'kill', keepsUnsynced);

@@ -72,7 +72,7 @@ export type SharedSettings = {
   readonly bugs: Bugs;
   /** Returns whether a node's message to itself goes through the network. By default, it arrives at once. */
   readonly isSentToSelf?: (message: Message) => boolean;
-  /** Joins the messages of several steps, as in `WorldOptions`. */
+  /** Merges the outgoing messages of several steps (see `WorldOptions.joinSends`). */
   readonly joinSends?: typeof joinSends;
 };
 
@@ -105,9 +105,9 @@ export type SimulatedProcess = {
   receive(datagram: Datagram, fate: DeliveryFault | null): void;
   /** Releases one copy of a held message. Returns false if there is none. */
   release(key: MessageKey, how: ReleaseAction): boolean;
-  /** Plans a crash, replacing any earlier plan. The count up to `crash.nth` starts with the next message. */
+  /** Plans a crash at the `crash.nth` matching message, counting from now. Replaces any earlier plan. */
   planCrash(crash: Crash | null): void;
-  /** Reports the counters if they are due. */
+  /** Writes the node's activity counters to the trace, if the next periodic report is due. */
   reportCounts(): void;
   /** Whether a crash is planned, by the preset or by a later `planCrash`. */
   hasPlannedCrash(): boolean;
@@ -145,8 +145,8 @@ export function createProcess(sharedSettings: SharedSettings, options: ProcessOp
       ...(joinSends === undefined
         ? {}
         : { joinsMessages: () => true, afterReceived: (call) => options.afterReceived(call) }),
-      // The runner's second argument, the torn batch of a crash during a write, is ignored. Real recovery would discard
-      // that batch anyway, so the simulation never writes it.
+      // For a crash during a write, the runner also passes the partly written batch. We ignore that argument, since
+      // real recovery would discard such a batch anyway.
       crash: (crash) => options.crash(crash),
     },
   });

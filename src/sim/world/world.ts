@@ -82,7 +82,7 @@ export type World = {
 /** Delays of an idle loopback interface, with enough spread for messages to overtake each other. */
 export const loopbackPace: Pace = { baseDelayMinMs: 1, baseDelayMaxMs: 4, timeScale: 1 };
 const loopbackSyncMaxMs = 6;
-/** The longest time that a busy node takes to handle the messages that have arrived. */
+/** The longest time for which a simulated busy node collects incoming messages before it handles them as one batch. */
 const receiveDelayMaxMs = 8;
 
 /** Returns the timing for a speed setting. Even 'full' has small delays, which let messages overtake each other. */
@@ -185,7 +185,7 @@ function scheduleDelivery(
     deliveryFault: deliveryFaultOf(delaysMs, pace),
   });
   for (let place = 1; place < delaysMs.length; place++) {
-    // Only the first copy can have a fault. The other copies are delivered normally.
+    // If the network duplicates the datagram, only the first copy is marked with a fault.
     heap.push(nowMs + (delaysMs[place] ?? 0), { type: 'datagram', datagram, deliveryFault: null });
   }
 }
@@ -242,8 +242,7 @@ const hasHoldRule = ({ rules }: FaultSettings): boolean => rules.some(({ isHeld 
 type SingleNodeAction = Exclude<NodeAction, { type: 'loss' | 'cut' | 'partition' }>;
 
 function performNodeAction(nodes: SimulatedNodes, random: Random, action: SingleNodeAction): void {
-  // A process may crash while it writes a batch. Half of the time, this batch is on the disk after the crash, although
-  // the node has not reported it.
+  // Decides whether a write with a pending sync survives if the process ends now. Half of the time, it does.
   const keepsUnsynced = random.between(0, 1) === 1;
   switch (action.type) {
     case 'stop':

@@ -66,7 +66,7 @@ function parseSaveCommand(verb: string, words: readonly string[]): ParsedCommand
   return verb === 'save' && (what === 'scenario' || what === 'preset') ? keep(what, rest) : null;
 }
 
-// `:` commands that open another run. They use the words of the program's own command line.
+// `:` commands that open another run. They are named after the program's shell commands.
 
 export const openRunUsage: readonly string[] = [
   'start PRESET [--sim] [--seed 6] [--set loss=20%]',
@@ -114,7 +114,10 @@ function parseOpenCommand(verb: string, rest: string, { home }: State): ParsedCo
   }
 }
 
-/** Parses the name of a preset with its options. Only options that change the run itself are accepted. */
+/**
+ * Parses a preset's name and its options. Accepts only the options that affect the run itself: --sim, --seed, --pace
+ * and --set.
+ */
 function parsePresetCommand(text: string, isSimulation: boolean, go: (to: HomeTarget) => ParsedCommand): ParsedCommand {
   const [name = '', ...options] = text.split(/ (?=--)/);
   const set: string[] = [];
@@ -133,7 +136,7 @@ function parsePresetCommand(text: string, isSimulation: boolean, go: (to: HomeTa
   return go({ type: 'preset', name, isSimulated, ...(set.length === 0 ? {} : { set }) });
 }
 
-/** Attaches to this user's own cluster if one is running. */
+/** Attaches to the user's running cluster. Rejects the command if there is none, or more than one. */
 function attachToOwnCluster(
   { entries, isLoaded }: State['home'],
   go: (to: HomeTarget) => ParsedCommand,
@@ -196,7 +199,7 @@ function targetArgument(to: HomeTarget): string | null {
 
 const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 
-/** Explanations for the forms of commands whose syntax does not explain itself. */
+/** Extra help text for commands whose syntax is not self-explanatory, keyed by the syntax. */
 export const commandNotes: ReadonlyMap<string, string> = new Map([
   [membersUsage, 'type at least one part. "2+2" sets the quorum sizes to 2 promises and 2 votes'],
 ]);

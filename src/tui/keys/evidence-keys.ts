@@ -105,7 +105,8 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (ofRow !== null) return null;
   const node = nodeOf(facts, state.selected);
   if (node === null) return 'No node is selected.';
-  // The selected node need not know the decision. It is enough that another node does, or that a quorum has accepted.
+  // The decision can be explained as soon as any node has learned it or a quorum has accepted the value, even if the
+  // selected node is still undecided.
   if (node.decidedProposal !== null || facts.cluster.chosenProposal !== null || facts.chosenProposal !== null)
     return null;
   return `${node.label} has not decided ${yetText(facts)}.`;
@@ -168,8 +169,8 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
 }
 
 /**
- * Returns the reason why a slot cannot be explained, or null if it can. A slot that is too old for the slot list is not
- * refused, since the timeline may still have its events.
+ * Returns the reason why the decision of a slot cannot be explained, or null if it can. A slot that has aged out of the
+ * slot list also gives null, since the timeline may still have the slot's events.
  */
 function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFacts): string | null {
   if (slot !== null) {

@@ -138,8 +138,8 @@ const chosenFaultItem = ({ overlay }: State, facts: RunFacts) =>
   overlay?.type === 'faults' ? chosenItem(faultItems(facts), overlay) : undefined;
 
 /**
- * Opens an input line for the chosen item of the faults panel. If the item is a current fault, the line contains its
- * command. If the item is a kind of fault, the line contains an example of this kind.
+ * Opens an input line for the selected item of the faults panel. For an active fault, the line is prefilled with the
+ * fault's command. For a kind of fault, such as "loss", the line is prefilled with an example.
  */
 function addOrChangeFault(state: State, facts: RunFacts): Transition {
   const item = chosenFaultItem(state, facts);
@@ -159,8 +159,8 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
 }
 
 /**
- * Handles the key `u`, which undoes the last change. If there is nothing to undo, it shows the page about the run, as
- * in version 0.1.0.
+ * Handles the `u` key, which undoes the last change. With nothing to undo, the key opens the run's details page, as `u`
+ * did in version 0.1.0.
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
@@ -168,7 +168,10 @@ function undoOrShowRun(state: State, facts: RunFacts): Transition {
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 
-/** Releases the selected message and selects the next one, so that the key can be pressed again. */
+/**
+ * Delivers, drops or duplicates the selected held message. After a delivery or a drop, the next message is selected, so
+ * that the user can press the key again.
+ */
 function releaseChosenMessage(how: 'deliver' | 'drop' | 'duplicate', hint = ''): KeyEffect {
   return (state, facts) => {
     const { overlay } = state;

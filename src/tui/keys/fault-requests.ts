@@ -1,6 +1,7 @@
 /**
- * Turns key presses and commands into requests that change the faults. A request overwrites all rules and partitions,
- * so it must repeat the current faults. Otherwise it would remove the faults that other users have set.
+ * Turns key presses and commands into requests that change the faults. A request overwrites all fault rules and
+ * partitions, so it must also list the faults that are already active. Otherwise the request would remove the faults
+ * that other users have set.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { isNodeFault, type NodeFaultRequest, type NodeFaultName } from '../../schema/node-faults.js';
@@ -47,7 +48,7 @@ import { protocolScreenOf } from '../protocols/protocols.js';
 import { protocolOf } from '../../paxos/configuration.js';
 import { replaceMessageNames } from '../../views/words/message-words.js';
 
-/** If no record shows the requested faults within this time, the request counts as lost. */
+/** A request to change the faults counts as lost if the change does not appear in the trace within this time. */
 const pendingFaultsTimeoutMs = 2_000;
 
 /** The network faults after all pending requests of this dashboard are carried out. */
@@ -61,7 +62,10 @@ function expectedNetworkFaults({ pendingFaults, nowMs }: State, facts: RunFacts)
     : now;
 }
 
-/** Returns the list of pending faults, extended by the faults that these commands request. */
+/**
+ * Updates the list of fault changes that this dashboard has requested but not yet seen in the trace. Adds the changes
+ * that `commands` request.
+ */
 export function pendingFaultsAfter(
   state: State,
   commands: readonly ScreenCommand[],
@@ -89,7 +93,10 @@ function arePendingFaultsApplied(asked: PendingFaults | null, facts: RunFacts): 
   return last !== undefined && areSameNetworkFaults(last, networkFaultSettings(facts));
 }
 
-/** Whether rules and groups are equal. The seed, which the settings also contain, is ignored. */
+/**
+ * Compares only the fault rules and the partition groups. The arguments may also contain a random seed, which is
+ * ignored.
+ */
 const areSameNetworkFaults = (one: NetworkFaults, other: NetworkFaults): boolean =>
   isEqual([one.rules, one.groups], [other.rules, other.groups]);
 
@@ -211,8 +218,8 @@ function withoutNetworkFault(network: NetworkFaults, fault: Fault): NetworkFault
 }
 
 /**
- * Returns the fault as a setting of the keys `l` and `L`, or null if these keys cannot change it. They handle only the
- * loss of all message types, either on the links of one `node` or on all links (`node: null`).
+ * If the fault is one that the loss keys (`l` and `L`) can set, returns its node and loss ratio; otherwise null. These
+ * keys set a loss for all message types, either on one node's links or on all links (`node: null`).
  */
 function lossSettingOf({
   effect,
@@ -280,7 +287,10 @@ export const faultCommandUsage: readonly string[] = [
   'undo',
 ];
 
-/** Parses a command about faults. Returns null for other commands. The new fault replaces the fault `replaced`. */
+/**
+ * Parses a command about faults, or returns null for any other command. If the user is editing a fault, `replaced` is
+ * the old version.
+ */
 export function parseFaultCommand(
   text: string,
   state: State,

@@ -117,8 +117,8 @@ function addToInputHistory({ inputHistory }: State, { purpose, text: whole }: In
 }
 
 /**
- * Recalls earlier inputs with the up and down keys, as a shell does. On the home screen, these keys instead choose
- * among the entries that match.
+ * Recalls earlier inputs with the up and down keys, as a shell does. In the home screen's search, these keys move
+ * through the search results instead.
  */
 function recallInput(direction: Direction): KeyEffect {
   return (state) => {
@@ -133,8 +133,8 @@ function recallInput(direction: Direction): KeyEffect {
 }
 
 /**
- * Returns the input before or after the shown one. After the newest input comes an empty line. Before the oldest input
- * there is nothing, and the result is null.
+ * Returns the previous or next entry of the input history. Moving past the newest entry gives an empty line. Moving
+ * past the oldest entry gives null.
  */
 function adjacentHistoryLine(texts: readonly string[], shown: string, direction: Direction): EditedLine | null {
   const now = texts.indexOf(shown);
@@ -235,7 +235,7 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
         : parsedEffect((state) => openChosenEntry(state, false));
     },
   },
-  // Only the playground opens this prompt.
+  // A stub: only the playground opens this prompt, and play-input.ts handles it.
   'scenario-file': { prompt: () => 'Save as:', hint: () => '', parse: () => parsedCommands() },
 };
 
@@ -273,12 +273,13 @@ function parseFaultInput(text: string, state: State, facts: RunFacts): ParsedCom
   return parseFaultCommand(text, state, facts, replaced) ?? parseCommand(text, state, facts);
 }
 
-// Completion with Tab: the last word is extended as far as all candidates agree.
+// Tab completion: extends the last word to the longest common prefix of the candidates.
 
 function completeInput(state: State, facts: RunFacts): Transition {
   const { overlay } = state;
   if (overlay?.type !== 'input') return transitionTo(state);
-  // Tab closes the input line but keeps the filter. The user can then select a matching entry with the usual keys.
+  // In the home screen's search, Tab closes the input line but keeps the search results. The user can then select a
+  // result with the usual keys.
   if (overlay.purpose === 'home-filter') return transitionTo({ ...state, overlay: null });
   const characters = [...overlay.text];
   const before = characters.slice(0, overlay.cursor).join('');
@@ -296,7 +297,10 @@ const completedText = (text: string, purpose: string, state: State, facts: RunFa
         : [],
   );
 
-/** Completions of the words after the first one. The list is empty if the last word is already complete. */
+/**
+ * Returns the completions for a command's argument. The list is empty while the user is still typing the command's
+ * name, or if the argument is already complete.
+ */
 function argumentCompletions(text: string, state: State, facts: RunFacts): readonly string[] {
   if (!text.trimStart().includes(' ')) return [];
   const { last, candidates } = lastWordCompletions(text, (words) => inputCompletions(words, 'command', state, facts));
@@ -338,7 +342,7 @@ function inputCompletions(words: readonly string[], purpose: string, state: Stat
   if (known !== null) return known;
   const forms = commandUsage.filter((form) => form.split(' ')[0] === verb);
   if (forms.some((form) => /\b(?:NODE|FROM|TO)\b/.test(form))) return nodesOf(facts).map(({ label }) => label);
-  // All other arguments are words from the syntax of the command, such as "scenario" after "save".
+  // For other commands, offer the literal words from the usage text, such as "scenario" after "save".
   return words.length > 1 ? [] : forms.flatMap((form) => form.split(' ')[1]?.match(/\b[a-z]+\b/g) ?? []);
 }
 

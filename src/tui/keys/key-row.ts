@@ -1,4 +1,7 @@
-/** Rows of the table of keys. The key handler, the footer, the help, the manual and their tests all use these rows. */
+/**
+ * The type of a row in the key binding table. The key handler, the footer, the help, the manual and their tests all
+ * read that table.
+ */
 import type { RunFacts } from '../state/facts.js';
 import {
   type InputPurpose,
@@ -41,17 +44,20 @@ export type KeyRow = {
   readonly keys: string;
   /** One or two words for the footer. A key without a hint is not shown there. */
   readonly hint?: string;
-  /** Returns the hint for the current state. If the result is null, `hint` is shown. An empty text hides the key. */
+  /**
+   * Overrides `hint` depending on the state. Returns null to keep `hint`, or an empty string to hide the key in the
+   * footer.
+   */
   currentHint?(state: State, facts: RunFacts): string | null;
   /**
-   * Describes the key in the help and the manual. Null leaves the key out of both, and is used for keys of version
-   * 0.1.0 that still work but have newer replacements.
+   * The key's description in the help and the manual. Null makes the key undocumented. We use null for keys from
+   * version 0.1.0 that still work but have newer replacements.
    */
   readonly label: string | null;
   readonly effect: KeyEffect;
   /** Returns the reason why the key cannot be used now, or null if it can. */
   readonly whyUnavailable?: Permission;
-  /** Whether the key moves to the beginning of the footer once something is decided. */
+  /** Whether the footer lists this key first once the current decree is decided. */
   readonly comesFirstAfterDecision?: boolean;
 };
 
@@ -74,7 +80,7 @@ export const perform =
   (state) =>
     transitionTo(state, command);
 
-// Returns the reason why a key does not work now, or null if the key works.
+// Preconditions of keys. Each returns the reason why a key is unavailable now, or null if the key is available.
 
 export type Permission = (state: State, facts: RunFacts) => string | null;
 

@@ -82,8 +82,8 @@ export const detailsKey: KeySection = {
 };
 
 /**
- * Whether a step-by-step guide is open and no row of its diagram is selected. Enter then does the same as Space, since
- * the user opened the guide with Enter, and is likely to press Enter again.
+ * Whether a step-by-step guide is open and no diagram row is selected. In that state Enter acts like Space, since a
+ * user who opened the guide with Enter is likely to press Enter again to continue.
  */
 const isAtGuideStep = (state: State): boolean =>
   state.guide !== null && isDiagramFocused(state) && state.diagram.follow;
@@ -273,8 +273,8 @@ function focusNextPane(direction: Direction): KeyEffect {
 }
 
 /**
- * Focuses a pane. If this pane is the log or the messages, the diagram closes. If it is the log, the slot view closes,
- * too.
+ * Focuses a pane, and closes any view that covers the pane. The diagram covers both the event log and the messages. The
+ * slot view covers only the event log.
  */
 export function focusPane(focus: Pane): KeyEffect {
   return (state) => {
@@ -328,8 +328,8 @@ export function move(by: MoveUnit, direction: Direction): KeyEffect {
 }
 
 /**
- * Scrolls the open page. Returns null if the key does not scroll this page. Some pages show one node, line or
- * violation. There, most keys go to the next one, and only PgUp and PgDn scroll the text.
+ * Scrolls the open page, or returns null if the key does not scroll this page. On a page about a single node, line or
+ * violation, only PgUp and PgDn scroll. The other movement keys switch to another node, line or violation.
  */
 function scrollPage(state: State, by: MoveUnit, direction: Direction, facts: RunFacts): State | null {
   const { overlay } = state;

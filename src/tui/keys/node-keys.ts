@@ -59,7 +59,10 @@ export const resumeNode = (node: NodeView): ScreenCommand => ({
   doneText: `${node.label} resumes.`,
 });
 
-/** Checks whether the run can be changed. Then checks the selected node with `fits`, which returns a reason or null. */
+/**
+ * Creates the precondition for a key that acts on the selected node. The dashboard must be able to change the run, and
+ * `fits` must accept the node. `fits` returns null to accept, or else the reason for refusing.
+ */
 function checkSelectedNode(fits: (node: NodeView) => string | null): Permission {
   return (state, facts) => {
     const refusal = mayControl(state, facts);

@@ -408,7 +408,7 @@ function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Trans
   };
 }
 
-/** Adds a notice that names the new key, if the user pressed an old one. */
+/** Wraps the effect of a deprecated key. The key still works, but a notice tells the user the new key. */
 function withNewKeyNotice(effect: KeyEffect, action: string, newKey: string): KeyEffect {
   return (before, facts) => {
     const { state, commands } = effect(before, facts);
@@ -448,8 +448,8 @@ function playNodeCommand(command: (friend: PlayNode) => string): KeyEffect {
 }
 
 /**
- * Handles Enter. In the diagram, returns to the selected event. In a scenario, plays the next step. Otherwise acts on
- * the selected line of the list.
+ * Handles Enter in the playground. In the diagram, rewinds to the selected event. In a scenario, plays the next step.
+ * Otherwise delivers the selected message, fires the selected timer, or asks for a value to propose.
  */
 function goOn(state: State, at: PlayContext, { selectedRow }: RunFacts): Transition {
   const { playView, playState } = at;

@@ -68,7 +68,7 @@ export const homeKeys: KeySection = {
 export function openChosenEntry(before: State, isSimulated: boolean): Transition {
   const to = chosenEntry(before.home)?.target;
   if (to === undefined) return { state: before, commands: [] };
-  // The state is 'opening' at once, so that a quick second Enter does not open the entry again.
+  // Switch to the 'opening' screen immediately, so that a quick second Enter does not open the entry again.
   const state: State = { ...before, home: withoutHomeFilter(before.home), screen: 'opening' };
   return { state, commands: [{ type: 'open', to: to.type === 'preset' && isSimulated ? { ...to, isSimulated } : to }] };
 }

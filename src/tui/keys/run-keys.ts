@@ -210,14 +210,15 @@ function askToKillAll(state: State, facts: RunFacts): Transition {
 }
 
 /**
- * Lists the nodes that have a process of their own. With hosted programs, the clients and the services are left out,
- * since they run inside paxos-tui.
+ * Lists the live nodes whose process can be killed. When the cluster runs external ("hosted") programs, the clients and
+ * services are left out, since they run inside paxos-tui itself.
  */
 function nodesToKill(facts: RunFacts): readonly NodeView[] {
   return nodesOf(facts).filter((node) => isAlive(node) && (node.pid !== null || !protocolScreenOf(facts).isHosted));
 }
 
-// Functions that leave a run. They ask the user first if processes would end or moves would be lost.
+// Functions that leave a run. If leaving would end processes or discard unsaved playground moves, the user must confirm
+// first.
 
 export function goHome(state: State, facts: RunFacts): Transition {
   return leaveRun(state, facts, 'go to the home screen', { type: 'leave' });
@@ -253,8 +254,9 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 }
 
 /**
- * The footer hint for the `]` key in a demo from the "Questions" section. The key opens the next variant of the demo,
- * in which one rule of Paxos is missing. After the last variant, it opens the next question.
+ * The footer hint for the `]` key while a demo from the home screen's "Questions" section is open. The demo has
+ * variants that each omit one rule of Paxos. Pressing `]` opens the next variant or, after the last variant, the next
+ * question.
  */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
@@ -262,7 +264,7 @@ export function nextQuestionHint({ guide }: State): string | null {
   return next.withoutRule === 0 ? 'next question' : 'one rule missing';
 }
 
-/** Opens the next or previous item of the kind that is open, such as the next preset or tour step. */
+/** Opens the item after or before the open one, such as the next preset or the next tour step. */
 export function openAdjacentTarget(state: State, facts: RunFacts, direction: Direction): Transition {
   const { openedTarget, home } = state;
   if (openedTarget === null) return transitionTo(state);
@@ -286,8 +288,8 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
       state: withFooterNotice(state, 'To leave the lecture, you must quit the program. Press q.', 'info'),
       commands: [],
     };
-  // In the tour and in challenges, users often restart a step or go to the next step. So they get no warning about
-  // unsaved moves when they open something else.
+  // In the tour and in challenges, users often restart a step or go to the next step. So opening something else from
+  // there skips the warning about unsaved moves.
   const isLost =
     facts.playState?.isUnsaved === true && !(state.openedTarget?.type === 'step' && command.type === 'open');
   if (isLost) {
@@ -304,11 +306,11 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
 }
 
 /**
- * Returns the home screen item after or before `running`, for the keys `]` and `[`. The result has the same kind (such
- * as a preset) and is in the same section.
+ * Returns the home screen item after or before `running`, for the keys `]` and `[`. The result is of the same kind as
+ * `running` (a preset, say) and in the same section.
  *
- * If `running` is listed in several sections, we use the section from which the user opened it. Failing that, we use
- * the last of these sections: for a tour step, only that section has the whole tour.
+ * If several sections list `running`, we prefer the section from which the user opened the item. The fallback is the
+ * last such section, because for a tour step only the last section lists the whole tour.
  */
 export function adjacentTarget(home: Home, running: HomeTarget, direction: Direction): HomeTarget | null {
   const isIt = ({ target }: HomeEntry): boolean =>

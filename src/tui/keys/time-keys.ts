@@ -1,4 +1,4 @@
-/** Keys and commands that go to another event, or control the clock of a simulation. */
+/** Keys and commands that move back and forth through a run's events, or control a simulation's clock. */
 import { requestRejected } from '../../schema/session.js';
 import { findMomentOfLongRun } from '../../timeline/long-run-search.js';
 import { findMoment, momentExamplesOf } from '../../views/diagram/moments.js';
@@ -155,8 +155,8 @@ const selectedEvent = (state: State, { selectedRow }: RunFacts): number | null =
   isDiagramFocused(state) && selectedRow !== null ? selectedRow.row.event : null;
 
 /**
- * Returns the command that stops the clock of a running simulation. It is used when the user goes to another event, so
- * that the user misses nothing.
+ * Returns the command that stops a simulation's clock, if the clock is running. We stop the clock when the user jumps
+ * to another event, so that the user misses no new events.
  */
 const stopIfRunning = ({ clockState }: RunFacts): readonly ScreenCommand[] =>
   clockState === 'running' ? [{ type: 'clock', change: 'stop' }] : [];
@@ -164,14 +164,15 @@ const stopIfRunning = ({ clockState }: RunFacts): readonly ScreenCommand[] =>
 export function goToEvent(state: State, facts: RunFacts, wanted: number): Transition {
   const { events, clockState } = facts;
   const event = Math.max(events.first, Math.min(events.total, wanted));
-  // Going to an event stops a simulation's clock. So its newest event stays the newest, and counts as the present.
+  // In a simulation, jumping to the newest event means returning to the present (null). The jump stops the clock, so no
+  // newer event will follow.
   const at = clockState !== null && event === events.total ? null : event;
   return transitionTo(withShownEvent(state, at), ...stopIfRunning(facts));
 }
 
 /**
- * Goes to an event. The log pane and the message pane then end with this event, so both scroll to the bottom. The
- * playback stops.
+ * Shows the run as of `atEvent`, and stops any playback. The event log and the message pane scroll to the bottom, where
+ * that event now is.
  */
 const withShownEvent = (state: State, atEvent: number | null): State => ({
   ...followAllPanes(state),
@@ -302,7 +303,7 @@ function parseEvent(text: string, { events }: RunFacts): ParsedCommand {
   return parsedEffect((state, facts) => goToEvent(state, facts, event));
 }
 
-/** Maximum number of events that are searched while the user waits. */
+/** Maximum number of events to scan for a text. The limit exists because the search blocks the screen. */
 const searchedEventsMax = 200_000;
 
 /**

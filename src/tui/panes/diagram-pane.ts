@@ -68,7 +68,8 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
   const page = window.page(room);
   const layout = configuration === undefined ? null : cachedDiagramLayout(state, facts, view, configuration, width);
   const evidence = shownEvidence(state);
-  // Lines about waiting nodes are left out in the playground (it has no running clock) and in a violation's evidence.
+  // The bottom lines say which nodes are waiting and for how long. They are omitted in the playground, which has no
+  // running clock, and while the diagram shows the evidence for a violation.
   const newest = window.follows && state.screen !== 'play' && evidence === undefined ? page.items.at(-1) : undefined;
   const waiting = layout === null || newest === undefined ? [] : waitingLines(newest, layout, facts);
   const drawnRows =
@@ -178,8 +179,8 @@ const padRows = (lines: readonly string[], rows: number, width: number): string[
 ];
 
 /**
- * Paints the names of the columns, with the selected node marked. A column that stands for several nodes shows the name
- * of the selected node.
+ * Paints the column headings, with the selected node marked. If the selected node shares a column with other nodes,
+ * that column is headed with the selected node's name.
  */
 function paintColumnNames(layout: DiagramLayout, state: State): string {
   const { columnWidth, columns, width } = layout;

@@ -35,19 +35,27 @@ import {
 import { alignLeft, alignRight, truncate, widthOf, wrapText } from '../terminal/width.js';
 
 const diagramRowsMax = 5_000;
-/** Maximum number of events that become rows in one repaint. If more have arrived, the excess is skipped. */
+/**
+ * Maximum number of new events that one repaint turns into diagram rows. If more have arrived, the older ones are
+ * skipped.
+ */
 const eventsPerPaintMax = 100;
 const skippedPaintsMax = 6;
 /**
- * Number of newest events that become rows when the diagram opens on a long run. Older events follow when the user
- * scrolls to them, or if the newest events give too few rows.
+ * When the diagram opens on a long run, it builds rows for only this many of the newest events. Older events are added
+ * when the user scrolls back, or if there are too few rows.
  */
 const initialEventCount = 1_000;
 const initialDiagramRowsMin = 100;
-/** When events arrive too fast, the diagram skips some. It fills the gaps after keeping up for this many frames. */
+/**
+ * When events arrive too fast, the diagram skips some. The skipped events are filled in once the diagram has kept up
+ * for this many frames.
+ */
 const calmPaintsBeforeCatchUp = 12;
 
-/** Whether the previous frame can be reused. It cannot if the clock has moved on a second or the user has acted. */
+/**
+ * Whether the diagram's previous frame can be reused. A user action or the once-a-second clock tick forces a repaint.
+ */
 const isScreenUnchanged = (one: State, other: State | null): boolean =>
   one.nowMs === other?.nowMs &&
   one.diagram === other.diagram &&
@@ -64,13 +72,16 @@ export class DiagramView {
   #rows: DiagramRows | null = null;
   #isWhole = false;
   /**
-   * Number of successive paints that were skipped. In a flood of events, the rows change faster than anyone can read.
-   * So most paints show the same rows as before.
+   * Number of repaints skipped in a row. During a flood of events, the diagram would change faster than anyone can
+   * read, so most frames reuse the previous rows.
    */
   #skippedPaints = 0;
   #isFlood = false;
   #calmPaints = 0;
-  /** The last tick of the clock, with the number of events at that time. */
+  /**
+   * The time of the last clock tick, and a counter of the log lines and messages up to then. `#isQuiet` uses the
+   * counter to detect a second without activity.
+   */
   #tick = { atMs: 0, newest: 0 };
   #state: State | null = null;
   /** The rows that were painted last. */
@@ -151,13 +162,16 @@ export class DiagramView {
       this.window = new ListWindow();
       if (!take(this.#rows, eventsMax) || this.window.page(1).matchCount >= initialDiagramRowsMin) break;
     }
-    // The rows were created again, so the cursor must return to its event.
+    // The rows were rebuilt, so move the cursor back to the event that it was on.
     if (!state.diagram.follow && stoodAt !== null) {
       this.window.findNext(({ event }) => event <= stoodAt.event, -1);
     }
   }
 
-  /** Whether the last second brought no event log line and no message. Between clock ticks, this returns false. */
+  /**
+   * Whether no event log line and no message arrived in the last second. The check runs once per clock tick; other
+   * calls return false.
+   */
   #isQuiet({ nowMs }: State): boolean {
     if (nowMs === this.#tick.atMs) return false;
     const { log, messages } = this.#sources;
@@ -208,11 +222,14 @@ export type DiagramLine = {
 
 const timeColumnWidth = 9;
 /**
- * Maximum share of the width for the lifelines. `folded` is the default. `open` applies once the user has asked for one
- * column per node.
+ * Maximum fraction of the diagram's width for the lifelines. `folded` is the default, in which several nodes may share
+ * a column. `open` applies once the user has asked for one column per node.
  */
 const lifelinesWidthRatioMax = { folded: 0.55, open: 0.75 } as const;
-/** Preferred share of the width for the lifelines. If all columns fit into it, the sentences get the rest. */
+/**
+ * Preferred fraction of the diagram's width for the lifelines. The sentences beside the lifelines get the remaining
+ * width.
+ */
 const lifelinesWidthRatioWanted = 0.42;
 
 export function diagramLayoutOf(
@@ -264,12 +281,13 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
 }
 
 /**
- * Formats a diagram row for the evidence of a violation, leaving out uninvolved nodes. If the row is part of the proof,
- * a "!!" line below it explains why.
+ * Formats a diagram row while the diagram shows the evidence for a violation. Uninvolved nodes are left out. If the row
+ * is part of the proof, a line starting with "!!" follows and explains what the row proves.
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // Messages to nodes outside the evidence are hidden, unless the row has no event log line to show instead.
+  // Hide messages to nodes that are not involved in the violation. A row without an event log line keeps these
+  // messages, since it has nothing else to show.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';
@@ -306,7 +324,10 @@ export function waitingLines(newest: DiagramRow, layout: DiagramLayout, facts: R
   ];
 }
 
-/** Draws a line across the diagram: a heavy one for a turning point, a light one for an event of the whole cluster. */
+/**
+ * Draws a horizontal line across the diagram. A turning point, such as a chosen value or a new leader, gets a double
+ * line. Other cluster-wide events get a single line.
+ */
 function separatorLines(
   sentence: string,
   isTurn: boolean,

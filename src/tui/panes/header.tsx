@@ -95,7 +95,7 @@ function verdictFaultsAndOutcome(facts: RunFacts, isShort: boolean): readonly Se
   ];
 }
 
-/** The share of the recording that has been read. The verdict beside it covers only that part. */
+/** Shows how much of a recording has been read so far. The safety verdict in the header covers only that part. */
 function readProgressSegments({ readShare }: RunFacts): readonly Segment[] {
   const percent = Math.floor(100 * (readShare?.() ?? 1));
   return percent < 100 ? [{ text: `${percent} % read`, look: looks.warn }] : [];
@@ -149,7 +149,10 @@ function viewedEventSegments({ playbackSpeed }: State, { viewedEvent, events, ki
   return [{ text: ` stopped at ${place}: s runs `, look: looks.warnChip }];
 }
 
-/** Segments with the loss on all links, the number of other faults and held messages, and their keys. */
+/**
+ * Header segments about faults: the loss ratio on all links, the number of other faults, and the number of held
+ * messages. Each segment names the key that opens the details.
+ */
 function faultSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
   const { lossRatio } = facts.cluster;
   const loss = lossRatio > 0 ? [`loss ${formatRatio(lossRatio)}${isShort ? '' : ' on all links'}`] : [];
@@ -193,14 +196,14 @@ function elapsedText(elapsedMs: number): string {
 }
 
 /**
- * The header warns if a node's trace records are delayed by more than this. Workers send records at least every 50 ms,
- * so the node must be paused or broken.
+ * The header warns if a node's trace records are delayed by more than this. A healthy node sends records at least every
+ * 50 ms, so such a delay means that the node is paused or broken.
  */
 const verdictDelayMaxMs = 1_500;
 
 /**
- * Time after the start of a run during which a missing leader is normal. During this time, the header says that a
- * leader is being elected. In slow motion, the time is longer.
+ * For this long after a run starts, having no leader is normal, and the header just says that an election is in
+ * progress. The period is longer in slow motion.
  */
 const electionGraceMs = 10_000;
 
@@ -216,8 +219,8 @@ function isVerdictLate({ verdict, elapsedMs }: RunFacts): boolean {
 const wideHeaderColumnsMin = 120;
 
 /**
- * Number of extra header rows: 1 if an important sentence does not fit into one row. A narrow screen always has the
- * extra row while it shows a past event, so that the layout does not jump as the user steps through events.
+ * Number of extra header rows: 1 if an important sentence does not fit into one row. On a narrow screen, past events
+ * always get the extra row, so that the layout does not jump as the user steps through them.
  */
 export function extraHeaderRows(state: State, facts: RunFacts): 0 | 1 {
   const { text, isUrgent } = headerSentence(state, facts);
@@ -225,7 +228,10 @@ export function extraHeaderRows(state: State, facts: RunFacts): 0 | 1 {
   return isStepping || ((isUrgent || facts.viewedEvent !== null) && widthOf(text) > state.columns - 1) ? 1 : 0;
 }
 
-/** Shortens a sentence to the whole clauses that fit. If even the first clause is too long, it is cut. */
+/**
+ * Shortens a sentence by dropping clauses from the end. If even the first clause is too long, the sentence is returned
+ * unchanged.
+ */
 function fitWholeClauses(text: string, width: number): string {
   if (widthOf(text) <= width) return text;
   const ends = [...text.matchAll(/[;,.] /g)].map(({ index }) => index).filter((index) => index <= width);
@@ -235,7 +241,8 @@ function fitWholeClauses(text: string, width: number): string {
 /** Whether the first election is still in progress: there is no leader yet, although all nodes are up. */
 function isElecting(facts: RunFacts): boolean {
   const { cluster, verdict, elapsedMs } = facts;
-  // The verdict may lag behind the node table, so the election is over only when both show a leader.
+  // The checker may lag behind the node table. So the election is over only when the table shows a leader and the
+  // checker has stopped reporting a missing leader.
   const hasLeader =
     cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader') && !isObstacle(verdict.stuck, 'noWinner');
   if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
@@ -274,7 +281,8 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
       isUrgent: true,
     };
   }
-  // The header mentions the end of a recording only if the file could not be read completely.
+  // Reaching the end of a recording is normal. So for a recording, show "Stopped" only if reading stopped before the
+  // end of the file.
   const isReadWhole = (facts.readShare?.() ?? 1) >= 1;
   if (endReason !== null && (facts.kind !== 'recorded' || !isReadWhole))
     return { text: `Stopped: ${endReason}`, look: looks.warn, isUrgent: true };

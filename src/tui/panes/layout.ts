@@ -10,8 +10,9 @@ export const screenColumnsMin = 40;
 export const screenRowsMin = 10;
 
 /**
- * The shape of the node table. 'rows': each node has a row with all columns. 'cells': voters have rows, and all other
- * nodes have small cells. 'all-cells': all nodes have cells.
+ * The shape of the node table. 'rows': each node has a full row. 'cells': proposers, acceptors, replicas and hosted
+ * programs have full rows, and the other nodes have small cells, several to a line. 'all-cells': every node has a small
+ * cell.
  */
 type NodeTableShape = 'rows' | 'cells' | 'all-cells';
 
@@ -23,7 +24,7 @@ export type Layout = {
     readonly shape: NodeTableShape;
     /** Height of the table, not counting its title. At 0, the title is hidden too. */
     readonly rows: number;
-    /** Number of cells that share the width of one row. */
+    /** Number of small node cells that are placed side by side in one row. */
     readonly cellsPerRow: number;
   };
   /**
@@ -35,16 +36,16 @@ export type Layout = {
   readonly livePanes: {
     readonly rows: number;
     readonly arrangement: 'beside' | 'stacked' | 'one';
-    /** Width of the log. The log has the full width unless the messages stand beside it. */
+    /** Width of the event log. This is less than the full width only if the message pane is beside the log. */
     readonly eventLogColumns: number;
-    /** Height of the log, including its title. The log has the full height unless the messages are shown below it. */
+    /**
+     * Height of the event log, including its title. This is less than `rows` only if the message pane is below the log.
+     */
     readonly eventLogRows: number;
   };
 };
 
-/**
- * Minimum height of the diagram on a screen that also shows the node table. If less room is left, the table is hidden.
- */
+/** The node table is hidden if it would leave the diagram fewer rows than this. */
 const diagramRowsWanted = 28;
 
 /** Minimum width of a cell. */
@@ -55,8 +56,9 @@ export function isScreenTooSmall(columns: number, rows: number): boolean {
 }
 
 /**
- * Divides the screen. `voterCount` is the number of proposers and acceptors. Their ballots matter most, so these nodes
- * are the last to lose their full rows. If room is short, learners and clients shrink to small cells first.
+ * Divides the screen among its parts. If room is short, learners and clients are the first nodes to shrink from a full
+ * row to a small cell. `voterCount` counts the nodes that keep their rows longest, such as proposers and acceptors,
+ * whose ballots matter most.
  */
 export function screenLayoutOf(options: {
   readonly columns: number;
@@ -69,8 +71,8 @@ export function screenLayoutOf(options: {
   /** Number of rows that the statistics of a replicated log can fill. */
   readonly statisticsRows: number;
   /**
-   * Whether the diagram is open. The diagram replaces log and messages. If there is too little room, it also replaces
-   * the node table.
+   * Whether the diagram is open. The diagram replaces the event log and the message pane. On a short screen, the
+   * diagram also replaces the node table.
    */
   readonly isDiagramShown: boolean;
 }): Layout {
@@ -86,7 +88,7 @@ export function screenLayoutOf(options: {
     cellsPerRow,
     rowsMax: between - 1 - livePaneRowsWanted(rows),
   });
-  // Cells below whole rows get column titles of their own, if one more row is free.
+  // If the table has both full rows and small cells, the cells get their own row of column titles, room permitting.
   const cellTitleRows = table.shape === 'cells' && nodeCount > voterCount && voterCount > 0 ? 1 : 0;
   const tableRows = Math.max(1, Math.min(table.rows + cellTitleRows, between - 1 - livePaneRowsMin(rows)));
   if (options.isDiagramShown && between - 1 - tableRows < diagramRowsWanted) {
@@ -188,7 +190,10 @@ export function activeViewOf(state: State): ActiveView {
 
 export const yesNoText = ' y/N ';
 
-/** Maximum height of the footer. Even the shortest screen keeps room for a header, one node and a small pane. */
+/**
+ * Maximum height of the footer. The limit leaves room for a header, one node and a small pane even on the shortest
+ * screen.
+ */
 const footerRowsMax = ({ rows }: State): number => (rows < 20 ? 4 : 6);
 
 export const questionSize = (state: State) => ({
@@ -198,7 +203,10 @@ export const questionSize = (state: State) => ({
 export const noticeSize = (state: State) => ({ columns: state.columns - 1, rowsMax: footerRowsMax(state) });
 /** The room for an error message about the typed input. */
 export const problemSize = (state: State) => ({ columns: state.columns - 1, rowsMax: footerRowsMax(state) - 1 });
-/** The room for the hint of the input line. Its rows are always reserved, so that typing does not move the screen. */
+/**
+ * The space for the hint below the input line. All `rowsMax` rows are reserved, so that the layout does not jump when
+ * the hint changes during typing.
+ */
 export const hintSize = ({ columns }: State) => ({
   columns: columns - 1,
   rowsMax: columns < 60 ? 3 : columns < 140 ? 2 : 1,

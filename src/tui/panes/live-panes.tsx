@@ -21,9 +21,14 @@ import { Row } from '../parts/rows.js';
 
 /** The data behind the panes, and the scroll position of each pane. */
 export type LivePanes = {
-  /** The past event that the user is viewing. Its lines and messages are marked, and filters never hide them. */
+  /**
+   * The past event that the user is viewing. The event's log lines and messages are highlighted, and are shown
+   * regardless of filters.
+   */
   highlightedEvent: HighlightedEvent | null;
-  /** Older lines and messages that match a filter. They are read from the timeline again. */
+  /**
+   * Lines and messages that match the filter but are too old to be in the panes. They are rebuilt from the timeline.
+   */
   olderLines: OlderItems<EventLogLine> | null;
   olderMessages: OlderItems<MessageView> | null;
   readonly eventLog: ListWindow<EventLogLine>;
@@ -139,11 +144,11 @@ export function panePageRows({ livePanes }: Layout, pane: LivePane): number {
   return Math.max(1, rows - 1 - (pane === 'slots' ? columnTitleRows(rows - 1) : 0));
 }
 
-// Log, messages, slots and diagram are painted without React, since they change with every record. For a screen of
-// 120x40, this takes 0.4 ms of processor time, instead of 15 ms with Ink's elements.
+// The event log, messages, slots and diagram are painted without React, since they change with every trace record. On a
+// 120x40 screen, painting takes 0.4 ms of CPU time, compared with 15 ms for Ink elements.
 //
-// In place of these panes, Ink draws a placeholder row. The canvas replaces this row by the painted rows. It does this
-// in each frame of Ink, and between two frames when there are new records.
+// Ink draws only a placeholder row for these panes, and `ScreenCanvas` replaces the placeholder with the painted rows.
+// This happens for every Ink frame, and also between frames when new records arrive.
 
 /** The data for painting the rows at one moment. */
 type PaintInput = { readonly state: State; readonly facts: RunFacts; readonly panes: LivePanes };
@@ -176,8 +181,8 @@ export class ScreenCanvas {
 }
 
 /**
- * Reserves space for the rows that `paint` returns. The canvas also calls `paint` between Ink's frames. Only a new
- * frame can change the layout, so these calls must return the same number of rows.
+ * Reserves space for the rows that `paint` returns. The canvas also calls `paint` between Ink's frames. The layout is
+ * fixed until the next frame, so `paint` must keep returning the same number of rows.
  */
 export function PaintedRows({ canvas, paint }: { readonly canvas: ScreenCanvas; readonly paint: PaintRows }) {
   canvas.setPainter(paint);

@@ -36,7 +36,7 @@ export function messageFilterKey({ eventLog, messages, selected }: State): strin
   return `${eventLog.level === 'debug'} ${eventLog.onlySelectedNode ? selected : ''} ${messages.filter}`;
 }
 
-/** Whether a filter hides more messages than are hidden by default. */
+/** Whether the user has filtered the messages by text or by node. */
 export const areMessagesFiltered = ({ eventLog, messages }: State): boolean =>
   messages.filter !== '' || eventLog.onlySelectedNode;
 
@@ -54,8 +54,8 @@ export function messageMatcher(state: State, facts: RunFacts): (message: Message
 }
 
 /**
- * Whether the message contains these words. The searched text is the text that the user gets when copying the message,
- * such as "a3 -> p0 promise 1.p0 delivered". It also includes the name that recordings use for the message type.
+ * Whether the message matches a search. We search the message's clipboard text, such as "a3 -> p0 promise 1.p0
+ * delivered", plus the name that the message type has in recordings.
  */
 export const messageHasWords = (message: MessageView, words: string, facts: RunFacts): boolean =>
   `${plainMessageText(message, facts)} ${releasedMessageType(message.message.type)}`.toLowerCase().includes(words);
@@ -109,7 +109,10 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
 
 type MessageStyle = {
   readonly width: number;
-  /** Width of the longest `stateDetail`, such as "delayed by 5 ms". All rows reserve it, so that the states line up. */
+  /**
+   * Width of the longest `stateDetail`, such as "delayed by 5 ms". Every row reserves this width, so that the delivery
+   * states line up.
+   */
   readonly detailWidth: number;
   readonly showTimes: boolean;
   readonly wrap: boolean;
@@ -132,8 +135,8 @@ function paintMessage(
   const ownTypeColumns = shown.type === '' ? 0 : typeColumnWidth;
   const fixed = (withTime ? 9 : 0) + 2 * labelColumns + 2 + ownTypeColumns + ballotColumns;
   const rest = Math.max(0, width - fixed);
-  // The purpose of this pane is to show the fate of messages. So the column for the fate gets its width first, and the
-  // value takes the rest.
+  // The pane's main job is to show what happened to each message, such as "delivered" or "lost". So that column is
+  // sized first, and the value gets the remaining width.
   const noteRoom = Math.min(detailWidth + 3, rest - stateColumnWidth - 14);
   const noteColumns = noteRoom > 6 ? noteRoom : 0;
   const fateColumns = Math.min(rest, stateColumnWidth + noteColumns);
@@ -143,7 +146,8 @@ function paintMessage(
   const fate = noteColumns > 0 ? whole : state;
   const valueColumns = rest - fateColumns;
   const value = isChosen ? shown.value : (briefValue(message.message) ?? shown.value);
-  // A value that is too long for its column starts in the next row, where it can also use the columns to its left.
+  // A value that is too long for its column moves to the next row. There the value can start further left, and so has
+  // more room.
   const indent = 2 * labelColumns + 2;
   const below = { columns: width - fateColumns - indent - 1, rowsMax: isChosen ? Infinity : valueRowsMax };
   const isBelow = wrap && value !== '' && widthOf(value) >= valueColumns;
@@ -154,7 +158,7 @@ function paintMessage(
     nodePaint(from)(alignRight(nodeLabelIn(facts, from), labelColumns)) +
     dim(`${glyphs.arrow} `) +
     nodePaint(message.to)(alignLeft(nodeLabelIn(facts, message.to), labelColumns)) +
-    // If a message has no ballot, its type also takes the column of the ballot.
+    // If a message has no ballot, the message type may extend into the ballot column.
     (shown.ballot === ''
       ? alignLeft(shown.type, ownTypeColumns + ballotColumns)
       : alignLeft(shown.type, ownTypeColumns) + alignLeft(shown.ballot, ballotColumns)) +
@@ -167,11 +171,16 @@ function paintMessage(
   return [first, ...more];
 }
 
-/** Names only the slots of an accept for several slots, since their values would take many rows for each receiver. */
+/**
+ * Summarizes a multi-slot accept message by its slot range. Listing the values would take many rows, repeated for each
+ * receiver. Returns null for other messages.
+ */
 const briefValue = (message: Message): string | null =>
   message.type === 'slot-accept' && message.values.length > 1 ? slotWords(message.first, message.values.length) : null;
 
-/** Keeps the message of the viewed event visible. If it has scrolled off the top, it replaces the first rows. */
+/**
+ * Keeps the highlighted message visible. If the message would scroll off the top, it is pinned to the top of the pane.
+ */
 function withHighlightedMessage(
   items: readonly MessageView[],
   marked: MessageView,
@@ -187,7 +196,7 @@ function withHighlightedMessage(
   return lastHidden === -1 && marked.id >= (items[0]?.id ?? 0) ? items : [marked, ...newer.slice(lastHidden + 1)];
 }
 
-/** Whether the event sent the message or decided its fate. */
+/** Whether this trace record is the sending of the message, or its outcome at the receiver, such as its delivery. */
 function isEventOfMessage(record: TraceRecord, { key, to }: MessageView): boolean {
   if (record.node === null) return false;
   if (key.from === record.node && key.incarnation === record.incarnation && record.kind === 'step') {

@@ -84,7 +84,7 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
   );
 }
 
-/** Width of the pointer, the state character and a space. */
+/** Width of a row's left margin: the selection pointer, the node's state character and a space. */
 const marginWidth = 3;
 /** Minimum width of the name column. The column grows for longer names, such as those of clients that users start. */
 const nameWidthMin = 5;
@@ -152,7 +152,8 @@ function NodeRow({ node, facts, columns, nameWidth, width, pointer, isInverse }:
 type CellProps = Look & { readonly column: Column; readonly nameWidth: number; readonly text: string };
 
 /**
- * A cell of the table. Most cells are unchanged from one frame to the next, so `memo` saves Ink a quarter of the work.
+ * A cell of the table. Most cells are unchanged from one frame to the next, so wrapping the component in React's `memo`
+ * saves a quarter of Ink's work.
  */
 const Cell = memo(function Cell({ column, nameWidth, text, ...look }: CellProps) {
   const width = column.title === nameColumn.title ? nameWidth : column.width;
@@ -178,7 +179,10 @@ function stateCharacterLook(character: string): Look {
 // Scrolling of the node table: the visible nodes, and the line of each.
 
 type TableLines = {
-  /** The visible lines. They include the line of the selected node. An empty line holds the titles of the cells. */
+  /**
+   * The nodes in each visible line of the table. The selected node is always visible. An empty array stands for the
+   * line of column titles above the small cells.
+   */
   readonly visibleLines: readonly (readonly NodeView[])[];
   readonly linesAbove: number;
   readonly lineCount: number;

@@ -29,7 +29,7 @@ type ShownState = {
 
 export class PastView {
   readonly #feed: RecordFeed;
-  /** The live panes. While a past event is shown, they keep their scroll positions. */
+  /** The panes for the present. They are set aside while a past event is shown, so their scroll positions survive. */
   readonly #live: LivePanes;
   panes: LivePanes;
   /**
@@ -69,8 +69,8 @@ export class PastView {
         chosenProposal: chosenProposalIn(this.#feed.turns.turningPoints, cluster),
       };
     }
-    // While a recording is being read, the requested event may not have arrived. Then an earlier event is shown until
-    // newer ones arrive.
+    // While a recording is still loading, the requested event may not have been read yet. An earlier event is shown
+    // instead, and the view catches up as more events are read.
     const isEarlier = this.#moment !== null && this.#moment.event < Math.min(state.atEvent, timeline.total);
     if (this.#moment === null || isEarlier || this.#moment.requestedEvent !== state.atEvent) {
       this.#moment = { ...timeline.momentAt(state.atEvent), requestedEvent: state.atEvent };
@@ -83,7 +83,8 @@ export class PastView {
     const viewedEvent = describeMoment(moment, moment.cluster, true);
     return {
       ...moment,
-      // Use the whole run's violations, so that their numbers stay the same when the user goes back to one of them.
+      // While a violation is on the screen, list the violations of the whole run, not just those up to this event. That
+      // keeps their numbering stable when the user jumps back in time.
       ...(state.evidence !== null || state.overlay?.type === 'violation'
         ? { verdict: { ...judge.verdict(), stuck: moment.verdict.stuck } }
         : {}),
@@ -103,7 +104,7 @@ export class PastView {
     return this.#row;
   }
 
-  /** The line selected in a pane, if the page with its full text is open. */
+  /** The log line or message that the user has opened to read in full; null if no such page is open. */
   expandedLine({ overlay }: State): ExpandedLine | null {
     if (overlay?.type !== 'line') return null;
     const [line, message] = [this.panes.eventLog.chosen, this.panes.messages.chosen];
@@ -122,7 +123,7 @@ export class PastView {
     return explainLastRecord(this.#feed.timeline.explanationRecords(event));
   }
 
-  /** The reasons for a decision. They are computed once for each event and decree. */
+  /** The explanation of why a value was decided. The result is cached by event and decree. */
   #whyFor({ overlay, atEvent }: State): DecisionReasons | null {
     if (overlay?.type !== 'certificate') {
       this.#why = null;

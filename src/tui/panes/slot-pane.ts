@@ -82,8 +82,8 @@ const labelsWidth = (nodes: readonly NodeView[]): number => nodes.reduce((sum, {
 
 function slotColumnsFor(width: number, facts: RunFacts): SlotColumnWidths {
   const whole = Math.max(labelsWidth(votersOf(facts)), labelsWidth(executorsOf(facts)));
-  // One column lists the nodes that accepted a slot, and another lists those that executed it. If these lists would
-  // leave too little room for the slot's command, the columns show only how many nodes did so.
+  // Two columns list the nodes that accepted a slot and the nodes that executed the slot. If these lists would leave
+  // too little room for the slot's command, the columns show counts instead.
   const nodesWidth = width >= 46 + 2 * whole ? Math.max(9, whole) : 6;
   const slotWidth = Math.max(5, String(facts.slots.lastSlot ?? 0).length + 1);
   return { slotWidth, ballotWidth: 7, nodesWidth, hasExecutedColumn: width >= 50 };
@@ -182,7 +182,10 @@ export const areSlotsShown = (state: State, facts: RunFacts): boolean =>
 /** A slot in the list of the slot view. Its id is its number. */
 export type ListedSlot = { readonly id: number };
 
-/** Adds new slots to the list, including holes. With a filter, only slots with a matching number or text are shown. */
+/**
+ * Adds new slots to the list, including holes (slots about which nothing is known). With a filter, only slots whose
+ * number or text matches are shown.
+ */
 export function updateSlots(window: ListWindow<ListedSlot>, state: State, facts: RunFacts): void {
   const { firstSlot, lastSlot } = facts.slots;
   const length = lastSlot === null ? 0 : lastSlot - firstSlot + 1;
@@ -200,8 +203,9 @@ export const slotHasWords = (slot: number, words: string, facts: RunFacts): bool
 export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSlot ?? facts.slots.lastSlot;
 
 /**
- * The slot whose decision the `y` key explains: the slot on the open page, else the selected slot, else the last slot
- * that the selected node executed. Proposers and acceptors execute nothing, so for them it is the last decided slot.
+ * The slot whose decision the `y` key explains. This is the slot on the open page or at the slot view's cursor, or else
+ * the last slot that the selected node executed. A selected proposer or acceptor executes nothing, so the last decided
+ * slot is used instead.
  */
 export function slotToExplain(state: State, facts: RunFacts): number | null {
   if (state.overlay?.type === 'slot') return state.overlay.slot;
@@ -219,7 +223,7 @@ export function slotToExplain(state: State, facts: RunFacts): number | null {
 type SlotStatus = 'hole' | 'proposed' | 'accepted' | 'chosen' | 'decided';
 
 export function slotState(slot: SlotView | null, facts: RunFacts): SlotStatus {
-  // A snapshot contains only decided slots. Any other slot is a hole if it has no proposal and no decision.
+  // A slot that is covered by a snapshot must be decided, even if no proposal or decision is known for it.
   if (slot !== null && slot.nodesWithSnapshot.length > 0) return 'decided';
   if (slot === null || (slot.proposals.length === 0 && slot.decision === null)) return 'hole';
   if (slot.decision !== null) return 'decided';

@@ -9,14 +9,17 @@ import { linkFaultTexts, nodeTableFaultTexts } from '../state/faults-in-force.js
 export type Column = {
   readonly title: string;
   /**
-   * Width of the column, including one space. This space is at the end, or at the beginning if the column is aligned
-   * right.
+   * Width of the column, including one space of padding. The padding is on the right, or on the left in a right-aligned
+   * column.
    */
   readonly width: number;
   /** Whether the column takes the remaining width. */
   readonly grows?: boolean;
   readonly alignRight?: boolean;
-  /** Whether only clients or learners fill the column. It is hidden while these nodes have cells instead of rows. */
+  /**
+   * Whether the column applies only to clients or learners. Such a column is hidden while those nodes are shown as
+   * small cells instead of table rows.
+   */
   readonly isForClientsOrLearners?: boolean;
   /** Returns the text of the cell. `width` is the width of the column. */
   text(node: NodeView, facts: RunFacts, width: number): string;
@@ -29,9 +32,8 @@ type ColumnContent = Omit<Column, 'width' | 'grows'>;
 type WidthSpec = number | `${number}+`;
 
 /**
- * Returns a function that selects a table's columns for a screen width. `screens` lists minimum screen widths, such as
- * [40, 72, 80]. Each column lists its width for each of these screens. For example, a screen of width 75 uses the
- * widths listed for 72.
+ * Returns a function that selects a table's columns for a screen width. `screens` lists breakpoints, such as [40, 72,
+ * 80], and each column lists one width per breakpoint. For example, a screen of width 75 uses the widths listed for 72.
  */
 export function columnsByScreen(
   screens: readonly number[],
@@ -84,8 +86,8 @@ export const faultsColumn = textColumn(
 );
 
 /**
- * A column with one word for the state of the node. If the node is up but waiting, the column says what it is waiting
- * for.
+ * A column with one word for the node's state. For a node that is up but waiting, the column shows what the node is
+ * waiting for.
  */
 export const stateColumn = (wordOf: FormatCell): ColumnContent =>
   textColumn(

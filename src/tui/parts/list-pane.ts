@@ -1,6 +1,6 @@
 /**
- * Paints a list pane: a title and lines, or the reason why the list is empty. Log, messages, slots, diagram and the
- * lists of the playground use it.
+ * Paints a list pane: a title, followed by the lines or by the reason why the list is empty. The event log, the
+ * messages, the slots, the diagram and the playground's lists are all painted this way.
  */
 import type { TraceRecord } from '../../schema/trace.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
@@ -56,8 +56,8 @@ export type ListView = {
 };
 
 /**
- * Returns the filters of a list. The message pane and the diagram have their own filter text and search, but share the
- * event log's level (such as `info`) and node filter.
+ * Returns the filters of a list. The filter text and the search come from the given settings. The log level (such as
+ * `info`) and the node filter always come from the event log.
  */
 export function listSettingsOf(
   { eventLog, selected }: State,
@@ -124,8 +124,8 @@ export function listTitleParts(
 }
 
 /**
- * Formats the number of items, with a note if older items may be missing. With a filter, the whole run is searched, so
- * the count is complete once that search has finished.
+ * Formats the number of items, with a note if older items may be missing. Setting a filter starts a search of the whole
+ * run, and the note is omitted while that search is running.
  */
 export function listCountText(
   { itemNoun, matchCount, droppedCount, olderItems }: ListView,
@@ -156,14 +156,13 @@ export const noMessagesText = ({ cluster: { preset } }: RunFacts): string =>
     ? 'no message was sent yet'
     : 'this run does not record messages; start it with --set trace=steps';
 
-// The title row of a pane: a line with its name, the settings that differ from the default, and counts at the right
-// end.
+// The title row of a pane. It shows the pane's name, any non-default settings, and counts at the right end.
 
 export type TitlePart = { readonly text: string; readonly paint: Paint };
 
 /**
- * Paints a title row. If the row is too wide, parts are shortened or dropped from the right, but never the name. The
- * name of the focused pane is inverted and in brackets.
+ * Paints a title row. If the row is too wide, parts are shortened or dropped, starting from the right. The pane's name
+ * is always kept, and is inverted and in brackets while the pane has the focus.
  */
 export function titleRow(options: {
   readonly name: string;

@@ -1,6 +1,6 @@
 /**
- * The load that clients of a replicated log produce. This file has the keys and commands that start and end the load,
- * and the pane with throughput and latency.
+ * Generated client load for a replicated log: the keys and commands that start and stop the load, and the pane that
+ * shows throughput and latency.
  */
 import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -68,7 +68,7 @@ export function parseLoad(words: readonly string[], facts: RunFacts): ParsedComm
   return parsedCommands(startLoadCommand(load, client?.node ?? null, client?.label ?? 'every client'));
 }
 
-/** Returns the option that a word sets, or a sentence about the mistake in it. */
+/** Parses one word of the `load` command, such as "64b" or "20%". Returns the option, or an error message. */
 function parseLoadOption(word: string): Partial<LoadWorkload> | string {
   const [, digits, unit] = /^(\d{1,6})(b|%|)$/.exec(word) ?? [];
   const value = Number(digits);
@@ -117,7 +117,7 @@ export function throughputRows(
     facts.cluster.preset.trace === 'steps';
   const rate = isTold ? `${rateText(now.operationsPerSecond)} operations/s` : `${rateText(now.slotsPerSecond)} slots/s`;
   const rates = seconds.map(({ answered, decidedSlots }) => (isTold ? answered : decidedSlots));
-  // `rates` contains only complete seconds, but the current second may have the highest rate.
+  // The peak must include the current, unfinished second, since `rates` contains only complete seconds.
   const peak = Math.max(0, Math.round(isTold ? now.operationsPerSecond : now.slotsPerSecond), ...rates);
   const most = peak === 0 ? '' : `peak ${formatThousands(peak)}/s`;
   const throughput = sparklineRow('throughput', rate, sparkline(rates, columns, glyphs), most, width);
@@ -152,8 +152,8 @@ function trafficTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
   const load = nodesOf(facts).find(({ label }) => label === who[0])?.client?.workload ?? null;
   const parts: TitlePart[] = [];
   const mayChange = facts.mayControl && facts.endReason === null;
-  // `load` is null unless a generated workload is running. So this hint also appears while clients are sending the
-  // fixed list of operations from a preset.
+  // A preset's fixed list of operations does not count as `load`. So the hint "press b" also appears while clients are
+  // sending such a list.
   if (load === null) parts.push(...(mayChange ? [{ text: 'press b to generate load', paint: dim }] : []));
   else {
     const text = `${who.join(' ')}: ${workloadWords(load)}${mayChange ? ' (b stops it)' : ''}`;
@@ -169,8 +169,8 @@ function trafficTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
 }
 
 /**
- * A bar chart in one row. Each character stands for a second, the newest one last, with a height in proportion to the
- * maximum.
+ * Draws a one-row bar chart with one character per second, the newest on the right. The bars are scaled to the highest
+ * value shown.
  */
 function sparkline(values: readonly number[], width: number, { sparkLevels }: Glyphs): string {
   const shown = values.slice(-width);

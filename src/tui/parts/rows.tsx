@@ -1,6 +1,6 @@
 /**
- * Small components that many screens use. Text from outside goes through `printable`, since Ink prints escape codes and
- * line breaks unchanged.
+ * Small components that many screens use. Text from external sources is sanitized with `printable`, since Ink prints
+ * escape codes and line breaks unchanged.
  */
 import { Box, Text } from 'ink';
 import { memo } from 'react';
@@ -113,8 +113,8 @@ function fittingSegments(segments: readonly Segment[], columns: number): readonl
 }
 
 /**
- * The background for the text of a component: spaces in the given look. This is needed because Ink can invert or colour
- * only text, not a box.
+ * Draws a background behind a component by filling the area with styled spaces. This is needed because Ink can invert
+ * or colour only text, not a box.
  */
 export function Backdrop({ columns, rows = 1, ...look }: Look & { readonly columns: number; readonly rows?: number }) {
   return (

@@ -62,7 +62,8 @@ const columns = columnsByScreen(
   [[8,  8,  8,     8,     8], textColumn(...broadcastCells.ballot, () => looks.accent)],
   [[9,  9,  9,     9,     9], textColumn(...broadcastCells.promised)],
   [[0,  7,  7,     8,     8], numberColumn(...broadcastCells.known)],
-  [[0,  0,  0,     7,     7], numberColumn(...broadcastCells.top)], // Usually equal to the `known` column.
+  // Only on wide screens, since `top` usually equals the `known` column.
+  [[0,  0,  0,     7,     7], numberColumn(...broadcastCells.top)],
   [[0, 10, 10,    10,    10], clientOrLearnerColumn(...broadcastCells.submitted)],
   [[6,  6,  6,     7,     7], clientOrLearnerColumn(...broadcastCells.acked, () => looks.good)],
   [[8,  8,  8,     9,     9], clientOrLearnerColumn(...broadcastCells.learned, () => looks.good)],
@@ -72,7 +73,7 @@ const columns = columnsByScreen(
   [[0,  0,  0, '12+', '12+'], faultsColumn],
 ]);
 
-/** Number of rows for the checks: the title, and one row for each check. */
+/** Height of the pane that checks the learners' output: a title, and one row for each of the three checks. */
 export const courseCheckRowsWanted = 4;
 
 export const broadcastScreen: ProtocolScreen = {
@@ -115,7 +116,10 @@ function leaderOrRole({ isLeader, roles }: NodeView): string {
   return isLeader ? 'leader' : (roles[0] ?? '');
 }
 
-/** Returns the process state, such as "up" or "crashed". A running node may show "scouting" or "catching up". */
+/**
+ * Returns the process state, such as "up" or "crashed". For a running node, it may return "scouting" (in phase 1) or
+ * "catching up" instead.
+ */
 function stateText(node: NodeView, facts: RunFacts): string {
   const { processState, replica, roles } = node;
   if (processState !== 'up' || replica === null) return processState;
@@ -307,7 +311,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
   };
 }
 
-// The pane with the three checks of the course, between node table and log.
+// The pane between the node table and the event log that checks the learners' output. There are three checks: the order
+// is the same at all learners, only proposed values are learned, and all values are learned.
 
 const learnerOutputUnknownText = "the learners' output is not recorded; start the run with --set trace=steps";
 const nameColumnWidth = 15;

@@ -68,7 +68,8 @@ function faultExample({ label: nodeLabel, roles }: NodeView, nodes: readonly Nod
   const half = Math.floor(others.length / 2);
   const labels = others.map((other) => other.label);
   const partitionSides = `${[nodeLabel, ...labels.slice(0, half)].join(' ')} | ${labels.slice(half).join(' ')}`;
-  // The steps of students' programs cannot be observed, so the crash examples name no step (such as before-persist).
+  // We cannot observe the steps inside a student's program. So the example crash commands name only the node, without a
+  // crash point such as "before-persist".
   return {
     nodeLabel,
     linkText: `${nodeLabel} -> ${peer}`,

@@ -79,14 +79,17 @@ export const decreesScreen: ProtocolScreen = {
   slotPane: logScreen.slotPane,
 };
 
-/** The look of a role. It is dim until the ring election has given the node this role. */
+/**
+ * The style of a node's role. Roles are assigned after a token-ring election, and the text is dim until the node has
+ * received its role.
+ */
 function assignedRoleLook({ hasAssignedRole }: NodeView) {
   return hasAssignedRole ? looks.plain : looks.dim;
 }
 
 /**
- * The style of the "accepted" cell: dim if the node has accepted nothing. Clients never accept, so their cell is dim
- * and shows the value that they ask for, as in "asks 55".
+ * The style of the "accepted" cell: dim if the node has accepted nothing. A client never accepts, so its cell is always
+ * dim, and shows the client's requested value instead, as in "asks 55".
  */
 function acceptedProposalLook({ acceptedProposal }: NodeView) {
   return acceptedProposal === null ? looks.dim : looks.plain;
@@ -97,7 +100,10 @@ function roleText(node: NodeView): string {
   return `${node.roles.join('+')}${node.hasAssignedRole ? '' : '?'}`;
 }
 
-/** Returns the process state, such as "up". During the first ring election, it may return "sent token 3" instead. */
+/**
+ * Returns the process state, such as "up". During the token-ring election that precedes the assignment of roles, it may
+ * return a text such as "sent token 3" instead.
+ */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { processState, passedToken, hasAssignedRole } = node;
   const isElecting = processState === 'up' && facts.cluster.leader === null && !hasAssignedRole;
@@ -238,8 +244,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
 }
 
 /**
- * Returns an example of a partition, such as "p0 a3 | p1 p2 a4 a5". The first side has `node`, plus the nodes needed to
- * give it one proposer and one acceptor. The second side has the remaining proposers and acceptors.
+ * Returns an example of a partition, such as "p0 a3 | p1 p2 a4 a5". The first side contains `node`, and has one
+ * proposer and one acceptor. The second side has the remaining proposers and acceptors.
  */
 export function partitionAround(node: NodeView, nodes: readonly NodeView[]): string {
   const proposers = nodes.filter(({ roles }) => roles.includes('proposer'));

@@ -1,4 +1,4 @@
-/** The screen of hosted programs and their clients. */
+/** The screen for hosted programs (external programs that paxos-tui runs as nodes) and their clients. */
 import { outcomesByProtocol } from '../../views/cluster/outcome.js';
 import { nodeTables, hostedProgramCells } from '../../views/cluster/node-cells.js';
 import { requestSyntax, parseRequest } from '../../views/words/hosted-words.js';
@@ -168,7 +168,8 @@ function hostedFaultExample(node: NodeView, nodes: readonly NodeView[]): FaultEx
   const [peer = 'all'] = others;
   const half = Math.floor(others.length / 2);
   const partitionSides = `${[nodeLabel, ...others.slice(0, half)].join(' ')} | ${others.slice(half).join(' ')}`;
-  // Crash points are not offered, since the steps of these programs cannot be observed.
+  // We cannot observe the steps inside a hosted program. So the example crash commands name only the node, without a
+  // crash point such as "before-persist".
   return {
     nodeLabel,
     linkText: `${nodeLabel} -> ${peer}`,

@@ -99,7 +99,7 @@ const clientColumns = columnsByScreen(
 
 const isReplica = ({ replica }: NodeView): boolean => replica !== null;
 
-/** The screen of a replicated log. Other protocols use these entries unless they define their own. */
+/** The screen of a replicated log. The broadcast, hosted and course screens use this object as their defaults. */
 export const logScreen: ProtocolScreen = {
   decisionUnit: 'slot',
   isHosted: false,
@@ -145,9 +145,9 @@ export const logScreen: ProtocolScreen = {
 };
 
 /**
- * Returns the replica's state if its process is up, else the process state. A lagging replica with an election
- * countdown gets "up" rather than "catching up". This keeps the countdown visible, since the table shows it only in
- * place of "up".
+ * Returns the replica's state, or the process state if the process is not up. While a lagging replica is counting down
+ * to an election, we return "up" instead of "catching up". The reason is that the table shows the countdown only for
+ * nodes whose state is "up".
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;
@@ -288,12 +288,12 @@ function extraCommandVerbs(facts: RunFacts): readonly string[] {
   return appVerbs(logViewOf(facts).settings.app);
 }
 
-/** Matches the app's reply to a malformed operation. Such an operation fails in every state of the app. */
+/** Matches the app's reply to a malformed operation, meaning one that would fail whatever the app's state. */
 const invalidOperationPattern = /^(not understood|no: (an amount|a value has|an account's name|nothing was said))/;
 
 /**
- * Parses the text typed after the `p` key. The chat app takes plain text, so `say cheese!` is posted whole, although
- * `say` is also a command.
+ * Parses the text typed after the `p` key. In the chat app, ordinary text is posted as it is. For example, `say
+ * cheese!` posts both words, although `say` is also the name of an operation.
  */
 function parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand {
   if (logViewOf(facts).settings.app !== 'chat' || text.trim() === '') return parseProposeCommand(text, state, facts);
@@ -392,8 +392,8 @@ function recentNameCompletions(words: readonly string[], app: AppName, facts: Ru
 const recentSlotsMax = 200;
 
 /**
- * Pairs of phase-1 and phase-2 quorum sizes that add up to `members + 1`, the least that guarantees overlap: "3+3",
- * "4+2" and so on for five members. The pair with a majority in phase 1 comes first.
+ * Tab completions for the phase-1 and phase-2 quorum sizes, such as "3+3" and "4+2" for five members. Each pair adds up
+ * to `members + 1`, the smallest sum that guarantees overlap. The pair with a simple majority in phase 1 comes first.
  */
 function quorumCompletions(members: number): readonly string[] {
   const usual = Math.floor(members / 2) + 1;
@@ -453,7 +453,9 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
   };
 }
 
-/** A partition with the node in the minority, and the majority of the replicas on the other side. */
+/**
+ * Returns an example partition that puts `node` on the minority side, and a majority of the replicas on the other side.
+ */
 function minorityPartition(node: NodeView, replicas: readonly NodeView[]): string {
   const ordered = [...replicas].sort((one, other) => Number(other === node) - Number(one === node));
   const fewMax = Math.max(1, Math.floor((replicas.length - 1) / 2));

@@ -1,4 +1,4 @@
-/** The interface through which each protocol changes the dashboard: its tables, texts and inputs. */
+/** The interface that each protocol implements to supply its own tables, texts and inputs to the dashboard. */
 import type { Decree, NodeId } from '../../paxos/ballot.js';
 import { bytesOfText } from '../../paxos/broadcast/value-bytes.js';
 import type { DecisionUnit } from '../../paxos/configuration.js';
@@ -11,21 +11,26 @@ import type { Column } from '../parts/column.js';
 import type { Glyphs } from '../terminal/look.js';
 
 export type ProtocolScreen = {
-  /** The noun for a unit that is decided once: decree or slot. */
+  /** What this protocol calls one instance of consensus: "decree" or "slot". */
   readonly decisionUnit: DecisionUnit;
-  /** Whether the nodes are hosted programs, whose steps and sockets cannot be observed. */
+  /**
+   * Whether the nodes are hosted programs: external programs whose internal steps and sockets paxos-tui cannot observe.
+   */
   readonly isHosted: boolean;
-  /** The open decree; null for protocols that fill slots continuously. */
+  /** The current decree (instance of single-decree Paxos); null for protocols that fill log slots instead. */
   openDecree(facts: RunFacts): Decree | null;
 
   /** The node table's columns at this width. Clients have their own columns. */
   columns(width: number): readonly Column[];
   clientColumns(width: number): readonly Column[];
-  /** The node's state or its most important figure, for tables without room for columns. */
+  /**
+   * Texts for a node that is shown as a small cell instead of a full table row. `stateText` is the node's state, and
+   * `cellText` is its most important number.
+   */
   stateText(node: NodeView, facts: RunFacts): string;
   cellText(node: NodeView, facts: RunFacts): string;
   nodeRows(node: NodeView, facts: RunFacts): NodePageRows;
-  /** Describes the effect on the node if it loses its disk. */
+  /** The warning shown before the user wipes this node's disk. */
   wipeWarning(node: NodeView): string;
 
   /** The header segments that summarize what has been decided. `isShort` selects the shortest wording. */
@@ -84,9 +89,12 @@ export type NodePageRows = {
 
 export const lostVoteWarning = 'After that, it can no longer vote.';
 
-// Requests that several protocols have, each with the sentence that is shown when the request is accepted.
+// Requests that several protocols share. Each comes with the notice that the footer shows once the request is accepted.
 
-/** Proposes a value in the open decree. If the decree is decided, the notice says that the value comes too late. */
+/**
+ * Proposes a value in the current decree. If that decree is already decided, the footer says that the proposal came too
+ * late.
+ */
 export function proposeValue(facts: RunFacts, value: string, proposer: NodeId | null): ScreenCommand {
   const proposed = `Proposed ${value}${proposer === null ? '' : ` to ${nodeLabelIn(facts, proposer)}`}`;
   const winner = facts.cluster.chosenProposal;
@@ -123,7 +131,10 @@ export function selectedRunningClient(state: State, facts: RunFacts): NodeId | n
   return client?.client != null && client.processState === 'up' ? client.node : null;
 }
 
-/** Names the selected node if it is a client. Otherwise the text is empty. */
+/**
+ * If the selected node is a client, returns a note such as " (through c3, which is selected)". Otherwise returns an
+ * empty string.
+ */
 export function selectedClientText(state: State, facts: RunFacts): string {
   const client = nodeOf(facts, state.selected);
   return client?.client == null ? '' : ` (through ${nodeLabelIn(facts, client.node)}, which is selected)`;

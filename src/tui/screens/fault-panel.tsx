@@ -191,8 +191,9 @@ export const faultKinds: readonly FaultKindRow[] = [
 ];
 
 /**
- * Names of the fault kinds that are not offered for hosted programs: planned crashes and lying disks. A hosted program
- * can only be killed, and its disk is a plain folder.
+ * Names of the faults that act inside a node, such as a crash at a given step or a disk that lies about its writes.
+ * These faults are not offered for hosted (external) programs: paxos-tui can only kill such a program, and the
+ * program's disk is a plain folder.
  */
 const nodeFaultKindNames: ReadonlySet<string> = new Set(nodeFaultPanelLines.flat().map(([name]) => name));
 const hostedFaultKinds = faultKinds
@@ -225,10 +226,7 @@ export function listClipboardText(state: State, facts: RunFacts): string {
 
 // The list of held messages, with requests to deliver, drop or duplicate them.
 
-/**
- * On screens with at least this width, a line also says at what time the message arrived, and not only how long it has
- * waited.
- */
+/** On screens at least this wide, a held message's line shows the arrival time as well as the waiting time. */
 const sinceColumnsMin = 60;
 
 function HeldMessages({ page, state, facts, rows, glyphs }: ListProps & { readonly page: ListPage }) {
@@ -263,8 +261,8 @@ function HeldMessages({ page, state, facts, rows, glyphs }: ListProps & { readon
 }
 
 /**
- * The heading of the list. At a past event it does not say "until you deliver them", since messages can be released
- * only in the present.
+ * The heading of the list of held messages. While a past event is shown, the heading omits "until you deliver them",
+ * since messages can be released only in the present.
  */
 function heldMessagesHeading(columns: number, { viewedEvent }: RunFacts): string {
   const what = viewedEvent?.isPast === true ? `Held at event ${viewedEvent.event}` : 'Held until you deliver them';
@@ -349,13 +347,14 @@ export function deliverHeldMessages(facts: RunFacts): ScreenCommand {
 const heldMessageText = ({ message }: HeldMessageCopy, facts: RunFacts): string =>
   message === null ? 'a message' : messageWords(message, (ballot) => formatBallotIn(facts, ballot));
 
-// A list with a chosen item. The choice is stored as the key of the item, so it stays while other items come and go.
+// A list with a selected item. The selection is stored as the item's key, so the same item stays selected while other
+// items come and go.
 
 type KeyedItem = { readonly key: string };
 
 /**
- * Returns the index of the chosen item. If that item no longer exists, returns the index of the item that has taken its
- * place.
+ * Returns the index of the selected item. If the item has left the list, the selection stays at the same position, or
+ * at the last item.
  */
 export function chosenItemIndex(items: readonly KeyedItem[], { key, index }: ListPage): number {
   const found = items.findIndex((item) => item.key === key);

@@ -69,8 +69,8 @@ export function HomeScreen({ home, columns, rows, glyphs }: Props) {
 }
 
 /**
- * Width of the name column for the group that contains line `index`: the width of the group's longest visible name. A
- * name wider than half the room does not widen the column; it just pushes its entry's title to the right.
+ * Width of the name column for the group that contains line `index`. The column fits the group's longest visible name.
+ * Names wider than half the available width are ignored; such a name just pushes its own title to the right.
  */
 function nameColumnWidth(lines: readonly HomeLine[], index: number, columns: number): number {
   const from = lines.findLastIndex(({ type }, at) => type === 'group' && at <= index) + 1;
@@ -129,7 +129,7 @@ function EntryName({ entry: { name, title }, isChosen, columns, nameColumns }: E
   );
 }
 
-/** Shortens a list of names by dropping the last ones. A name is never cut. */
+/** Shortens a comma-separated list to fit `room` by dropping whole names from the end. */
 function fitWholeNames(text: string, room: number): string {
   if (widthOf(text) <= room) return text;
   const ends = [...text.matchAll(/, /g)].map(({ index }) => index).filter((index) => index + 3 <= room);
@@ -159,7 +159,8 @@ function EntryDetails({ entry, columns, rows }: DetailsProps) {
   );
 }
 
-// Lines of the list. The section of the chosen entry is open; every other section has one line.
+// Lines of the home screen's list. The section with the selected entry is expanded; every other section is collapsed to
+// one line.
 
 type HomeLine = {
   /** The section's name if this is the section's first line, else empty. */
@@ -170,7 +171,10 @@ type HomeLine = {
   | { readonly type: 'closed'; readonly text: string }
 );
 
-/** Texts that describe closed sections. A section without a text shows its first entry. */
+/**
+ * The one-line summary that a collapsed section shows. If the summary is empty, the section shows its first entry
+ * instead.
+ */
 const sectionSummaries: { readonly [name in SectionName]: string } = {
   Learn: '',
   Questions: 'questions and terms: press / to search them',

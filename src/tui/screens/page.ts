@@ -1,6 +1,6 @@
 /**
- * Pages above the panes: a title, and rows with a name and a text. Pages are plain data, so a copied page has the same
- * text as the screen.
+ * Pages that open on top of the panes. A page has a title, and rows that each have a name and a text. Pages are plain
+ * data, so the screen and the clipboard get the same text.
  */
 import { branchMilestones } from '../../timeline/branch.js';
 import { chosenProposalIn } from '../../views/cluster/outcome.js';
@@ -212,7 +212,8 @@ function faultRows(faults: readonly Fault[], facts: RunFacts): readonly PageRow[
   );
 }
 
-// The page about a log line or a message. It shows the text in full, with node, time, fate and explanation.
+// The page about a log line or a message. It shows the full text, the node, the time, whether a message was delivered,
+// and an explanation.
 
 function expandedLinePage(facts: RunFacts): Page {
   const { expandedLine: shown } = facts;
@@ -414,7 +415,8 @@ function certificatePage({ columns, overlay }: State, facts: RunFacts, offset: n
       return count > 1 ? `a batch of ${count} ${commandsNoun}` : decidedText(certificate, preset.configuration);
     }),
   );
-  // A broken node can decide a value that no quorum has accepted. That value is not chosen.
+  // A deliberately broken node can decide a value that no quorum has accepted. Such a value is decided but not "chosen"
+  // in the Paxos sense.
   const isChosen = certificates.every(({ votes, quorum }) => votes.length >= quorum.phase2);
   const verb = certificates.length === 1 ? 'was' : 'were both';
   const isOfWholeRun = overlay?.type === 'certificate' && overlay.isOfWholeRun === true;
@@ -437,7 +439,7 @@ function certificatePage({ columns, overlay }: State, facts: RunFacts, offset: n
 // The page that compares two branches of a simulation: the result of each, and the important events after they
 // diverged.
 
-/** Maximum number of milestones for each branch. Nobody would read more. */
+/** Maximum number of important events listed for each branch of a simulation. Nobody would read more. */
 const branchMilestonesMax = 200;
 
 function branchesPage({ columns }: State, facts: RunFacts, offset: number): Page {
@@ -458,7 +460,7 @@ function branchesPage({ columns }: State, facts: RunFacts, offset: number): Page
 }
 
 function branchLines(way: BranchOutcome, since: number, facts: RunFacts): readonly string[] {
-  // The leading space indents continuation rows.
+  // The leading space makes the wrapping code indent the continuation rows.
   const moments = branchMilestones(way, since).map((text) => ` ${text}`);
   const shown = moments.slice(0, branchMilestonesMax);
   const more = moments.length - shown.length;
@@ -492,7 +494,9 @@ function branchOutcomeText(way: BranchOutcome, facts: RunFacts): string {
   return [`${formatSeconds(timeline.timeOf(timeline.total))} s: ${safety}`, ...outcome].join(', ');
 }
 
-/** Formats a time limit as the clock on the screen counts it: "400 s (20 s at full pace)". */
+/**
+ * Formats a time limit, scaled for slow motion so that it matches the clock on the screen: "400 s (20 s at full pace)".
+ */
 function limitText(limitMs: number, { cluster: { pace } }: RunFacts): string {
   const stretched = `${(limitMs * paces[pace].timeScale) / 1_000} s`;
   return pace === 'full' ? stretched : `${stretched} (${limitMs / 1_000} s at full pace)`;

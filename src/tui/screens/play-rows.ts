@@ -110,8 +110,8 @@ function itemCountText(pane: PlayList, state: PlayState, { selected }: PlayView,
   }`;
 }
 
-// The list of nodes. For each node, the list shows the promise, the accepted value, the known decision, and the replies
-// that the node has counted as a proposer.
+// The list of nodes. It shows each node's promise, accepted value and known decision. For a proposer, it also shows the
+// replies received.
 
 /** Paints exactly `rows` rows. The first one has the title and the names of the columns. */
 export function playNodeRows(
@@ -142,8 +142,8 @@ const hasOpenBallot = ({ ballotProgress }: PlayNode): boolean =>
   ballotProgress?.phase === 'preparing' || ballotProgress?.phase === 'accepting';
 
 /**
- * Describes the replies that the selected node has counted. If the selected node is idle, another node with an open
- * ballot may be described instead.
+ * Describes the selected node's progress as a proposer, such as who has replied. If the selected node has no ballot in
+ * progress, the row may describe another node that has one.
  */
 export function playNodeDetailRow(state: PlayState, playView: PlayView, columns: number): string {
   const selected = selectedPlayNodeIn(state, playView);
@@ -170,8 +170,8 @@ function playNodeDetailText(friend: PlayNode): string {
       'is not proposing a value'
     );
   const { promisedBy, acceptedBy, proposalsInPromises, value, phase } = ballotProgress;
-  // The row above shows the ballot and the number of replies. This row says which value the node may propose, and who
-  // replied.
+  // The node list already shows the ballot and the number of replies. This text adds which value the node may propose,
+  // and who replied.
   const isBound = value !== '' && requestedValue !== null && requestedValue !== value;
   return [
     ...(phase === 'backing off' ? ['given up'] : []),

@@ -69,8 +69,8 @@ export function PlayScreen({ state, facts, panes, canvas, glyphs }: Props) {
 }
 
 /**
- * Segments of the header. The verdict and the chosen value always come first; the evidence is shown only if there is
- * room.
+ * Segments of the header. The verdict and the chosen value are always included. The verdict's explanation is added only
+ * if it fits.
  */
 function headerSegments(
   { title, scenarioProgress, quorumSize, acceptorCount, verdict, ...played }: PlayState,
@@ -126,7 +126,7 @@ const sideBySideColumnsMin = 110;
 /** Maximum number of rows for a list. While the diagram is open, a list has a title and at most five lines. */
 const listRowsMax = (isDrawn: boolean): number => (isDrawn ? 6 : Number.POSITIVE_INFINITY);
 
-/** Minimum height of the screen at which the messages stay visible while the diagram has the focus. */
+/** On screens with fewer rows than this, focusing the diagram hides the list of messages. */
 const listsBesideDiagramRowsMin = 36;
 
 export function currentPlayLayout(state: State, playView: PlayView, playState: PlayState): PlayLayout {

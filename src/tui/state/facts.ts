@@ -27,14 +27,14 @@ export type ViewedEvent = {
   /** The event in a few words. */
   readonly text: string;
   readonly hasNoLogLine: boolean;
-  /** True if the user has gone back in time. False if a stopped simulation shows its newest event as the present. */
+  /** True if the user has gone back in time. False if this is the newest event of a paused simulation. */
   readonly isPast: boolean;
 };
 
-/** The row at the cursor of the diagram. The explanation of its event may be empty. */
+/** The diagram row under the cursor, and the explanation of that row's event. The explanation may be empty. */
 export type SelectedRow = { readonly row: DiagramRow; readonly explanation: readonly string[] };
 
-/** A line that the user has opened to read it in full, with the explanation of its event. */
+/** An event log line or a message that the user has opened on a page of its own, with an explanation of the event. */
 export type ExpandedLine = { readonly event: number; readonly explanation: readonly string[] } & (
   | { readonly type: 'eventLog'; readonly line: EventLogLine }
   | { readonly type: 'message'; readonly message: MessageView }
@@ -61,21 +61,24 @@ export type RunFacts = {
   /** The slots of a replicated log; empty for clusters that decide single decrees. */
   readonly slots: SlotsView;
   readonly traffic: TrafficView;
-  /** Copies of messages that are held back, the longest waiting first. */
+  /** The message copies that the network is holding back, longest wait first. */
   readonly heldMessages: readonly HeldMessageCopy[];
-  /** The proposal that a quorum has accepted in the open decree, even if no node knows it yet. */
+  /**
+   * The proposal that a quorum has accepted in the current decree (Paxos instance), even if no node has learned this
+   * yet.
+   */
   readonly chosenProposal: Proposal | null;
   /** The kind of the run; null if no session is open. */
   readonly kind: 'live' | 'recorded' | 'simulated' | null;
   readonly mayControl: boolean;
-  /** Whether the processes of the run end with this dashboard. */
+  /** Whether quitting this dashboard also stops the node processes. */
   readonly ownsProcesses: boolean;
   /** The reason why the session has ended; null while it is open. */
   readonly endReason: string | null;
   readonly elapsedMs: number;
-  /** Returns the share of the recording that has been read, from 0 to 1. Absent for other sessions. */
+  /** Returns how much of the recording has been read, from 0 to 1. Present only if the session shows a recording. */
   readonly readShare?: () => number;
-  /** Number of records that wait to be processed, since a long recording is read in portions. */
+  /** Number of trace records still to be processed. A long recording is read in batches. */
   readonly pendingRecordCount: number;
   /** The past events that the user can return to. */
   readonly events: Pick<
@@ -98,7 +101,7 @@ export type RunFacts = {
   readonly pace: PaceName;
   /** Whether the clock of a simulation runs; null for other sessions. */
   readonly clockState: 'running' | 'stopped' | null;
-  /** The reasons for a decision; null unless the user asked for them. */
+  /** The data for the page that explains why a value was decided; null while that page is closed. */
   readonly decisionReasons: DecisionReasons | null;
   /** The row at the cursor of the diagram; null if none is chosen. */
   readonly selectedRow: SelectedRow | null;
@@ -112,8 +115,8 @@ export type RunFacts = {
 };
 
 /**
- * A run with at least this number of events is treated as long: it takes a while to save or open it, and nobody can
- * replay it by hand.
+ * A run with more events than this counts as long. Saving it as a recording takes a while. Saving it as a scenario is
+ * refused, since nobody could replay so many steps by hand.
  */
 export const longRunEventsMin = 100_000;
 
@@ -139,6 +142,3 @@ export const decreeOfViolation = (violation: Violation, { events }: RunFacts): D
 export function nodeNamed(facts: RunFacts, name: string): NodeView | null {
   return nodesOf(facts).find((node) => node.label === name || String(node.node) === name) ?? null;
 }
-
-// Sorts nodes as the screen shows them, in two groups that are each sorted by id. Proposers, acceptors and hosted nodes
-// form the first group. Learners and clients form the second.

@@ -1,4 +1,7 @@
-/** The current faults and their texts on the screen. The faults may come from any user or program. */
+/**
+ * Lists the faults that are currently injected, whichever user or program injected them, and formats them for the
+ * screen.
+ */
 import type { PaceName } from '../../faults/pace.js';
 import type { RuleMessageType } from '../../faults/settings.js';
 import type { Message } from '../../paxos/message.js';
@@ -56,7 +59,7 @@ function listNetworkFaults(network: NetworkFaults): readonly Fault[] {
   return faults;
 }
 
-/** Whether the fault names this node, alone or with others. */
+/** Whether the fault explicitly targets this node, alone or together with other nodes. */
 export function affectsNode(fault: Fault, { node }: NodeView): boolean {
   switch (fault.type) {
     case 'links': {
@@ -88,7 +91,7 @@ function includesLink(where: AffectedLinks, from: HeldMessageCopy['node'], to: H
 const ruleMessageTypeOf = (message: Message): RuleMessageType =>
   message.type === 'json' ? `json:${hostedMessageParts(message.body).type}` : message.type;
 
-/** Labels of a node, its peers and its messages. The faults panel builds its examples from them. */
+/** Sample texts about one node, such as one of its links. The faults panel inserts these texts into its examples. */
 export type FaultExample = NodeFaultExample & {
   /** A link that the node uses, such as "p0 -> a3". */
   readonly linkText: string;
@@ -100,7 +103,7 @@ export type FaultExample = NodeFaultExample & {
 export const currentNodeFault = (name: NodeFaultName, { nodeFaults }: NodeView): NodeFault =>
   nodeFaults[name] ?? inactiveFaultOf(name);
 
-/** The current faults within this node, the most serious one last. */
+/** The node's own active faults (not network faults), the most serious one last. */
 const nodeFaultsInForce = (node: NodeView): readonly NodeFaultName[] =>
   nodeFaultNames.filter((name) => node.nodeFaults[name] !== undefined && (isAlive(node) || !endsWithProcess(name)));
 

@@ -1,4 +1,7 @@
-/** Scrolling in lists: cursor movement, and `ListWindow`, a view of a list. The list keeps only its newest items. */
+/**
+ * Cursor movement and scrolling in lists. `ListWindow` is a scrollable, filtered view of a list that keeps only its
+ * newest items.
+ */
 
 /** -1 goes up or backwards, 1 goes down or forwards. */
 export type Direction = -1 | 1;
@@ -20,7 +23,7 @@ export function indexAfterMove(
   return Math.max(0, Math.min(length - 1, index + direction * step));
 }
 
-/** Returns the first visible line of a list. The chosen lines are visible, and also the next line if there is room. */
+/** Returns the scroll offset that keeps the selected lines visible, plus the line after them if there is room. */
 export const firstVisibleLine = (
   lineCount: number,
   rows: number,
@@ -29,34 +32,37 @@ export const firstVisibleLine = (
 
 export type WindowPage<Item> = {
   readonly items: readonly Item[];
-  /** The items after `items`. They fill any rows that `items` leaves empty. */
+  /** The items that follow `items`. They are shown if `items` is too short to fill the page. */
   readonly itemsBelow: readonly Item[];
   /** Number of matching items, not counting those that the list has dropped. */
   readonly matchCount: number;
 };
 
 /**
- * Maximum number of items in a paused window. Without a limit, it would grow each time the user scrolls to its end and
- * newer items are added.
+ * Maximum number of items that a paused `ListWindow` keeps in its copy of the list. The copy grows whenever the user
+ * scrolls past its end.
  */
 const pausedItemsMax = 50_000;
 
 /**
- * The matching items of a list, and the page that is visible. The window follows the end of the list, or is paused
- * where the user has scrolled to. A paused window has its own copy of the items, so nothing moves when the list drops
- * its oldest items.
+ * A scrollable view of the list items that match a filter. The window either follows the end of the list, like `tail
+ * -f`, or is paused where the user has scrolled. A paused window has its own copy of the items, so nothing moves when
+ * the list drops its oldest items.
  *
- * `key` identifies the filter. When the filter changes, all items in the list are matched again, and a paused window
- * stays at the same item.
+ * `key` identifies the filter. When the key changes, the whole list is filtered again, and a paused window stays at the
+ * same item.
  */
 export class ListWindow<Item extends { readonly id: number }> {
   /** The matching items of the list. */
   #matching: Item[] = [];
   /** All matching items that can be shown: `#older`, `#aged` and `#matching`, in this order. */
   #all: readonly Item[] = this.#matching;
-  /** Matching items that a search of the whole run has found. The list had dropped them before the search began. */
+  /** Matching items that the list had already dropped, and that a background search of the whole run has recovered. */
   #older: readonly Item[] | null = null;
-  /** Matching items that the list has dropped after the search began. */
+  /**
+   * Matching items that the list has dropped since the background search for `#older` began. They fill the gap between
+   * `#older` and `#matching`.
+   */
   #aged: Item[] = [];
   #key = '';
   #lastId = -1;
@@ -66,7 +72,7 @@ export class ListWindow<Item extends { readonly id: number }> {
    */
   #paused: { items: readonly Item[]; pageEnd: number; cursorIndex: number | null } | null = null;
 
-  /** The items of the most recent paint, one for each row below the pane's title. */
+  /** The item shown in each row below the pane's title, as of the last `paint`. */
   paintedItems: readonly Item[] = [];
 
   get follows(): boolean {
@@ -93,8 +99,9 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // Clears `#aged` if the filter changed, the search ended, or a new search began (`older` is then empty). A new
-    // search finds these items again.
+    // `#aged` holds the matches dropped from the list during a background search. It is obsolete once the filter
+    // changes or the search ends. A new search (`older` is empty) also clears `#aged`, since that search finds the same
+    // items again.
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {
@@ -169,8 +176,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Scrolls by this many items, and stops following the end of the list. The window then works on a copy of the items.
-   * When the user scrolls to the end of that copy, newer items are appended to it.
+   * Scrolls by `by` items, and stops following the end of the list. From then on the window shows a copy of the list.
+   * Scrolling past the end of the copy appends the newer items.
    */
   scroll(by: number, pageItems: number): void {
     this.pause();
@@ -282,8 +289,8 @@ export class ListWindow<Item extends { readonly id: number }> {
 type VisibleLine<Item> = { readonly item: Item; readonly line: string };
 
 /**
- * Returns the lines that fit; an item may take several lines. If there are too many, the oldest lines are dropped, but
- * never those of the chosen item. If there are too few, `itemsBelow` fills the remaining rows.
+ * Returns the lines that fit into `room` rows; an item may take several lines. If the lines overflow, the oldest are
+ * cut, but the selected item stays visible. If rows are left over, `itemsBelow` fills them.
  */
 export function visibleLines<Item>(
   { items, itemsBelow }: Pick<WindowPage<Item>, 'items' | 'itemsBelow'>,

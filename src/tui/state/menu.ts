@@ -1,5 +1,6 @@
 /**
- * The entries of the home screen as data: their sections, the chosen entry, the filter, and the target of each entry.
+ * The menu of the home screen as data: its sections and entries, the selection, the search filter, and what each entry
+ * opens.
  */
 import { type Direction, indexAfterMove, type MoveUnit } from './list-window.js';
 import { type SearchedText, searchByWords } from '../../views/words/word-search.js';
@@ -21,12 +22,12 @@ export type SectionName = (typeof sectionNames)[number];
 
 export type HomeEntry = {
   readonly section: SectionName;
-  /** A heading that the entry shares with its neighbours. The text is empty if there is no heading. */
+  /** The subheading under which the entry is listed, or empty if there is none. */
   readonly group: string;
   /** The name of the entry on the command line; empty if the title is enough. */
   readonly name: string;
   readonly title: string;
-  /** Other words by which the search finds the entry. */
+  /** Extra search keywords for the entry. */
   readonly words?: string;
   /** Paragraphs that describe the entry. */
   readonly teaches: readonly string[];
@@ -101,7 +102,10 @@ const searchedTextOf = ({ section, group, name, title, words = '', teaches }: Ho
   weight: searchWeights[section] ?? 1,
 });
 
-/** Weights of the sections in a search. Answers to questions come before entries that require knowledge of Paxos. */
+/**
+ * Ranking weight of each section in the home screen's search. Answers to questions rank above entries that assume
+ * knowledge of Paxos.
+ */
 const searchWeights: { readonly [name in SectionName]?: number } = {
   Questions: 1.5,
   'Break it': 0.6,
@@ -114,12 +118,12 @@ export const chosenEntry = (home: Home): HomeEntry | undefined => shownEntries(h
 
 export const withHomeFilter = (home: Home, filter: string): Home => ({ ...home, filter, chosenIndex: 0 });
 
-/** Removes the filter and keeps the chosen entry. */
+/** Clears the search filter. The selected entry stays selected. */
 export function withoutHomeFilter(home: Home): Home {
   return withChosenEntry({ ...home, filter: '' }, chosenEntry(home));
 }
 
-/** Replaces the entries. The chosen entry stays chosen if it still exists. */
+/** Replaces the entries. The selected entry stays selected if it still exists. */
 export const withHomeEntries = (home: Home, entries: readonly HomeEntry[]): Home =>
   withChosenEntry({ ...home, entries, isLoaded: true }, chosenEntry(home));
 
@@ -156,23 +160,26 @@ export function chooseNextSection(home: Home, direction: Direction): Home {
 
 export type HomeTarget =
   /**
-   * A preset, by its name or file. A simulated preset has no processes. `set` changes settings, each written as in
-   * `loss=20%`.
+   * A preset, by its name or file. With `isSimulated`, it runs in the simulator instead of as real processes. `set`
+   * lists overrides of its settings, such as `loss=20%`.
    */
   | { readonly type: 'preset'; readonly name: string; readonly isSimulated: boolean; readonly set?: readonly string[] }
   /**
-   * The playground, with a shipped scenario or a file; null means free play. A scenario about single decrees is
-   * replayed step by step.
+   * The playground, where the user delivers messages by hand. `scenario` is the name or file of a scenario to load, or
+   * null for free play. A single-decree scenario is replayed step by step.
    */
   | { readonly type: 'play'; readonly scenario: string | null }
   /** A deliberately broken version of Paxos, by its name. */
   | { readonly type: 'exhibit'; readonly name: string }
   | { readonly type: 'recording'; readonly file: string }
-  /** A tour task or a challenge, by its name. `film` is the film title that the student proposed in the first task. */
+  /**
+   * A tour task or a challenge, by its name. `film` is the value that the student proposed in the first task. (Values
+   * in the tour are film titles.)
+   */
   | { readonly type: 'step'; readonly name: string; readonly film?: string }
   /**
-   * An entry of the "Questions" section, by its number. Each answer relies on some rules of Paxos. `withoutRule` says
-   * which of them the nodes break, counting from 1. With 0, they break none.
+   * An entry of the "Questions" section, by its number. Each answer relies on some rules of Paxos. To show why a rule
+   * is needed, `withoutRule: n` makes the nodes break the answer's nth rule. 0 means correct Paxos.
    */
   | { readonly type: 'question'; readonly number: number; readonly withoutRule: number }
   /** A lecture. `file` is a path, or the name of a shipped lecture. Steps count from 0. */
@@ -217,7 +224,7 @@ function shellArguments(destination: HomeTarget): readonly string[] {
 const withoutRuleArguments = (rule: number): readonly string[] =>
   rule === 0 ? [] : rule === 1 ? ['--without-rule'] : ['--without-rule', String(rule)];
 
-/** A short name of the target, for headers and questions. */
+/** A short name for what is opened, used in the header and in confirmation prompts. */
 export function targetName(destination: HomeTarget): string {
   switch (destination.type) {
     case 'preset':

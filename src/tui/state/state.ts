@@ -1,5 +1,5 @@
 /**
- * The state of the dashboard as data: the screen, the focused pane, open questions. The data about the run itself are
+ * The UI state of the dashboard: the current screen, the focused pane, open dialogs. The data about the run itself are
  * in facts.ts.
  */
 import type { Decree, NodeId, Slot } from '../../paxos/ballot.js';
@@ -30,8 +30,8 @@ export type InputPurpose =
   | 'scenario-file';
 
 /**
- * The list of faults or of held messages. `key` identifies the chosen line. If this line disappears, the line at
- * position `index` is chosen.
+ * A page that lists the faults or the held-back messages. `key` identifies the selected line. If that line disappears,
+ * the selection falls back to position `index`.
  */
 export type ListPage = { readonly type: 'faults' | 'held'; readonly key: string; readonly index: number };
 
@@ -42,9 +42,9 @@ export type InputLine = {
   /** Position of the cursor in characters, from 0. */
   readonly cursor: number;
   readonly problem: string | null;
-  /** The list that was open when the input line appeared. It is shown again when the input line closes. */
+  /** The list page that this input line covers. The page reappears when the input line closes. */
   readonly pageBehind: ListPage | null;
-  /** The current fault that the typed fault replaces. */
+  /** When the user edits an active fault: the old fault, which the typed one will replace. */
   readonly replacedFault: Fault | null;
 };
 
@@ -67,10 +67,10 @@ export const pageRow = (name: string | null, text: string): PageRow => ({ name, 
 
 type PageContent = (state: State, facts: RunFacts) => Page;
 
-/** A page or question above the panes. Esc closes it. */
+/** A page or prompt that covers the panes. Esc closes it. */
 type Overlay =
   | { readonly type: 'help'; readonly query: string; readonly offset: number }
-  /** A question. Its default answer is No. If `interruptMeansYes` is set, a second Ctrl-C answers Yes. */
+  /** A yes/no prompt that defaults to No. If `interruptMeansYes` is set, a second Ctrl-C answers Yes. */
   | {
       readonly type: 'question';
       readonly text: string;
@@ -93,13 +93,16 @@ type Overlay =
       readonly type: 'certificate';
       readonly decree: Decree | null;
       readonly offset: number;
-      /** Whether to use the whole run, even if the user is viewing a past event. True when explaining a violation. */
+      /**
+       * Whether the page draws on the whole run, including events after the one that the user is viewing. Set when the
+       * page explains a violation.
+       */
       readonly isOfWholeRun?: boolean;
     };
 
 export type ListSettings = {
   readonly follow: boolean;
-  /** Hides lines without this text. An empty text shows all lines. */
+  /** Only lines that contain this text are shown. An empty text shows all lines. */
   readonly filter: string;
   readonly search: string;
   readonly wrap: boolean;
@@ -112,14 +115,17 @@ export type EventLogSettings = ListSettings & {
   readonly showTimes: boolean;
 };
 
-/** Settings of the slot view, which replaces the event log and shares its filter and search. */
+/**
+ * Settings of the slot view. This view is shown in place of the event log, and uses the event log's filter and search
+ * text.
+ */
 type SlotSettings = { readonly isShown: boolean; readonly follow: boolean };
 
 /** Settings of the space-time diagram, which replaces the event log and the messages. */
 type DiagramSettings = {
   readonly isShown: boolean;
   readonly follow: boolean;
-  /** Whether each node has its own column. Otherwise, the nodes of a role share a column if there are many. */
+  /** Whether each node has its own column. If false, a role with many nodes gets one shared column. */
   readonly showsAllColumns: boolean;
 };
 
@@ -134,8 +140,8 @@ export type Notice = {
 type BackgroundSearch = { readonly id: number; readonly text: string; readonly progress: number };
 
 /**
- * A change by this dashboard that the user can undo. `text` describes it in the footer. `undoneText` is the notice
- * after it is undone; the default is "Undone: " and `text`.
+ * A change that the user has made in this dashboard and can undo. `text` describes the change in the footer. After an
+ * undo, the footer shows `undoneText`, which defaults to "Undone: " plus `text`.
  */
 export type UndoableChange = { readonly undoneText?: string } & (
   | { readonly type: 'network'; readonly text: string; readonly before: NetworkFaults; readonly after: NetworkFaults }
@@ -150,8 +156,9 @@ export type UndoableChange = { readonly undoneText?: string } & (
 );
 
 /**
- * Network faults that the dashboard has requested, but that the trace may not show yet. `expectedFaults` lists the
- * expected result of each request, in order. `previousFaultSettings` were in force before the first request.
+ * Changes to the network faults that the dashboard has requested, but that the trace may not show yet. `expectedFaults`
+ * holds the expected faults after each request, in order. `previousFaultSettings` holds the settings from before the
+ * first request.
  */
 export type PendingFaults = {
   readonly previousFaultSettings: FaultSettings | null;
@@ -183,8 +190,8 @@ export type Guide = {
   readonly steps: readonly GuideStep[];
   readonly index: number;
   /**
-   * Whether the guide is a lecture. The only way to end a lecture is to quit the dashboard, so that a teacher cannot
-   * leave it by accident.
+   * Whether this walkthrough is a lecture. A lecture ends only when the dashboard quits, so that a teacher cannot leave
+   * the lecture by accident.
    */
   readonly isLecture: boolean;
   /**
@@ -192,7 +199,7 @@ export type Guide = {
    * points, such as a new leader.
    */
   readonly firstEvent?: number;
-  /** The targets that the keys ] and [ open. If absent, these keys follow the order of the home screen. */
+  /** What the keys ] (next) and [ (previous) open. By default, they open the adjacent entries of the home screen. */
   readonly neighbours?: { readonly [direction in Direction]: HomeTarget };
 };
 
@@ -220,8 +227,8 @@ export type PlayView = {
   /** Number of rows by which the move history is scrolled back from its end. */
   readonly historyScrollRows: number;
   /**
-   * Whether the user has switched from the scenario to free play. This cannot be derived from the moves, since they
-   * might still match the scenario.
+   * Whether the user has left the scenario for free play. A flag is needed, since the user's own moves might happen to
+   * match the scenario.
    */
   readonly isFreePlay: boolean;
 };
@@ -233,8 +240,8 @@ export type State = {
   readonly tour: Tour | null;
   readonly guide: Guide | null;
   /**
-   * A guide with one step for each violation. While it is shown, it replaces the normal guide, and the diagram contains
-   * only the events that prove the current violation.
+   * A walkthrough with one step for each violation. While set, it is shown in place of `guide`, and the diagram
+   * contains only the events that prove the current violation.
    */
   readonly evidence: Guide | null;
   /** Number of rows at the top of the terminal that are reserved for the tour or the guide. */
@@ -247,7 +254,7 @@ export type State = {
    */
   readonly screen: 'home' | 'opening' | 'run' | 'play' | 'closing';
   readonly home: Home;
-  /** The home screen item that is open or being opened. Null if the caller passed in a session. */
+  /** The home screen item that is open or being opened. Null if the dashboard was started with an existing session. */
   readonly openedTarget: HomeTarget | null;
   /** The view of the playground; null on other screens. */
   readonly playView: PlayView | null;
@@ -255,18 +262,21 @@ export type State = {
   readonly selected: NodeId | null;
   /** The past event on the screen; null while the screen shows the present. */
   readonly atEvent: number | null;
-  /** The speed at which past events are played, as a factor; null if they are not played. */
+  /** The speed factor of the replay of past events; null while no replay is running. */
   readonly playbackSpeed: number | null;
   readonly overlay: Overlay | null;
   readonly eventLog: EventLogSettings;
   readonly slots: SlotSettings;
   readonly diagram: DiagramSettings;
   readonly messages: ListSettings;
-  /** Whether the program handles the mouse. Otherwise the terminal uses it to select text. */
+  /** Whether the dashboard receives mouse events. If false, the mouse selects text as usual in a terminal. */
   readonly isMouseEnabled: boolean;
   readonly notice: Notice | null;
   readonly backgroundSearch: BackgroundSearch | null;
-  /** Accepted inputs with their purpose, the latest one last. Each text occurs only once. */
+  /**
+   * The history of the input line, oldest first and without duplicate texts. `purpose` says at which prompt the text
+   * was entered.
+   */
   readonly inputHistory: readonly { readonly purpose: InputPurpose; readonly text: string }[];
   /** Changes that can be undone, the latest one last. */
   readonly undoableChanges: readonly UndoableChange[];
@@ -274,7 +284,7 @@ export type State = {
   readonly nowMs: number;
 };
 
-/** A scroll or a search in a pane that is painted outside React. */
+/** A request to scroll or search in a pane. For speed, these panes are painted without React. */
 export type Scroll =
   | { readonly by: 'line' | 'page' | 'end'; readonly direction: Direction }
   | { readonly by: 'match'; readonly direction: Direction }
@@ -296,18 +306,20 @@ export type SaveRequest = {
 
 /** A command in the playground. */
 export type PlayCommand =
-  /** A move, written as a scenario command. If the user typed the move, errors are shown below `inputLine`. */
+  /**
+   * Makes a move, written as a line of a scenario file. If the user typed the move, errors are shown below `inputLine`.
+   */
   | { readonly type: 'play'; readonly command: string; readonly inputLine: InputLine | null }
   | { readonly type: 'unplay'; readonly commandCount: number }
   | { readonly type: 'replay' };
 
-/** A command that the reducer returns and the runner performs. */
+/** A side effect. The reducer only returns it, and runner.ts performs it. */
 export type ScreenCommand =
   | {
       readonly type: 'request';
       readonly request: SessionRequest;
       readonly doneText: string;
-      /** The change that can be undone once the request is accepted. */
+      /** The entry to add to the undo history once the session accepts the request. */
       readonly undoableChange?: UndoableChange;
       readonly expectedFaults?: NetworkFaults;
     }
@@ -365,10 +377,10 @@ export type Action =
   | { readonly type: 'opening'; readonly to: HomeTarget }
   | { readonly type: 'opened' }
   | { readonly type: 'play-opened' }
-  /** The progress of the tour has changed, after a key press or a record. */
+  /** The student's progress in the tour has changed, because of a key press or a new trace record. */
   | { readonly type: 'toured'; readonly tour: Tour }
   | { readonly type: 'answered'; readonly text: string }
-  /** The run or playground that was opened has a guide. */
+  /** Starts the step-by-step walkthrough that belongs to the run or playground just opened. */
   | { readonly type: 'guided'; readonly guide: Guide }
   /** Selects an item of a list in the playground, and focuses the list. */
   | { readonly type: 'choose-item'; readonly list: PlayPane; readonly index: number }
@@ -443,9 +455,12 @@ export type ParsedCommand =
   | {
       readonly ok: true;
       readonly commands: readonly ScreenCommand[];
-      /** New settings for the focused pane. `level`, the log level, is an exception: all panes share it. */
+      /**
+       * Changes to the display settings. `level` (the log level) applies to all panes, the other fields only to the
+       * focused pane.
+       */
       readonly settings?: Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
-      /** The effect of the equivalent key, if a key does the same as this command. */
+      /** If the typed command has a keyboard shortcut: the handler of that key. */
       readonly effect?: KeyEffect;
     }
   | { readonly ok: false; readonly reason: string };
@@ -493,7 +508,7 @@ export const openPage = (state: State, content: PageContent): State => ({
   overlay: { type: 'page', content, offset: 0 },
 });
 
-/** Asks a question. Every key except y answers No. */
+/** Opens a yes/no prompt. The key y answers Yes, and any other key answers No. */
 export const askQuestion = (
   state: State,
   text: string,

@@ -48,7 +48,7 @@ const duelSetup = [
 const findFriend = ({ playState }: TourScreenState, name: string) =>
   playState?.friends.find((friend) => friend.name === name);
 
-/** The value that a node asks others to accept. The text is empty until phase 2. */
+/** The value that the named node proposes in phase 2; empty before phase 2. */
 const proposedValue = (seen: TourScreenState, name: string): string =>
   findFriend(seen, name)?.ballotProgress?.value ?? '';
 
@@ -60,7 +60,7 @@ const noMessagesHint = ({ playState }: TourScreenState): string | null =>
     ? 'No message is in flight. Press u to undo the last move, or S to begin again.'
     : null;
 
-/** Like `noMessagesHint`, but returns null until Cal has proposed. */
+/** Tells a stuck student that no message is in flight. The hint appears only after the node Cal has proposed. */
 const noMessagesHintForCal = (seen: TourScreenState): string | null =>
   findFriend(seen, 'Cal')?.ballotProgress === null ? null : noMessagesHint(seen);
 
@@ -292,15 +292,15 @@ export type TourScreenState = {
 
 type TourSetup =
   /**
-   * A playground in which these commands have already been played. If `possibleBugs` is given, one of these bugs is
-   * active, and the screen does not say which.
+   * Starts the step in the playground, with `commands` already played. If `possibleBugs` is given, the nodes have one
+   * of these bugs, and the student has to find out which.
    */
   | { readonly type: 'play'; readonly commands: readonly string[]; readonly possibleBugs?: readonly BugName[] }
   | { readonly type: 'preset'; readonly name: string; readonly isSimulated: boolean };
 
 /**
- * The default value that the node Amy proposes in the tour, where values are film titles. If the student picks another
- * film, it replaces this one in the tour's texts.
+ * The value that the node Amy proposes in the tour by default. (Values in the tour are film titles.) If the student
+ * picks another title, the tour's texts use that title instead.
  */
 export const defaultFilm = 'Alien';
 
@@ -324,7 +324,7 @@ export type TourStep = {
 
 const duelRounds = 10;
 
-/** The possible answers, and the broken version of Paxos that each one names. */
+/** The answers to the challenge in which the student must identify a hidden bug. Each answer stands for one bug. */
 const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; readonly explanation: string } } = {
   1: {
     quirk: 'forgets-promise',

@@ -16,8 +16,8 @@ import {
 import { challenges, defaultFilm, logTourSteps, type TourScreenState, type TourStep, tourSteps } from './tour-steps.js';
 
 /**
- * The sequences of steps. If `hasOneLine` is set, the home screen has one entry for the whole sequence. This entry
- * continues where the student stopped.
+ * The three tracks of the tour, each a sequence of steps. With `hasOneLine`, the home screen lists the whole track as
+ * one entry, which resumes where the student stopped.
  */
 const tourTracks = [
   { title: 'Tour', steps: tourSteps, hasOneLine: true },
@@ -87,8 +87,8 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
     return withScreenSize({ ...state, tour: null, reachedTourSteps }, state.columns, state.rows + state.tourRows);
   }
   const tour = { step: step.name, isDone: false, offTrackReason: null, answer: '', film };
-  // The step's task tells the student which keys to press. These keys work only with the initial focus and panes, so
-  // both are reset.
+  // The task text names keys that work only in the default layout. So reset the focus, and close the slot view and the
+  // diagram.
   const fresh: State = {
     ...state,
     tour,
@@ -100,9 +100,9 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
 }
 
 /**
- * Returns the next or previous step of the tour. The result carries `film`, the value that the student gave the node
- * Amy in the first step. A film that another node in the tour proposes is not carried over, since the two proposals
- * would look alike.
+ * Returns the next or previous step of the tour. The result carries over `film`, the value that the student chose for
+ * the node Amy in the first step. If another node in the tour proposes the same value, the student's choice is ignored,
+ * since the two proposals would look alike.
  */
 export function nextStepTarget(
   running: Extract<HomeTarget, { type: 'step' }>,
@@ -117,7 +117,7 @@ export function nextStepTarget(
 
 const otherFilms: readonly string[] = ['Barbie', 'Casablanca'];
 
-/** Whether the step `name` would continue the student's current game instead of starting a new one. */
+/** Whether step `name` keeps the current state of the playground instead of starting afresh. */
 export const continuesGame = ({ tour, screen }: State, name: string): boolean =>
   screen === 'play' && tour?.isDone === true && findStep(name)?.continues === true;
 
@@ -130,7 +130,7 @@ export function withScreenSize(state: State, columns: number, rows: number): Sta
   return { ...state, columns, rows: left, tourRows };
 }
 
-/** Number of rows for the text of the tour above the screen. */
+/** Number of rows at the top of the terminal for the tour's instructions. */
 function tourHeight(columns: number, rows: number): number {
   if (rows < 20) return 1;
   if (columns >= 150) return 2;
@@ -165,7 +165,10 @@ export function formatTour(
   return { label, texts: rowsBesideLabel(label, `${text}${count}`, columns, rows) };
 }
 
-/** Opens the guide at its current step. The diagram opens, too, since it shows most of what the guide explains. */
+/**
+ * Opens a walkthrough at its current step. Also opens the space-time diagram, where most of the explained events can be
+ * seen.
+ */
 export function withGuide(before: State, guide: Guide): State {
   const state = withScreenSize({ ...before, guide }, before.columns, before.rows + before.tourRows);
   const event = guide.steps[guide.index]?.event ?? null;
@@ -182,7 +185,8 @@ export function stepGuide(state: State, direction: Direction): Transition {
     const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
     return transitionTo(withFooterNotice(state, text, 'info'));
   }
-  // If the step is in another run, set the index before that run opens, so that the next key continues from this step.
+  // If the step belongs to another run, store the new index without waiting for that run to open. A key pressed in the
+  // meantime then continues from this step.
   if (step.target !== undefined)
     return transitionTo({ ...state, guide: { ...guide, index } }, { type: 'open', to: step.target });
   const { eventLog, messages, diagram } = state;
@@ -225,7 +229,7 @@ export function showEvidence(before: State, { verdict, events }: RunFacts, index
   );
 }
 
-/** The events that the diagram shows as evidence of a violation; undefined if it shows no evidence. */
+/** The events that prove the violation on the screen; undefined while no violation is shown. */
 export const shownEvidence = ({ evidence }: State): GuideStep['evidence'] => evidence?.steps[evidence.index]?.evidence;
 
 export function leaveEvidence(before: State): State {
@@ -235,7 +239,10 @@ export function leaveEvidence(before: State): State {
 
 const guideRowsMax = 6;
 
-/** Number of rows for the guide. There are enough rows for the longest step, so that the screen below does not move. */
+/**
+ * Number of rows for a walkthrough's text. The height is based on the longest step, so that the panes below do not move
+ * from step to step.
+ */
 function guideHeight(guide: Guide, columns: number, rows: number): number {
   const longest = Math.max(
     ...guide.steps.map(({ text }, index) => wrapBesideLabel(guideLabel({ ...guide, index }), text, columns).length),

@@ -21,7 +21,7 @@ type ItemPredicate<Item> = (item: Item) => boolean;
 /** Maximum time for which the search runs before it lets the dashboard handle keys and paint. */
 const workSliceMs = 8;
 
-/** Returns the last match up to an event. The result is null if there is none, or if the search was cancelled. */
+/** Returns the last match at or before `event`. Returns null if nothing matches, or if the search was cancelled. */
 export async function findLastBefore<Item>(
   look: RunSearch,
   tell: ReadItems<Item>,
@@ -82,8 +82,8 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // Capped at 1, since we count items, and they may outnumber the events: a message is reported again whenever its
-    // delivery state changes.
+    // `told` counts batches of items, normally one per event. A search for messages can yield extra batches at the end,
+    // so the progress is capped at 1.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });
@@ -94,8 +94,8 @@ async function processInSlices<Item>(
   items: Iterable<Item>,
   take: (item: Item) => boolean,
 ): Promise<boolean> {
-  // The first item may take long, since the search must first compute the state at its starting event. So we treat the
-  // first time slice as used up, and let the event loop run right after that item.
+  // The first item may be slow, since the state at the starting event must be rebuilt first. Starting with an expired
+  // deadline makes the loop yield to the event loop right after that item.
   let until = 0;
   for (const item of items) {
     if (!take(item)) return false;
@@ -107,15 +107,15 @@ async function processInSlices<Item>(
   return true;
 }
 
-// Older lines or messages that match a filter. The whole run is read once to find them. They are kept as long as the
-// filter stays the same.
+// Recovers the lines or messages that match a pane's filter but that the pane has already dropped. The whole run is
+// read once, and the matches are cached until the filter changes.
 
 export type OlderItems<Item> = {
   /** The items found so far. Whenever more items are found, this is a new array. */
   readonly items: readonly Item[];
   /** The part that has been searched, from 0 to 1; null once the search is complete. */
   readonly progress: number | null;
-  /** Whether the search stopped at its limit, so that more matches may exist. */
+  /** Whether the search stopped after `itemsMax` matches. More matches may then exist. */
   readonly isTruncated: boolean;
 };
 
@@ -138,8 +138,8 @@ type OlderItemsSearch = {
   readonly filterKey: string;
   readonly beforeId: number;
   /**
-   * Id of the newest item that the pane has seen. If the list drops a newer item before the pane sees it, the search
-   * must start again.
+   * Id of the newest item that the pane has seen. If a later item is dropped before the pane sees it, the results have
+   * a gap, and the search must restart.
    */
   newestSeenId: number;
 };

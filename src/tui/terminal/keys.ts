@@ -26,11 +26,11 @@ type KeyReader = {
    */
   read(chunk: string): readonly KeyPress[];
   /**
-   * Call this function when no input has followed for some time. An incomplete sequence then counts as an Esc key, or
-   * is dropped.
+   * Call this after `flushAfterMs` without input. A lone escape character then becomes the Esc key, an unfinished paste
+   * ends, and any other incomplete sequence is dropped.
    */
   flush(): readonly KeyPress[];
-  /** Time to wait for the rest of a sequence; null if no sequence has begun. */
+  /** How long to wait for more input before calling `flush`; null if no escape sequence or paste is incomplete. */
   readonly flushAfterMs: number | null;
 };
 
@@ -48,7 +48,7 @@ const escTimeoutMs = 40;
  * bracketed-paste marker must not be read as key presses.
  */
 const sequenceTimeoutMs = 500;
-/** Maximum length of a sequence. A longer sequence is invalid. */
+/** An unfinished escape sequence that reaches this length is discarded. */
 const sequenceLengthMax = 256;
 
 /**
@@ -59,8 +59,8 @@ const pasteTimeoutMs = 1_000;
 const ctrlC = '\u0003';
 
 /**
- * Matches a complete escape sequence. The alternatives are, in this order: a click and its three bytes, CSI of the
- * Linux console, CSI, SS3, strings (OSC, DCS, APC), Alt with a character.
+ * Matches a complete escape sequence. The alternatives are, in order: a legacy mouse report (ESC [ M and three bytes),
+ * a Linux console function key, CSI, SS3, a control string (OSC, DCS, APC), and Alt with a character.
  */
 const escapeSequencePattern =
   /^\u001b(?:\[M[\s\S]{3}|\[\[[^\u001b]|\[(?!M)[0-?]*[ -/]*[@-Z\\-~]|O[\d;]*[A-Za-z~]|[\]P_][^\u0007\u001b]*(?:\u0007|\u001b\\)|[^[O\]P_\u001b])/u;
@@ -91,8 +91,8 @@ const keyByNumber: { readonly [number: string]: string } = {
 };
 
 /**
- * Creates a parser that remembers incomplete input. Pasted text never counts as keys, so that a paste into the wrong
- * window cannot kill a node. Unknown escape sequences are neither keys nor text.
+ * Creates a key parser that buffers incomplete input. Pasted text is never read as key presses, so that an accidental
+ * paste cannot trigger a shortcut such as killing a node. Unknown escape sequences are ignored.
  */
 export function createKeyReader(): KeyReader {
   let rest = '';
@@ -187,8 +187,8 @@ function parseMouse(whole: string): readonly KeyPress[] {
 }
 
 /**
- * Parses a mouse event from a terminal that lacks mode 1006. Button, column and row are one character each (the number
- * plus 32), so columns far to the right cannot be encoded.
+ * Parses a mouse event in the legacy X10 format, sent by terminals without SGR mouse mode (1006). Button, column and
+ * row are one character each (the number plus 32), so columns far to the right cannot be encoded.
  */
 function parseLegacyMouse(whole: string): readonly KeyPress[] {
   const [button = 0, column = 0, row = 0] = [...whole.slice(3)].map((character) => character.charCodeAt(0) - 32);

@@ -15,7 +15,8 @@ import type { MessageState } from '../../views/trace/messages.js';
 export type Look = Pick<TextProps, 'color' | 'backgroundColor' | 'bold' | 'dimColor' | 'inverse'>;
 
 const hasColours = chalk.level > 0;
-// Without colours, chalk would also drop bold, dim and inverse. We turn them back on to keep the selection visible.
+// With colours disabled, chalk also drops bold, dim and inverse. The selection would be invisible without these styles,
+// so we turn them back on.
 if (!hasColours && process.stdout.isTTY) chalk.level = 1;
 
 const colouredLook = (look: Look, withoutColours: Look = {}): Look => (hasColours ? look : withoutColours);
@@ -73,7 +74,7 @@ export const warnChip = painterOf(looks.warnChip);
 
 export const nodePaint = (node: NodeId): Paint => painterOf(nodeLook(node));
 
-/** The colour of a log level. `levelMark` adds a character for warnings and errors. */
+/** Returns the style for lines of this log level. Warnings and errors also get a marker character (`levelMark`). */
 export function levelPaint(level: SentenceLevel): Paint {
   if (level === 'error') return bad;
   if (level === 'warning') return warn;

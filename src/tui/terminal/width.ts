@@ -31,8 +31,8 @@ export function truncate(text: string, width: number): string {
 }
 
 /**
- * Like `truncate`, but cuts after a whole clause, or else after a whole word. Below `partialWidthMin`, a part of a
- * clause would say too little, so the result is empty instead.
+ * Like `truncate`, but prefers to cut at the end of a clause, or else of a word. If no whole clause fits and `width` is
+ * below `partialWidthMin`, returns an empty string, since so short a fragment would say too little.
  */
 export function shorten(text: string, width: number, partialWidthMin = 24): string {
   const cut = truncate(text, width);
@@ -109,7 +109,7 @@ export function sideBySide(blocks: readonly (readonly string[])[], columns: numb
   );
 }
 
-/** Wraps indented lines. Continuation rows are indented twice as far. */
+/** Wraps indented lines with a hanging indent: continuation rows get twice the indent of the first row. */
 function wrapBlock(lines: readonly string[], width: number): readonly string[] {
   return lines.flatMap((line) => {
     const indent = line.length - line.trimStart().length;
@@ -126,8 +126,8 @@ type Grapheme = { readonly segment: string; readonly index: number };
 type Graphemes = Iterable<Grapheme> & { containing(index: number): Grapheme | undefined };
 
 /**
- * Matches text in which each UTF-16 code unit is a whole grapheme. U+E000 is `paintedRowsPlaceholder` from
- * live-panes.tsx.
+ * Matches text in which each UTF-16 code unit is a whole grapheme. U+E000 is included because live-panes.tsx uses it as
+ * a placeholder (`paintedRowsPlaceholder`).
  */
 const singleCodeUnitPattern = /^[\n\x1b\x20-\x7e\u00b7\u2013\u2026\u203a\u2190-\u21ff\u2500-\u25fc\u2715\ue000]*$/;
 

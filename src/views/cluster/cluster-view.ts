@@ -72,7 +72,7 @@ class ClusterFold implements UpdatableClusterView {
   learnedValues: LearnedValuesFold | null = null;
   endReason: string | null = null;
   private election = -1;
-  /** The nodes whose process the supervisor is ending, and whether it stops or kills each one. */
+  /** The nodes that the supervisor has begun to shut down, each with the method: stop or kill. */
   private readonly announcedEnds = new Map<NodeId, 'stop' | 'kill'>();
 
   fork(): UpdatableClusterView {
@@ -153,7 +153,7 @@ class ClusterFold implements UpdatableClusterView {
       this.#updateNode(late, (node) => (node.processState = 'later'));
     for (const { node, point, on, nth } of crashes) {
       const planned = this.nodes.get(node);
-      // If a preset plans several crashes of a node, this shows the first one.
+      // If a preset plans several crashes for one node, the spread order keeps the first crash.
       if (planned !== undefined)
         planned.nodeFaults = { 'plan-crash': { type: 'plan-crash', crash: { point, on, nth } }, ...planned.nodeFaults };
     }
@@ -270,15 +270,18 @@ class ClusterFold implements UpdatableClusterView {
 }
 
 /**
- * Maps each kind of hosted program to the function that applies a step to the node's row in the node table. A hosted
- * program is a black box, so its steps contain only what can be observed from outside.
+ * For each protocol whose nodes run a user's own program: the function that updates the node table from a step. Such a
+ * program is a black box, so a step contains only what can be observed from outside.
  */
 const hostedStepFoldByProtocol: { readonly [Name in Protocol]?: typeof foldHostedStep } = {
   guests: foldHostedStep,
   course: foldStudentProgramStep,
 };
 
-/** The protocol-specific state. `addProtocolState` adds the protocol's fields to a new row of the node table. */
+/**
+ * The parts of the cluster view that depend on the protocol. `addProtocolState` adds the protocol's fields to a new row
+ * of the node table.
+ */
 type ProtocolFolds = Pick<ClusterFold, 'logView' | 'learnedValues'> & {
   addProtocolState(node: MutableNode): MutableNode;
 };
@@ -304,7 +307,7 @@ function protocolFoldsOf(preset: Preset): ProtocolFolds {
 const canLearnDecision = (node: NodeView): boolean =>
   isAlive(node) && (node.roles.includes('learner') || node.roles.includes('client'));
 
-// Updates a node's row after events of its process.
+// Updates a node's row when its process starts, exits or otherwise changes state.
 
 /** Applies a process event. `announced` is 'stop' or 'kill' while the supervisor is ending the process. */
 function applyProcessEvent(
@@ -368,8 +371,8 @@ const mayVoteOrPropose = (roles: readonly Role[]): boolean => roles.includes('ac
 // Message loss: the share of messages from and to each node that the current fault rules drop.
 
 /**
- * Sets each node's `lossRatio` from the rules for that node. Returns the combined loss ratio (0 to 1) of the
- * network-wide rules.
+ * Sets each node's `lossRatio` from the fault rules that target that node. Returns the loss ratio (0 to 1) of the rules
+ * that apply to the whole network.
  */
 function applyLossRatios(nodes: Iterable<MutableNode>, rules: readonly FaultRule[]): number {
   const wide = rules.filter((rule) => rule.types === null);
@@ -385,9 +388,9 @@ function applyLossRatios(nodes: Iterable<MutableNode>, rules: readonly FaultRule
 const combinedLossRatio = (rules: readonly FaultRule[]): number =>
   rules.length === 0 ? 0 : 1 - rules.reduce((kept, rule) => kept * (1 - rule.lossRatio), 1);
 
-// Rows of clients that users start by hand. No preset contains these clients.
+// Node table rows for clients that a user starts by hand. The preset does not list these clients.
 
-/** Number of rows that are kept for clients that no longer report. */
+/** Maximum number of clients that stay in the node table after they have stopped reporting. */
 const silentClientRowsMax = 4;
 
 type NodeMap = Map<NodeId, MutableNode>;

@@ -1,6 +1,7 @@
 /**
- * The three checks that the university course applies to an atomic broadcast: same order, only proposed values, all
- * values learned. They judge only the learners' output, not the protocol, and also work on a run in progress.
+ * The three checks by which a university course tests an atomic broadcast: the learners agree on the order, learn only
+ * proposed values, and learn all values. The checks look only at the learners' output, and also work on a run in
+ * progress.
  */
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import type { ValueCount } from '../trace/learned.js';
@@ -9,15 +10,15 @@ import { formatQuantity, formatList } from '../words/words.js';
 
 export type LearnerOutputCheck = {
   readonly name: 'same order' | 'only proposed' | 'all learned';
-  /** 'open' means that the result depends on later output. */
+  /** 'open' means undecided so far: later output will settle the check. */
   readonly state: 'OK' | 'open' | 'Failed';
   /** The numbers that explain the result. */
   readonly text: string;
 };
 
 /**
- * Returns the result of each check. The list is empty if the protocol is not the atomic broadcast, or if the trace
- * level omits the learners' output.
+ * Checks the learners' output for order, validity and completeness. The list is empty if the run is not an atomic
+ * broadcast, or if the trace has too little detail to contain that output.
  */
 export function learnerOutputChecks(view: ClusterView): readonly LearnerOutputCheck[] {
   if (view.learnedValues === null || !view.learnedValues.hasLearnedLines) return [];
@@ -110,12 +111,15 @@ function checkAllLearned(view: ClusterView, learned: LearnedValues): LearnerOutp
   };
 }
 
-/** Says which output of the live learners is missing. Returns null if the expectation `learned` is fulfilled. */
+/**
+ * Checks that every running learner has learned every value. Returns null if so. Otherwise returns the reason, such as
+ * "no learner is running".
+ */
 export function notLearnedReason(view: ClusterView): string | null {
   const { learnedValues } = view;
   if (learnedValues === null) return 'this cluster runs no atomic broadcast, so nothing was learned';
   const nodes = [...view.nodes.values()];
-  // We do not wait for a client without planned values, since it submits only what a user types.
+  // Waits only for clients whose values the preset lists. Any other client submits only what a user types.
   const isAwaited = ({ node, roles }: NodeView): boolean =>
     !roles.includes('client') || view.preset?.clients.some((client) => client.node === node) === true;
   const late = nodes.filter((node) => node.processState === 'later' && isAwaited(node));

@@ -47,7 +47,10 @@ export const replicaCells = {
   lag: ['lag', lagText],
 } as const satisfies { readonly [name: string]: NodeCell };
 
-/** Cells of an atomic broadcast. Each role has different figures, so most cells are empty. */
+/**
+ * The node table's columns for an atomic broadcast. Each column applies to one role, and is empty for nodes of other
+ * roles.
+ */
 export const broadcastCells = {
   ballot: ['ballot', (node, run) => (node.roles.includes('proposer') ? ballotText(node.ballot, run) : '')],
   promised: ['promised', (node, run) => (node.roles.includes('acceptor') ? ballotText(node.promisedBallot, run) : '')],
@@ -72,7 +75,7 @@ export const courseProgramCells: readonly [NodeCell, NodeCell] = [
 type NodeTableContent = {
   readonly cells: readonly NodeCell[];
   readonly clientCells: readonly NodeCell[];
-  /** Returns the most important fact about a node, for tables without room for columns. */
+  /** Returns a node's state in a few characters. Used when the table has no room for a full row per node. */
   readonly shortText: CellText;
 };
 
@@ -90,7 +93,7 @@ export const nodeTables: { readonly [Name in Protocol]: NodeTableContent } = {
   course: sameForClients(courseProgramCells, courseCellText),
 };
 
-/** Formats a ballot with the labels of the run. */
+/** Formats a ballot with the node labels of this run, as in "1.p2". */
 export const formatBallotIn = ({ cluster: { preset } }: ShownRun, ballot: Ballot): string =>
   (preset === null ? formatBallot : ballotFormatterOf(preset.configuration))(ballot);
 
@@ -109,11 +112,17 @@ export function learnedViewOf({ cluster: { learnedValues } }: ShownRun): Learned
   return learnedValues;
 }
 
-/** Whether the node keeps its full row when room is short: proposers, acceptors, replicas and hosted programs do. */
+/**
+ * Whether the node has priority for a full row when the node table is short of space. Other nodes shrink to a small
+ * cell first.
+ */
 export const prefersWholeRow = (node: NodeView): boolean =>
   node.roles.some((role) => role === 'proposer' || role === 'acceptor' || role === 'replica' || role === 'guest');
 
-/** Whether the node has a row. A service for hosted programs gets a row when a program uses it. */
+/**
+ * Whether the node appears in the node table. A service (a helper node for users' own programs) is hidden until a
+ * program sends it a message.
+ */
 const hasRow = ({ roles, receivedMessages, lostMessages }: NodeView): boolean =>
   !roles.includes('service') || receivedMessages + lostMessages > 0;
 
@@ -133,8 +142,8 @@ function acceptedProposalText(node: NodeView, facts: ShownRun): string {
 }
 
 /**
- * Returns the most important fact about a node for a small cell: its decision, else its accepted proposal, else the
- * value that it wants.
+ * Returns a node's text for the compact node table in single-decree Paxos. It shows the first of these that exists: the
+ * decision, the accepted proposal, a client's requested value, the ballot.
  */
 function decreeCellText(node: NodeView, facts: ShownRun): string {
   if (node.decidedProposal !== null) return `= ${node.decidedProposal.value}`;
@@ -157,15 +166,19 @@ function lagText(node: NodeView, facts: ShownRun): string {
   return lag === 0 ? '' : formatThousands(lag);
 }
 
-/** Deliberately longer than any row: the table itself truncates an answer to fit. */
+/**
+ * Maximum length of a client's last answer in the node table. The limit deliberately exceeds any row width, since the
+ * table does its own truncation.
+ */
 const answerLengthMax = 400;
 
-/** Returns a text such as "16 pending, 1,204 answered, last: put x 1 = ok". */
+/** Returns a text such as "16 pending, 1,204 answered, last answer ok". */
 function clientProgressText({ client }: NodeView): string {
   if (client === null) return '';
   if (client.invokedOperations === 0) return 'no requests yet';
   const open = client.invokedOperations - client.answeredOperations;
-  // The load generator pads values with dots. Show their count, since "..." would look like a truncated answer.
+  // The load generator pads values with dots. Replace the padding by a text such as "+ 40 dots", since trailing dots
+  // would look like a truncated answer.
   const answer = plainResult(client.lastResult).replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
   const last = client.answeredOperations === 0 ? '' : `, last answer ${answer.slice(0, answerLengthMax)}`;
   return `${formatThousands(open)} pending, ${formatThousands(client.answeredOperations)} answered${last}`;
@@ -173,20 +186,26 @@ function clientProgressText({ client }: NodeView): string {
 
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
 
-/** Returns "1/2 done", or "1,204 done" for large numbers. The word is last, so a narrow cell cuts it first. */
+/**
+ * Returns answered/invoked operations, as in "1/2 done". From 1,000 operations on, the total is left out: "1,204 done".
+ * `word` comes last, so that truncation spares the numbers.
+ */
 function answeredShareText({ answeredOperations, invokedOperations }: LogClientView, word: string): string {
   if (invokedOperations === 0) return '';
   return `${formatThousands(answeredOperations)}${invokedOperations < 1_000 ? `/${invokedOperations}` : ''} ${word}`;
 }
 
-/** Returns the text of a small cell: the number of executed slots or answered operations, and how many remain. */
+/**
+ * Returns a node's text for the compact node table of a replicated log, such as "1/2 done" for a client or "17 lag 3"
+ * for a replica.
+ */
 function logCellText(node: NodeView, facts: ShownRun): string {
   const { client, replica } = node;
   if (client !== null) return answeredShareText(client, 'done');
   const lagging = lagText(node, facts);
   const slot = replica?.lastAppliedSlot ?? null;
   const role = logRoleText(node, facts);
-  // A member shows its last applied slot, if it has one. That says more than "member", and the leader has its own mark.
+  // For members, the last applied slot is more useful than the role. The table marks the leader separately.
   if (slot === null || role === 'joiner' || role === 'removed') return role;
   return lagging === '' ? `${slot}` : `${slot} lag ${lagging}`;
 }
@@ -206,7 +225,7 @@ export function learnerLag(node: NodeView, facts: ShownRun): number {
   return Math.max(0, learned.submittedCount - learned.linesLearnedBy(node.node));
 }
 
-/** Returns the text of a small cell, for tables without room for columns. */
+/** Returns a node's text for the compact node table of an atomic broadcast. */
 function broadcastCellText(node: NodeView, facts: ShownRun): string {
   const { client, replica, roles } = node;
   if (client !== null) return answeredShareText(client, 'acked');
@@ -227,12 +246,15 @@ function answeredCountText({ hostedNode, client }: NodeView): string {
     : `${formatThousands(hostedNode.answeredCount)} of ${formatThousands(hostedNode.requestCount)}`;
 }
 
-/** Returns the text for a cell of five characters: the number of answers, without the number of requests. */
+/**
+ * Returns the text of a hosted program or its client for the compact node table: the number of answered requests, or
+ * else the number of received messages. The cell has only five characters, so the total of requests is left out.
+ */
 function hostedCellText(node: NodeView): string {
   return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;
 }
 
-/** Returns, as text, how many values a client was given to submit, or how many a learner has printed. */
+/** Returns a text such as "12 given" for a client (values to submit), or "12 learned" for a learner. */
 export function valueCountText({ node }: NodeView, { cluster }: ShownRun): string {
   const given = cluster.nodes.get(node)?.client?.invokedOperations;
   if (given !== undefined) return `${formatThousands(given)} given`;
@@ -240,7 +262,10 @@ export function valueCountText({ node }: NodeView, { cluster }: ShownRun): strin
   return learned === 0 ? '' : `${formatThousands(learned)} learned`;
 }
 
-/** Returns the text of a node's small cell. Clients and learners show how many values they submitted or learned. */
+/**
+ * Returns the text of a student's program for the compact node table. The text counts a client's submitted values, a
+ * learner's learned values, or any other node's received messages.
+ */
 function courseCellText(node: NodeView, { cluster }: ShownRun): string {
   if (node.client !== null) return formatThousands(node.client.invokedOperations);
   return node.roles.includes('learner')

@@ -1,6 +1,6 @@
 /**
- * Creates and updates the node table's rows for single decrees and hosted programs. The row shows only the current
- * decree, so late reports about older decrees are ignored.
+ * Creates and updates the node table's rows for single-decree Paxos, and for nodes that run a user's own program. A row
+ * shows only the current decree, so late reports about older decrees are ignored.
  */
 import { type Decree, type NodeId, compareBallots } from '../../paxos/ballot.js';
 import type { Role } from '../../paxos/configuration.js';
@@ -65,7 +65,7 @@ export function applyInput(node: MutableNode, { input, effects }: StepRecord, de
   // After a restart, the node knows only what its disk contains.
   resetDecreeState(node);
   for (const record of input.recovered) applyPersist(node, record, decree);
-  node.ballot = null; // `applyPersist` may have restored an old ballot, but a restarted node never reuses it.
+  node.ballot = null; // `applyPersist` may have restored an old ballot, but ballots are never reused after a restart.
   node.ballotPhase = '';
 }
 
@@ -93,10 +93,10 @@ export function applyPersist(node: MutableNode, record: PersistRecord, decree: D
 }
 
 /**
- * Updates the node's view from a promise or vote that the node sends. This matters only for broken nodes: a correct
- * node persists before it sends, so its view is already up to date.
+ * Updates the node's row from a `promise` or `accepted` message that the node sends. This matters only for deliberately
+ * broken nodes. A correct node persists before it sends, so its row is already up to date.
  *
- * A vote for a ballot below the promised ballot is ignored, since the node has not really accepted that proposal.
+ * An `accepted` message below the promised ballot is ignored, since the node has not really accepted that proposal.
  */
 export function applySentAnswer(node: MutableNode, message: Message, decree: Decree): void {
   if ((message.type !== 'promise' && message.type !== 'accepted') || message.decree !== decree) return;
@@ -133,11 +133,11 @@ export function applyEffect(node: MutableNode, effect: Effect, decree: Decree): 
   }
 }
 
-/** Returns the number of copies that leave the node. */
+/** Returns the number of receivers of a message, not counting the sender itself. */
 export const sentCopiesCount = ({ to }: SendEffect, self: NodeId): number =>
   to.includes(self) ? to.length - 1 : to.length;
 
-// Steps of hosted programs and of their clients.
+// Row updates for hosted programs (a user's own programs that run as nodes) and for their clients.
 
 const emptyHostedNode: HostedNodeView = { requestCount: 0, answeredCount: 0, lastPrintedLine: '', lastAskedNode: null };
 
@@ -186,7 +186,7 @@ function updateHostedNode(node: MutableNode, news: Partial<HostedNodeView>): voi
   node.hostedNode = { ...(node.hostedNode ?? emptyHostedNode), ...news };
 }
 
-// Steps of the course's programs.
+// Row updates for nodes that run a student's implementation of atomic broadcast.
 
 /** Adds the fields of a student's program to a new row. */
 export function addStudentProgramState(node: MutableNode): MutableNode {

@@ -13,12 +13,15 @@ import { nodeInGroup } from '../../paxos/groups.js';
 export type Outcome = { readonly text: string; readonly tone: 'plain' | 'dim' | 'good' | 'warn' | 'bad' | 'accent' };
 
 type DecidingRun = ShownRun & {
-  /** The proposal that a quorum has accepted in the open decree, even if no node knows it yet. */
+  /**
+   * The proposal that a quorum has accepted in the current decree (Paxos instance), even if no node has learned this
+   * yet.
+   */
   readonly chosenProposal: Proposal | null;
   readonly traffic: Pick<TrafficView, 'answeredOperations' | 'invokedOperations' | 'hadFaults'>;
 };
 
-/** Returns the proposal that a quorum has accepted in the open decree, or null. */
+/** Returns the proposal that a quorum has accepted in the current decree (Paxos instance), or null. */
 export function chosenProposalIn(turns: readonly TurningPoint[], { decree }: ClusterView): Proposal | null {
   const turn = turns.findLast(({ change }) => change.type === 'chosen' && change.decree === decree);
   return turn?.change.type === 'chosen' ? turn.change.proposal : null;
@@ -104,7 +107,8 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  // The header has room only for this short warning. The page of an acceptor explains the danger.
+  // Warns if a split brain would become possible once one more acceptor loses its data. The header has room only for
+  // this short text; each acceptor's page explains the danger.
   const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'unsafe to restart an acceptor';
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
@@ -115,7 +119,7 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   ];
 }
 
-/** Returns the result of all three checks in the shortest form. */
+/** Sums up the checks of the learners' output in a few words, such as "checks 3 of 3 OK". */
 function courseChecksOutcome({ cluster }: ShownRun): Outcome {
   const checks = learnerOutputChecks(cluster);
   if (checks.length === 0) return { text: 'no checks', tone: 'dim' };
@@ -146,8 +150,8 @@ function courseOutcome(run: ShownRun): readonly Outcome[] {
 // acceptors make up a quorum, they could start a second, independent broadcast and decide other values.
 
 /**
- * Returns how many more acceptors of an atomic broadcast can safely lose their disks. The result is null if this number
- * is unknown, and for other protocols.
+ * Returns how many more acceptors of an atomic broadcast can lose their disks without risk of a split brain. (A quorum
+ * of blank acceptors could start a second broadcast.) Null if the number is unknown, and for other protocols.
  */
 export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
   const unconfigured = acceptorsWithoutConfiguration(cluster);
@@ -155,8 +159,8 @@ export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
 }
 
 /**
- * Whether wiping this acceptor's disk would leave a quorum of acceptors without the configuration. That quorum could
- * start a second, independent broadcast.
+ * Whether wiping this acceptor's disk risks a split brain. The risk exists if the wipe leaves a quorum of acceptors
+ * without the configuration: that quorum could start a second, independent broadcast.
  */
 export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): boolean {
   const unconfigured = acceptorsWithoutConfiguration(cluster);
@@ -165,7 +169,10 @@ export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): b
 
 const phase1QuorumSize = ({ logView }: ClusterView): number => logView?.settings.quorums.phase1 ?? 1;
 
-/** Returns the acceptors that have not stored the latest configuration. Checks all ids up to `acceptorsMax`. */
+/**
+ * Returns the acceptors that do not hold the latest configuration, or null if that is unknown. All ids up to
+ * `acceptorsMax` count, including acceptors that were never started.
+ */
 function acceptorsWithoutConfiguration({ logView, nodes, preset }: ClusterView): Set<NodeId> | null {
   const multicast = preset?.configuration.multicast;
   const configuration = logView === null ? null : currentConfiguration(logView);

@@ -20,15 +20,15 @@ import { update } from '../../paxos/update.js';
 
 /** Adds the replica or client fields to a new node view. */
 export function addReplicaState(node: MutableNode, log: LogClusterFold): MutableNode {
-  node.hasAssignedRole = true; // A replicated log has no role messages, so every node has its role from the start.
+  node.hasAssignedRole = true; // In a replicated log, a node has its role from the start; no message assigns it.
   if (!node.roles.includes('client')) node.replica = emptyReplicaView;
   else node.client = { ...emptyClientView, workload: log.plannedWorkloadOf(node.node) };
   return node;
 }
 
 /**
- * Sets the node's message and operation counters. Nodes report these counts if the trace level is not `steps`. The
- * counts are totals since the node's last start.
+ * Sets the node's message and operation counters to the totals that the node reports since its last start. Nodes send
+ * these totals when the trace does not record every step.
  */
 export function applyCounts(node: MutableNode, counts: ActivityCountsRecord, log: LogClusterFold | null): void {
   const {
@@ -49,8 +49,8 @@ type MutableReplica = { -readonly [field in keyof typeof emptyReplicaView]: (typ
 type MutableClient = { -readonly [field in keyof typeof emptyClientView]: (typeof emptyClientView)[field] };
 
 /**
- * Number of configurations that are kept. It must cover the current one and the pending ones. Few are pending at a
- * time, since a change takes effect `window` slots later.
+ * Number of membership configurations to keep: enough for the current one and all that are not yet in effect. Few are
+ * pending at once, since a change in slot s takes effect at slot s + `window`.
  */
 const configurationsMax = 16;
 
@@ -58,7 +58,7 @@ export class LogClusterFold implements LogClusterView {
   ballot: Ballot | null = null;
   lastDecidedSlot: Slot | null = null;
   configurations: readonly MemberConfiguration[] = [];
-  /** The node that considers itself the leader at the highest ballot. */
+  /** Of the nodes that consider themselves leader, the one with the highest ballot. */
   leader: NodeId | null = null;
 
   constructor(
@@ -107,7 +107,7 @@ export class LogClusterFold implements LogClusterView {
     return this.leader;
   }
 
-  /** Clears the state that was only in the memory of the process. */
+  /** Clears the node's volatile state when its process exits. */
   foldExit(node: MutableNode): void {
     if (this.leader === node.node) this.leader = null;
     if (node.replica !== null)
@@ -143,7 +143,7 @@ export class LogClusterFold implements LogClusterView {
         this.#preempt(node, replica, effect.ballot);
         break;
       case 'leader-changed':
-        // A null ballot means that this node was the leader and steps down, since no quorum has answered it.
+        // A null ballot means that this node steps down as leader, because it has lost contact with a quorum.
         if (effect.ballot === null) this.#stepDown(node, replica);
         else if (nodeOfMemberId(effect.ballot.node) !== node.node) replica.state = 'following';
         node.ballot = effect.ballot ?? node.ballot;
@@ -153,7 +153,8 @@ export class LogClusterFold implements LogClusterView {
         this.#decide(replica, effect.decree);
         break;
       case 'blocked':
-        // An effect with `leaving` or `change` blocks only a membership change. The replicated log keeps running.
+        // If `leaving` or `change` is set, only a membership change is waiting for `effect.nodes`. Otherwise the
+        // replica needs these nodes before it can start or join.
         if (effect.leaving === undefined && effect.change === undefined) replica.nodesBlockingStart = effect.nodes;
         break;
       case 'send':
@@ -232,7 +233,7 @@ export class LogClusterFold implements LogClusterView {
         for (const each of record.records) this.#foldPersist(node, replica, each);
         break;
       case 'log-round':
-        break; // Nothing to do: the 'scout' effect carries the same round.
+        break; // Nothing to do: the 'scout' effect (the start of phase 1) reports the same round.
     }
   }
 

@@ -1,4 +1,4 @@
-/** Finds out from the timers in the trace which nodes wait, for what, and how long at most. */
+/** Derives the countdowns on the screen, such as "retries in 6 s", from the timers that nodes set in the trace. */
 import { paces } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../../paxos/configuration.js';
@@ -7,7 +7,10 @@ import { requestSendsMax } from '../../paxos/single/timing.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { type ClusterView, membershipStatusOf, type NodeView, type Wait } from '../trace/node-view.js';
 
-/** Effects that mean the awaited answer has arrived. The wait's timer still fires later, but the node ignores it. */
+/**
+ * Effects that show that a node has received the answer it was waiting for. They end the countdown on the screen. The
+ * timer still fires later, but the node ignores it.
+ */
 const answerEffects: ReadonlySet<Effect['type']> = new Set<Effect['type']>([
   ...(['propose', 'preempted', 'chosen', 'decide', 'respond'] as const),
   ...(['adopted', 'leader-changed', 'configured'] as const),
@@ -41,20 +44,22 @@ export const stretchWaits = (waits: readonly Wait[], atMs: number, ratio: number
   waits.map((wait) => ({ ...wait, setAtMs: atMs - (atMs - wait.setAtMs) * ratio }));
 
 /**
- * Whether the timers are equal. A wait ends only when its own timer fires, not when an earlier timer of the same type
- * does.
+ * Compares all fields of two timers. Comparing only the type would let a stale timer end the countdown of a newer one.
  */
 const isSameTimer = (one: Timer, other: Timer): boolean =>
   one.type === other.type && JSON.stringify(one) === JSON.stringify(other);
 
 /**
- * Whether the timer fires periodically to resend messages. Each tick skips the messages sent since the previous tick,
- * so a new message may wait up to two periods for its first resend.
+ * Whether this is a periodic resend timer. A tick resends only messages that were already outstanding at the previous
+ * tick, so the first resend can take up to two periods.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
 
-/** Whether the timer belongs to the token-ring leader election, where any received message ends the wait. */
+/**
+ * Whether the timer belongs to the token-ring leader election. Any message to the node ends the countdown of such a
+ * timer.
+ */
 const isRingTimer = ({ type }: Timer): boolean => type === 'election-silence' || type === 'token-resend';
 
 /** Whether the timer is one of those that start an election or a search for a leader. */
@@ -66,8 +71,8 @@ const isPreVote = (effect: Effect): boolean => effect.type === 'send' && effect.
 export const preVoteWords = 'pre-vote';
 
 /**
- * Returns the label of a timer, or null if it is not worth showing. Some timers only resend an unanswered request. They
- * are hidden until the first resend, since the answer usually arrives in time.
+ * Returns the text in front of a timer's countdown, such as "retries in", or null to hide the timer. Some resend timers
+ * are hidden on the first attempt, since the answer usually arrives in time.
  */
 function timerWords(timer: Timer, effects: readonly Effect[], configuration: ClusterLayout): string | null {
   switch (timer.type) {
@@ -117,16 +122,19 @@ function nextProposer(effects: readonly Effect[], { proposers }: ClusterLayout):
   return proposers[(proposers.indexOf(asked) + 1) % proposers.length] ?? null;
 }
 
-/** Minimum length of a wait that is shown. A shorter wait is over before a user has read the text. */
+/** Countdowns shorter than this are hidden, since they would end before the user could read them. */
 const shownWaitMinMs = 500;
 
-/** A wait that is shown. A timer fires at a random time within a range; `leftMs` counts down to the range's end. */
+/**
+ * A node's pending timer, shown as a countdown. Timeouts are randomized, so `leftMs` is the time until the latest
+ * moment at which the timer can fire.
+ */
 export type CurrentWait = Wait & { readonly leftMs: number };
 
 /** The state of the run at one moment. */
 type Moment = { readonly cluster: ClusterView; readonly elapsedMs: number; readonly endReason: string | null };
 
-/** Returns the waits of a running node, the shortest first. */
+/** Returns the countdowns to show for a running node's timers, the shortest first. */
 export function currentWaits(node: NodeView, { cluster, elapsedMs, endReason }: Moment): readonly CurrentWait[] {
   if (node.processState !== 'up' || endReason !== null) return [];
   const { timeScale } = paces[cluster.pace];
@@ -138,8 +146,8 @@ export function currentWaits(node: NodeView, { cluster, elapsedMs, endReason }: 
 }
 
 /**
- * Whether the wait is worth showing now. An election timer is hidden while the cluster has a leader. In a replicated
- * log, it is also hidden on nodes that are not members.
+ * Whether to show the timer's countdown now. Election timers are hidden while the cluster has a leader. In a replicated
+ * log, non-members never show the election timeout.
  */
 function isRelevant(timer: Timer, { node, replica }: NodeView, { leader, logView }: ClusterView): boolean {
   if (!isElectionTimer(timer)) return true;
@@ -152,8 +160,8 @@ export const formatWaitTime = (leftMs: number): string =>
   `${leftMs > 1_000 ? Math.ceil(leftMs / 1_000) : Math.ceil(leftMs / 100) / 10} s`;
 
 /**
- * Returns a text such as "retries in 6 s". If that does not fit, returns a short form: "retry 6s" or "wait 12s".
- * "asks in 6 s" becomes "in 6 s", since the client's table row already has the word "asks".
+ * Formats a countdown, such as "retries in 6 s". If the text exceeds `lengthMax`, returns a short form: "retry 6s" or
+ * "wait 12s". "asks in 6 s" is shortened to "in 6 s", since the client's row already contains "asks".
  */
 export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: number): string {
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];

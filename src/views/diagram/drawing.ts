@@ -1,4 +1,7 @@
-/** Arranges the columns of a diagram. Each node has its own column, but many nodes of one role may share a column. */
+/**
+ * Draws the space-time diagram: arranges the columns, then draws lifelines and arrows. Normally each node has its own
+ * column, but a role with many nodes may get one shared column.
+ */
 import type { NodeId } from '../../paxos/ballot.js';
 import { allNodes, type ClusterLayout, labelOf, type Role, rolesOf } from '../../paxos/configuration.js';
 import type { MessageView } from '../trace/messages.js';
@@ -24,8 +27,8 @@ export function lifelineOrder(configuration: ClusterLayout): readonly NodeId[] {
 }
 
 /**
- * Returns the nodes that need a column. `listedNodes` are the nodes of the cluster layout, except services that nobody
- * used. `otherNodes` are additional nodes that users started.
+ * Returns the nodes that need a column. `listedNodes` are the configured nodes, without unused service nodes.
+ * `otherNodes` act in the diagram but are not configured, such as clients started by hand.
  */
 export function nodesInDiagram(
   rows: readonly DiagramRow[],
@@ -41,19 +44,21 @@ export function nodesInDiagram(
 
 /** A role with more nodes than this may be folded into one shared column. */
 const separateColumnsMax = 3;
-/** Roles whose nodes may share a column. Acceptors and replicas keep their own columns as long as there is room. */
+/**
+ * Roles whose nodes normally share a column if there are many. Acceptors and replicas share one only as a last resort.
+ */
 const foldableRoles: readonly Role[] = ['client', 'learner'];
 /**
- * If one column per node does not fit, the nodes of some roles must share a column, even if the user asked otherwise.
- * These sets of roles are tried in order, until the columns fit.
+ * Fallbacks for when the user asks for one column per node but the diagram is too narrow. Each entry lists the roles
+ * that get a shared column. The first entry that fits is used.
  */
 const foldableRoleSets: readonly (readonly Role[])[] = [[], ['client'], ['learner'], foldableRoles];
 const columnWidthMin = 4;
 const columnWidthMax = 8;
 
 /**
- * Creates the columns. `unconfiguredNodes` are clients that users started and that the configuration does not list.
- * `widthMax` is the width for all columns. If this width is too small, all nodes of a role share a column.
+ * Lays out the diagram's columns within a total width of `widthMax`. If space is short, all nodes of a role share a
+ * column. `unconfiguredNodes` are clients that were started by hand, and so are missing from `configuration`.
  */
 export function createDiagramColumns(options: {
   readonly configuration: ClusterLayout;
@@ -62,7 +67,7 @@ export function createDiagramColumns(options: {
   readonly shownNodes: ReadonlySet<NodeId> | null;
   readonly isUnfolded: boolean;
   readonly widthMax: number;
-  /** The width that all columns together should take. The sentences need the rest of the line. */
+  /** The preferred total width of the columns. The rest of the line holds the row's description. */
   readonly preferredWidth?: number;
 }): DiagramColumns {
   const { configuration, unconfiguredNodes, shownNodes, isUnfolded, widthMax, preferredWidth = widthMax } = options;
@@ -78,7 +83,10 @@ export function createDiagramColumns(options: {
   return { columns, columnWidth, lifelineOffsets: new Map(places) };
 }
 
-/** Combines the clients into one column if there are many, and the learners into another one. */
+/**
+ * Returns one column per node, except that more than `separateColumnsMax` clients share one column. The same goes for
+ * learners.
+ */
 export const foldedColumns = (nodes: readonly NodeId[], configuration: ClusterLayout): readonly DiagramColumn[] =>
   groupByRole(nodes, configuration, foldableRoles, separateColumnsMax);
 
@@ -86,8 +94,8 @@ const columnWidthFor = (columns: number, room: number): number =>
   Math.max(columnWidthMin, Math.min(columnWidthMax, Math.floor(room / Math.max(1, columns))));
 
 /**
- * Gives a role one shared column if its number of nodes exceeds the limit `most`. This applies only to the given
- * `roles`, or to all roles if `roles` is null.
+ * Returns one column per node, except that a role with more than `most` nodes gets one shared column. Only the roles in
+ * `roles` are merged in this way; null means all roles.
  */
 function groupByRole(
   nodes: readonly NodeId[],
@@ -111,7 +119,7 @@ function groupByRole(
 
 // Drawing of the vertical lifelines (one for each node) and of the arrows between them.
 
-/** The characters of a diagram. Each character takes one column in every terminal that supports it. */
+/** The characters that draw the diagram. Each is one terminal cell wide. */
 export const diagramCharacters = {
   event: '●',
   /** A node that waits for one of its timers. */
@@ -145,15 +153,18 @@ export function drawDiagramRow(
     drawArrowLine(cells, from, [...ends.keys()], columnWidth);
     for (const [place, counts] of ends) if (place !== from) drawArrowHead(cells, place, from, counts, columnWidth);
     for (const node of row.nodes) cells[lifelineOffsets.get(node) ?? from] = diagramCharacters.event;
-    // A message has no arrow if its sender and receiver share a column. Such messages appear as a count beside the
-    // node.
+    // No arrow can be drawn if sender and receiver share a column. Show the number of such messages beside the sender
+    // instead.
     const own = ends.get(from);
     if (own !== undefined) cells[from + 1] = countCharacter(own.arrived + own.open + own.lost);
   }
   return cells.join('');
 }
 
-/** Returns the character of a lifeline. A shared column counts as running while one of its nodes runs. */
+/**
+ * Returns the character that draws a lifeline: running, paused or down. A shared column is drawn as running if any of
+ * its nodes is running.
+ */
 function lifelineCharacter(nodes: readonly NodeId[], { presence }: DiagramRow): string {
   let life: string = ' ';
   for (const node of nodes) {
@@ -194,8 +205,8 @@ function drawArrowLine(cells: string[], from: number, places: readonly number[],
 }
 
 /**
- * Draws the arrowheads at the receiver: one kind each for arrived, in-flight and lost messages. An arrowhead that
- * stands for several messages has their count beside it.
+ * Draws up to three arrowheads at the receiver, for arrived, in-flight and lost messages. If an arrowhead stands for
+ * several messages, their number is drawn beside it.
  */
 function drawArrowHead(cells: string[], place: number, from: number, counts: CountByArrowEnd, step: number): void {
   const toRight = place > from;

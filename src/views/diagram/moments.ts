@@ -5,7 +5,7 @@ import { diagramNamesOf, turningPointWords } from './row-text.js';
 import { TurningPointFold } from '../trace/turning-points.js';
 import { createEventLog } from '../sentences/event-log.js';
 
-/** Examples for error messages and help. */
+/** The ways in which the user can name an event to jump to. Shown in error messages and help. */
 export const momentExamples =
   'a time (2.0s), a slot (slot 7), a ballot (1.p2), an event (event 92) or text from the event log';
 
@@ -85,6 +85,9 @@ function firstEventWithWords(records: Iterable<TraceRecord>, words: string, afte
   return null;
 }
 
-/** The search looks only at what the latest record produced, so these limits can be small. */
+/**
+ * Buffer sizes for `firstEventWithWords`. They can be small, since that search looks only at the output of the latest
+ * record.
+ */
 const turningPointsMax = 20;
 const linesMax = 100;

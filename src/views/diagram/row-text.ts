@@ -1,6 +1,6 @@
 /**
- * The text of a row in the diagram: the sentence of the event log, or else a summary of the sent messages. The text
- * also says which messages were lost.
+ * Builds the description beside each row of the diagram. It is the event's line from the event log, or else a summary
+ * of the sent messages. Lost messages are mentioned too.
  */
 import type { Ballot, BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
@@ -25,13 +25,16 @@ import type { ChosenValue, ClusterChange } from '../trace/turning-points.js';
 export type DiagramNames = ProtocolWords & {
   readonly label: (node: NodeId) => string;
   readonly ballotText: BallotFormatter;
-  /** Whether the node is a client. This matters if nodes forward the requests of clients. */
+  /**
+   * Whether the node is a client. The diagram says that a client "asks for" an operation, but that any other node
+   * "forwards" it.
+   */
   readonly isClient: (node: NodeId) => boolean;
 };
 
 type ProtocolWords = {
   valueText(value: string): string;
-  /** The words after the elected node, as in "r0 leads from now on" or "p0 wins the election". */
+  /** The words that follow the new leader's name, such as "leads from now on" or "wins the election". */
   readonly leadershipPhrase: string;
   /** Describes a value that a quorum has accepted. */
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
@@ -58,7 +61,10 @@ export function diagramNamesOf(configuration: ClusterLayout): DiagramNames {
   };
 }
 
-/** Maximum number of node names in a merged row. With more nodes, a count such as "5 more" replaces the last name. */
+/**
+ * Maximum number of node names in a row that describes several nodes. Longer lists end in a count, as in "l0, l1, l2
+ * and 5 more".
+ */
 const actingNodeNamesMax = 4;
 
 /**
@@ -95,13 +101,13 @@ export const rowSentence = (row: DiagramRow, diagramNames: DiagramNames): string
   rowActions(row, diagramNames).join('; ');
 
 /**
- * Returns the sentence, shortened to one row. The full sentence can be long, since a busy client sends and receives
- * dozens of messages in one step.
+ * Returns a row's description with similar actions condensed. The full description can be long, since a busy client
+ * sends and receives dozens of messages in one step.
  */
 export const shortRowSentence = (row: DiagramRow, diagramNames: DiagramNames): string =>
   shortenActions(rowActions(row, diagramNames)).join('; ');
 
-/** Maximum number of similar actions that a row lists. */
+/** A row spells out at most this many actions that begin with the same words. More are summarized. */
 const similarActionsMax = 3;
 
 function shortenActions(actions: readonly string[]): readonly string[] {
@@ -117,7 +123,7 @@ function shortenActions(actions: readonly string[]): readonly string[] {
       return [`${kind}${first}, ${rests.length === 2 ? 'twice' : `${rests.length} times`}`];
     }
     if (rests.length <= similarActionsMax) return rests.map((rest) => kind + rest);
-    // Texts that contain a list are not combined, since a list of lists would be unreadable.
+    // If an action itself contains a list, show only the first action and a count. A list of lists would be unreadable.
     const isOfLists = rests.some((rest) => rest.includes(', '));
     return isOfLists ? [kind + first, `and ${rests.length - 1} more like this`] : [kind + formatFirstValues(rests)];
   });
@@ -140,7 +146,7 @@ function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly strin
   return [...all, ...lostMessageTexts(messages, diagramNames)];
 }
 
-/** Returns the text for a line across all lifelines. */
+/** Returns the caption of a divider across the diagram. A divider marks a chosen value or a new leader. */
 export function turningPointWords(turn: ClusterChange, diagramNames: DiagramNames): string {
   return turn.type === 'chosen'
     ? diagramNames.chosenText(turn, diagramNames)
@@ -163,10 +169,11 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Adds a text for each sent message, such as "promises 1.r0", to the event log texts in `told`. Skips duplicates, and
- * texts whose verb already begins a text in `told`.
+ * Completes a row's description. `told` holds the row's event log texts, and this function adds a phrase for each sent
+ * message, such as "promises 1.r0". A phrase is skipped if it is a duplicate, or if a text in `told` begins with the
+ * same verb.
  *
- * If `told` holds texts above debug level (`isNews`), only replies to clients are added.
+ * `isNews` means that the texts in `told` are above debug level. In that case, only replies to clients get a phrase.
  */
 function addSentMessages(
   messages: readonly MessageView[],
@@ -185,8 +192,8 @@ function addSentMessages(
 }
 
 /**
- * Describes sending the message in the terms of the Paxos papers, such as "promises 1.r0". The message pane shows the
- * message's type name instead.
+ * Describes a sent message as an action of the sender, in the terms of the Paxos papers: "promises 1.r0". (The message
+ * pane shows the message type instead.)
  */
 function messageAction(
   message: Message,
@@ -324,7 +331,7 @@ function rowPredicateOf(term: string, diagramNames: DiagramNames): RowPredicate 
   };
 }
 
-/** Returns the acting nodes and the sentence in lower case. */
+/** Returns the text against which a search matches a row: the node names and the description, in lower case. */
 export function searchableRowText(row: DiagramRow, diagramNames: DiagramNames): string {
   const sentence = rowSentence(row, diagramNames);
   return `${actingNodeNames(row, diagramNames, sentence)} ${sentence}`.toLowerCase();

@@ -1,6 +1,6 @@
 /**
- * The rows of a space-time diagram. A row is one step of a node with the messages that it sent, or a line across the
- * diagram for a cluster-wide event. Rows are built from the event log, the messages and the turning points (such as a
+ * The rows of a space-time diagram. A row shows either one step of a node with the messages sent in that step, or a
+ * divider for a cluster-wide event. Rows are built from the event log, the messages and the turning points (such as a
  * chosen value or a new leader).
  */
 import type { NodeId } from '../../paxos/ballot.js';
@@ -14,9 +14,9 @@ import { update } from '../../paxos/update.js';
 export type DiagramRow = {
   /** A number that increases by one for each row. */
   readonly id: number;
-  /** The number of the record. The first one is 1. */
+  /** The position of the row's event in the trace, counted from 1. */
   readonly event: number;
-  /** The numbers of the events merged into this row (see `nodes`). */
+  /** The numbers of further events that share this row, because other nodes did the same thing. */
   readonly mergedEvents: readonly number[];
   readonly atMs: number;
   /**
@@ -24,7 +24,7 @@ export type DiagramRow = {
    * message passed between them.
    */
   readonly nodes: readonly NodeId[];
-  /** The sent messages, one for each receiver. Each one is updated until its fate is known. */
+  /** The sent messages, one entry per receiver. An entry is updated in place when the message arrives or is lost. */
   readonly messages: readonly MessageView[];
   readonly lines: readonly EventLogLine[];
   readonly turningPoint: ClusterChange | SkippedEvents | null;
@@ -47,10 +47,16 @@ type MutableDiagramRow = DiagramRow & {
 };
 type NumberedItem = { readonly id: number; readonly event: number };
 
-/** Equal steps of two nodes share a row if they are at most this far apart. Only the latest rows are searched. */
+/**
+ * When two nodes do the same thing within `mergeWindowMs`, they share a diagram row. Only the last `searchedRowsMax`
+ * rows are candidates.
+ */
 const mergeWindowMs = 100;
 const searchedRowsMax = 24;
-/** An event log line that repeats within this time is hidden, unless that would leave its diagram row empty. */
+/**
+ * A diagram row omits a log line that another row showed within this time. If all of its lines are repeats, the row
+ * keeps them.
+ */
 const repeatWindowMs = 2_000;
 
 export class DiagramRows {
@@ -67,14 +73,17 @@ export class DiagramRows {
     private readonly showsRoutine: boolean,
   ) {}
 
-  /** Whether some events were skipped. To include them, the rows must be created again by a new `DiagramRows`. */
+  /**
+   * Whether events were skipped because they arrived too fast. To draw them, rebuild the rows with a new `DiagramRows`.
+   */
   hasSkippedEvents = false;
   /** The number of the last event that was processed. */
   #event = 0;
 
   /**
-   * Builds rows from the new log lines, messages and turning points. All three sources must be up to date with the same
-   * event. Only the newest `eventsMax` events are processed; returns true if older ones were skipped.
+   * Builds rows from the new log lines, messages and turning points (chosen values, new leaders). All three sources
+   * must have processed the trace up to the same event. If more than `eventsMax` events are new, skips the oldest and
+   * returns true.
    */
   addNewRows({ log, messages, turningPoints }: RowSources, eventsMax = Number.POSITIVE_INFINITY): boolean {
     const since = Math.max(
@@ -141,7 +150,7 @@ export class DiagramRows {
     }
   }
 
-  /** Creates a line across all lifelines. */
+  /** Creates a divider, a horizontal line across the whole diagram. */
   #dividerRow(event: number, atMs: number, turningPoint: ClusterChange | SkippedEvents): MutableDiagramRow {
     const nothing = { mergedEvents: [], nodes: [], messages: [], lines: [] };
     return { id: this.#nextId, event, atMs, turningPoint, presence: this.#presence, ...nothing };
@@ -164,9 +173,9 @@ export class DiagramRows {
   }
 
   /**
-   * Finds an earlier row in which other nodes did the same thing, so that `row` can be merged into it. Merging moves
-   * `row` up, so its node must not have acted or received a message in between. Otherwise an effect could appear above
-   * its cause.
+   * Finds an earlier row in which other nodes did the same thing, so that `row` can be merged into that row. Merging
+   * moves the event upwards. So the node of `row` must not have acted or received a message between the two rows, or an
+   * effect could appear above its cause.
    */
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;
@@ -183,7 +192,7 @@ export class DiagramRows {
     return null;
   }
 
-  /** Whether the row is drawn without messages. */
+  /** Whether the row has no message arrows to draw. */
   #isQuiet({ messages }: DiagramRow): boolean {
     return messages.length === 0 || (!this.showsRoutine && messages.every(({ message }) => isRoutineMessage(message)));
   }
@@ -192,13 +201,13 @@ export class DiagramRows {
 const hasArrivedAt = ({ to, endedAtMs }: MessageView, node: NodeId, atMs: number): boolean =>
   to === node && endedAtMs !== null && endedAtMs <= atMs;
 
-/** Returns the sentences at the default level of detail. */
+/** Joins the row's event log lines, leaving out those at debug level. */
 const textWithoutDebugLines = ({ lines }: DiagramRow): string =>
   lines.map(({ level, text }) => (level === 'debug' ? '' : text)).join(' ');
 
 /**
- * Returns the first event whose entries in `items` are certainly complete. One event may have several entries, and old
- * entries are dropped, so the oldest event may have lost some.
+ * Returns the first event that certainly still has all its entries in `items`. The list drops old entries one by one,
+ * so the oldest remaining event may be incomplete.
  */
 const firstCompleteEvent = (items: readonly NumberedItem[], { dropped }: { readonly dropped: number }): number =>
   dropped === 0 ? 0 : (items[0]?.event ?? 0) + 1;
@@ -252,10 +261,10 @@ export const visibleMessages = ({ messages }: DiagramRow, isWhole: boolean): rea
   isWhole ? messages : messages.filter(({ message }) => !isRoutineMessage(message));
 
 /**
- * Whether the diagram shows the row when the event log is set to `level`.
- * - Every level shows rows with a log line of that level or higher.
- * - `info` and `debug` also show rows with a chosen value, a new leader or a non-routine message.
- * - `debug` also shows rows with only routine messages.
+ * Whether the diagram shows the row when the log level is `level`.
+ * - A row with a log line at `level` or higher is always shown.
+ * - `info` and `debug` also show chosen values, new leaders and ordinary messages.
+ * - `debug` also shows routine messages, such as heartbeats and acknowledgements.
  */
 export function isShownAtLevel({ lines, messages, turningPoint }: DiagramRow, level: SentenceLevel): boolean {
   const least = sentenceLevels.indexOf(level);

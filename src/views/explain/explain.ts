@@ -1,7 +1,7 @@
 /**
  * Explains each event of a single-decree run to a student of Paxos: what a promise forbids, why a message was rejected,
- * why a proposer is not free to choose a value, when a value is chosen, and which nodes know this. Explanations use the
- * state of all nodes, which no single node knows. Start with `explainRecord`.
+ * why a proposer must adopt an earlier value, when a value is chosen, and which nodes have learned it. The explanations
+ * use the global state, which no single node can see. Start with `explainRecord`.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { unreachable } from '../../paxos/effect.js';
@@ -177,7 +177,7 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
   }
 }
 
-// Explains one event with the help of all records before it. Replicated logs and broadcasts have no explanations.
+// Explains a single event by replaying the records before it. Only single-decree Paxos has explanations.
 
 /**
  * Explains the last of these records. The result is empty if there is nothing to explain, or if the run's first records
@@ -186,7 +186,8 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
 export function explainLastRecord(recordsSoFar: Iterable<TraceRecord>): readonly string[] {
   const records: TraceRecord[] = [];
   for (const record of recordsSoFar) {
-    // The first record shows whether this run has explanations. If not, the other records need not be read.
+    // Only single-decree runs have explanations. The first record names the protocol, so for other runs we can stop
+    // here.
     if (records.length === 0 && !hasExplanations(record)) return [];
     records.push(record);
   }
@@ -194,7 +195,8 @@ export function explainLastRecord(recordsSoFar: Iterable<TraceRecord>): readonly
   if (run?.kind !== 'run' || last === undefined) return [];
   const { configuration } = run.preset;
   const ballotStatus = new VotingStatus();
-  // Steps of earlier decrees do not affect the current one. So they are skipped, except for node starts.
+  // Replays the records to rebuild the state. Steps from earlier decrees do not affect the current decree and are
+  // skipped, except for node boots.
   const opened = records.findLastIndex(({ kind }) => kind === 'decree');
   for (const [index, record] of records.slice(0, -1).entries()) {
     if (index >= opened || record.kind !== 'step' || record.input.type === 'boot') ballotStatus.fold(record);
@@ -231,6 +233,6 @@ export function explanationLines(records: readonly TraceRecord[]): readonly Even
   return lines;
 }
 
-/** Removes the label of the node from the text, since the line begins with it. */
+/** Strips the node's label from the start of the text, since a log line shows the label separately. */
 const withoutLeadingLabel = (text: string, label: string): string =>
   label !== '' && text.startsWith(`${label} `) ? text.slice(label.length + 1) : text;

@@ -16,7 +16,10 @@ export type StepToExplain = Naming & {
 export const nodeNames = ({ label }: Pick<Naming, 'label'>, nodes: Iterable<NodeId>): string =>
   formatList([...nodes].sort((a, b) => a - b).map(label));
 
-/** Returns a text such as "prepare message". A type that would read as an adjective is put in quotes. */
+/**
+ * Returns a text such as "prepare message". The types "accepted" and "rejected" are put in quotes, so that they are not
+ * misread as adjectives.
+ */
 export const messageNoun = (type: string): string =>
   type === 'accepted' || type === 'rejected' ? `"${type}" message` : `${type} message`;
 
@@ -25,8 +28,8 @@ export const quorumProgressText = (count: number, { quorumSize }: VotingStatus):
   `${count} of the ${quorumSize} needed for a quorum`;
 
 /**
- * Returns the value with the node that first submitted it, as in "Oppenheimer (Amy's value)". The submitter is left out
- * if it is `speaker`.
+ * Returns the value together with its original submitter, as in "Oppenheimer (Amy's value)". If `speaker` submitted the
+ * value, returns just the value.
  */
 export function valueWithSubmitter(step: StepToExplain, value: string, speaker: NodeId): string {
   const owner = step.statusBefore.submitterByValue.get(value);
@@ -34,15 +37,15 @@ export function valueWithSubmitter(step: StepToExplain, value: string, speaker: 
 }
 
 /**
- * Returns the chosen values with their verb: "A is", "A and B are". No single node knows the chosen values. They follow
- * from the votes of all acceptors.
+ * Returns the start of a sentence about the chosen values: "A is", or "A and B are" if a broken run has chosen two. The
+ * values are derived from the votes of all acceptors, which no single node can see.
  */
 export const chosenValuesText = ({ chosenProposals }: VotingStatus): string =>
   `${formatList(chosenProposals.map(({ value }) => value))} ${chosenProposals.length === 1 ? 'is' : 'are'}`;
 
 /**
- * Returns "knows what is chosen". In a broken run the node's decision may be wrong, and the text is then "believes that
- * A is chosen".
+ * Returns the phrase for a node that has a decision: normally "knows what is chosen". If Paxos was broken and the
+ * decision may be wrong, returns "believes that A is chosen".
  */
 export function knownDecisionText({ statusBefore }: StepToExplain, node: NodeId): string {
   const held = statusBefore.clusterView.nodes.get(node)?.decidedProposal?.value;

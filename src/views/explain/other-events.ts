@@ -72,7 +72,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
   const others = (type: 'prepare' | 'accept' | 'decision' | 'query'): string =>
     nodeNames(step, receiversOf(step.record, type));
   if (record.effects.length === 0) return [`${self}'s timer is no longer needed, so nothing happens.`];
-  if (isLogTimer(timer)) return []; // The playground runs only single-decree Paxos, which has no such timers.
+  if (isLogTimer(timer)) return []; // Replicated-log timers never occur in single-decree Paxos.
   switch (timer.type) {
     case 'back-off':
       return [`${self} ${retryText(step)}.`, ...explainNewBallot(step)];
@@ -235,7 +235,7 @@ export function explainProcessEvent(
 /** A message that the user delivered, dropped, duplicated or held in the playground. */
 export type ManuallyMovedMessage = { readonly from: NodeId; readonly to: NodeId; readonly message: Message };
 
-/** Explains lost messages, with one text for each type. */
+/** Explains what the loss of these messages means. Returns one explanation for each message type. */
 export function explainLostMessages(lost: readonly ManuallyMovedMessage[], naming: Naming): string[] {
   return [...new Set(lost.map(({ message }) => message.type))].map((type) => {
     const copies = lost.filter(({ message }) => message.type === type);

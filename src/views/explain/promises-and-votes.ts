@@ -156,7 +156,10 @@ export function explainAccepted(
   return [`${votes}: ${quorumProgressText(voters.length, statusBefore)}.${explainUnlearnedChoice(step, proposal)}`];
 }
 
-/** Tells the reader that a value is already chosen, although the node that counts the votes cannot know this yet. */
+/**
+ * Tells the user that a value is already chosen, although the node that counts the votes does not know this yet.
+ * Returns an empty string if no value is chosen.
+ */
 function explainUnlearnedChoice({ statusBefore, record, label }: StepToExplain, proposal: Proposal): string {
   if (statusBefore.chosenProposals.length === 0) return '';
   const self = label(record.node);
@@ -187,8 +190,8 @@ export function explainRejected(
 }
 
 /**
- * Returns a text such as "2.Cal, which is higher than 1.Amy". If both ballots have the same round, explains their
- * order.
+ * Returns a text such as "2.Cal, which is higher than 1.Amy" (a ballot is shown as round.proposer). If the rounds are
+ * equal, the text also says which proposer wins the tie.
  */
 function higherBallotText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
   const text = `${step.ballotText(higher)}, which is higher than ${step.ballotText(lower)}`;
@@ -209,7 +212,7 @@ function explainPreemption(step: StepToExplain, { ballot, proposal }: BallotProg
   return `${self} gives up ballot ${name}, and ${next}.${votes}`;
 }
 
-// Explains what a prepare and an accept mean to an acceptor.
+// Explains what prepare and accept messages mean to an acceptor.
 
 export function explainPrepare(
   step: StepToExplain,

@@ -51,14 +51,15 @@ export class VotingStatus {
    */
   chosenProposals: readonly Proposal[] = [];
   /**
-   * Whether all nodes follow the rules and all disks keep their writes, as far as the trace shows. Then explanations
-   * may state consequences as facts.
+   * Whether the assumptions of Paxos have held so far in the trace: all nodes follow the rules, and all disks keep
+   * their writes. While this is true, explanations may rely on the guarantees of Paxos, as in "this ballot will never
+   * get a quorum".
    */
   isPaxosIntact = true;
   readonly progressByProposer = new Map<NodeId, BallotProgress>();
   /**
-   * The value that each proposer was asked to propose. A promise may force it to propose a different one. A proposer's
-   * entry is lost when its process ends.
+   * The value that a client asked each proposer to propose. Phase 1 may force the proposer to adopt another value
+   * instead. The entry is removed when the proposer's process ends.
    */
   readonly requestedValues = new Map<NodeId, string>();
   /** For each value, the client that submitted it first. */
@@ -120,7 +121,10 @@ export class VotingStatus {
     return this.clusterView.nodes.get(node)?.promisedBallot ?? null;
   }
 
-  /** `promised` is the promise of the node before the step. */
+  /**
+   * Updates the voting status with one step of a node. `promised` is the ballot that the node had promised before the
+   * step.
+   */
   #foldStep(record: StepRecord, promised: Ballot | null): void {
     const { node, input, effects } = record;
     if (input.type === 'boot') {
@@ -168,11 +172,11 @@ export class VotingStatus {
   }
 
   /**
-   * Updates the ballot of a proposer that sends a prepare. A broken proposer may not have persisted the round, so only
-   * the prepare shows the ballot.
+   * Detects new ballots and votes from the messages that a node sends. Normally the node's disk writes show both, but a
+   * deliberately broken node may skip those writes.
    */
   #foldSend(node: NodeId, message: Message): void {
-    // Counts a vote when it is sent, too, since a broken acceptor may never persist it.
+    // A deliberately broken acceptor may send a vote without persisting it, so sending counts as voting too.
     const accepted = this.clusterView.nodes.get(node)?.acceptedProposal ?? null;
     if (message.type === 'accepted' && message.decree === this.decree && message.proposal === accepted)
       this.#recordVote(node, accepted);

@@ -11,8 +11,8 @@ import { findSentMessage, hasEffect, persistsRecord } from '../trace/step.js';
 import { formatQuantity } from '../words/words.js';
 
 /**
- * Explains a step that breaks a rule. Call this before the other explanations, since those assume that nodes follow the
- * rules.
+ * Explains a step that breaks a rule of Paxos. Call this function first: all other explanations assume that nodes
+ * follow the rules.
  */
 export function explainWrongStep(step: StepToExplain, input: Input): string[] | null {
   const message = input.type === 'message' ? input.message : null;
@@ -140,7 +140,7 @@ function explainSecondValue(step: StepToExplain, input: Input): string[] | null 
   ];
 }
 
-/** Explains that the node answers a query with a decision, although it has not learned one. */
+/** Explains a wrong step: the node has not learned any decision, but answers a query as if it had. */
 function explainFalseQueryReply(step: StepToExplain, from: NodeId, message: Message | null): string[] | null {
   const decision = findSentMessage(step.record, 'decision');
   if (message?.type !== 'query' || decision === null || step.statusBefore.hasLearned(step.record.node)) return null;

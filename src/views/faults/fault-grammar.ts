@@ -115,7 +115,8 @@ export function noSuchNodeText(word: string, names: NamedNodes): string {
   const present = nodeRoles.filter((role) => names.some((name) => name.roles.includes(role)));
   const plurals = present.map((role) => `${role}s`);
   const known = [...names.map(({ label }) => label), ...plurals];
-  // If the word looks like the label of a node, the error message lists the existing labels instead of a similar name.
+  // A word such as "a9" is probably meant as a node label. For such a word, the error lists the existing labels instead
+  // of asking "did you mean ...?".
   const hint = /^[a-z]?\d+$/.test(word) ? '' : didYouMean(word, [...plurals, 'all']);
   return `There is no node ${word}${hint === '' ? `. Choose from ${nodeRangesText(known)}.` : hint}`;
 }
@@ -194,8 +195,8 @@ export function nodesText(nodes: readonly NodeId[], names: NamedNodes): string {
 const ratioPrecision = 1_000_000;
 
 /**
- * Parses "20%", "0.2" or "0". Returns null for all other texts. A number above 1 without a percent sign is ambiguous,
- * so it is refused.
+ * Parses a ratio such as "20%", "0.2" or "0". Returns null for invalid text, including a bare number above 1 such as
+ * "20", which is ambiguous.
  */
 export function parseRatio(text: string): number | null {
   const match = /^(\d+(?:\.\d+)?|\.\d+)\s*(%?)$/.exec(text.trim());
@@ -211,8 +212,9 @@ export const ratioCommandText = (ratio: number): string =>
   `${Math.round(ratio * ratioPrecision) / (ratioPrecision / 100)}%`;
 
 /**
- * Returns two texts for a delay: its length in slow motion, such as "6 s", and a note with the length that was typed,
- * such as " (300 ms at full pace)". Without slow motion, the note is empty.
+ * Formats a network delay as two strings. The first is the delay as stretched by slow motion, such as "6 s". The second
+ * is a note with the delay that the user typed, such as " (300 ms at full pace)". Without slow motion, the note is
+ * empty.
  */
 export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readonly [span: string, note: string] {
   const spanAt = (timeScale: number): string => {

@@ -84,7 +84,8 @@ export function withFault(rules: readonly FaultRule[], fault: LinkFault): readon
 }
 
 /**
- * Removes exactly this fault from the rules. If another user has changed the fault meanwhile, the changed fault stays.
+ * Removes exactly this fault from the rules. If another user has meanwhile changed the fault, say from 20% to 30% loss,
+ * the changed fault stays.
  */
 export function withoutFault(rules: readonly FaultRule[], fault: LinkFault): readonly FaultRule[] {
   const links = linksOf(fault.affectedLinks);

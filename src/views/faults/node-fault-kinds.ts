@@ -1,6 +1,6 @@
 /**
- * The kinds of faults within nodes: how people type each one, why it is refused, and what the screens say about it. A
- * new fault needs one entry here, in `nodeFaultKinds`.
+ * The kinds of faults inside a node, such as a planned crash. Each kind defines its command syntax, its validation, and
+ * its texts on the screen. To add a kind, add one entry to `nodeFaultKinds`.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { labelOf } from '../../paxos/configuration.js';
@@ -34,8 +34,8 @@ import {
 import { formatOrdinal } from '../words/words.js';
 
 /**
- * Parses the words after the verb. Only the parser for `crash` uses `example`: its error message suggests valid
- * arguments, such as "a3 before-persist accept".
+ * Parses the arguments of a fault command. `example` returns valid arguments to suggest in an error message, such as
+ * "a3 before-persist accept". Only the parser for `crash` uses `example`.
  */
 type FaultParser<Value> = (
   words: readonly string[],
@@ -57,7 +57,10 @@ export type NodeFaultExample = {
   readonly nodeLabel: string;
   /** Example arguments for the command `crash` that are valid in this cluster. */
   readonly crashArguments: string;
-  /** The same for a crash during a disk write. Clients never write to disk, so their example names another node. */
+  /**
+   * Example arguments for a crash in the middle of a disk write. Clients never write to disk, so if `nodeLabel` is a
+   * client, the example names another node.
+   */
   readonly tornWriteArguments: string;
 };
 
@@ -67,7 +70,7 @@ type PanelLine = readonly [name: string, sentence: string, example: (scene: Node
 type NodeFaultKind<Name extends NodeFaultName> = {
   readonly verb: string;
   readonly usage: string;
-  /** The verb that ends the fault. The name of the node follows this verb. */
+  /** The verb of the command that ends the fault. The user types "VERB NODE". */
   readonly endVerb: string;
   parse: FaultParser<NodeFault<Name> & { readonly node: NodeId }>;
   /** Returns the arguments of the fault's command. Passing them to `parse` gives the same fault. */
@@ -80,7 +83,10 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   readonly breaksPaxos: boolean;
   /** Returns the reason why the fault is impossible now, as one sentence, or null. */
   problem(fault: NodeFault<Name>, target: FaultTarget): string | null;
-  /** The node's state in a few words. This text and the next two are printed after the node's label. */
+  /**
+   * The node's state in a few words, such as "has a lying disk". `stateText`, `eventText` and `scenarioText` are all
+   * printed after the node's label.
+   */
   stateText(fault: NodeFault<Name>): string;
   /** The change and what it means, for the event log and the faults panel. */
   eventText(fault: NodeFault<Name>): string;
@@ -92,7 +98,7 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   readonly panelLines: readonly PanelLine[];
 };
 
-/** Some faults are simply on or off. This type describes one of these two states. */
+/** The "on" state or the "off" state of a fault that has only these two states. */
 type FaultState<Name extends NodeFaultName> = {
   readonly fault: NodeFault<Name>;
   /** The verb of the command that sets this state, such as "lie" in "lie a3". */
@@ -119,7 +125,7 @@ function onOffFault<Name extends NodeFaultName>({
   readonly off: FaultState<Name>;
   readonly breaksPaxos: boolean;
   readonly panelSentence: string;
-  /** Returns the reason why this node can never have the fault, or null. */
+  /** Returns the reason why this node can never have the fault. Returns null if the fault is possible. */
   problem(fault: NodeFault<Name>, target: FaultTarget): string | null;
 }): NodeFaultKind<Name> {
   const isOn = (fault: NodeFault<Name>): boolean => hasState(fault, on.fault);
@@ -193,7 +199,8 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
       ],
     ],
   },
-  // The fault belongs to the disk, not to the process. So it can also begin or end while the node is down.
+  // The fault belongs to the disk, not to the process, so the user can also turn the fault on or off while the node is
+  // down.
   'disk-lies': onOffFault({
     on: {
       fault: { type: 'disk-lies', lies: true },

@@ -47,11 +47,17 @@ export const faultUsageNote = (usage: string): string =>
     ? 'each message has a 5% chance to start a burst, and a 25% chance to end one. In a burst, 100% are lost'
     : '';
 
-/** Defaults for a burst. On average, a burst loses four messages in a row. */
+/**
+ * Defaults for burst loss: a burst drops every message, and has a 25% chance to end at each message. So an average
+ * burst drops four messages in a row.
+ */
 const burstLossDefaults = { leaveRatio: 0.25, lossRatio: 1 };
 const delayMaxMs = 60_000;
 
-/** Parses a fault. Error messages use `crashOf`, which returns an example such as "a3 before-persist accept". */
+/**
+ * Parses a fault command. `crashOf` returns valid arguments for `crash`, such as "a3 before-persist accept", which
+ * error messages show as an example.
+ */
 export function parseFault(text: string, names: NamedNodes, crashOf: (node: NodeId) => string): ParseResult<Fault> {
   const [verb = '', ...words] = toArrowSyntax(splitFaultWords(text));
   switch (verb) {

@@ -1,6 +1,7 @@
 /**
- * Checks requests to a running cluster. Returns one sentence if a request is impossible, else null. Live and simulated
- * clusters refuse the same requests. Also computes the network faults after a request.
+ * Validates requests to a running cluster, with the same checks for live and simulated clusters. A check returns an
+ * error message, or null if the request is valid. This file also computes the network faults that result from a
+ * request.
  */
 import { withLinkCut, withLossRatio } from '../../faults/rules.js';
 import type { FaultRule, FaultSettings } from '../../faults/settings.js';
@@ -61,7 +62,10 @@ function nodesInRequest(request: NetworkRequest) {
 
 // Network faults and planned crashes.
 
-/** Limit for delays, the same as in presets. Even when scaled for the slowest speed, such a delay fits in a timer. */
+/**
+ * The longest allowed network delay: one hour, as in presets. Slow motion multiplies delays, and even the multiplied
+ * delay must fit in a timer.
+ */
 const delayLimitMs = 3_600_000;
 
 export const unknownNodeText = (node: NodeId): string => `there is no node ${node} in this cluster`;
@@ -90,7 +94,8 @@ export function problemOfGroups(configuration: ClusterLayout, groups: FaultSetti
 }
 
 /**
- * Checks a planned crash. Returns one sentence if the crash can never happen, since such a plan is probably a mistake.
+ * Validates a planned crash. Returns an error message if the crash could never trigger, for example because the node
+ * never receives that message type. Otherwise returns null.
  */
 export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash: Crash): string | null {
   const { point, on, nth } = crash;
@@ -185,7 +190,10 @@ const clientRequestRules: { readonly [Name in PaxosProtocol]: ClientRequestRules
   },
 };
 
-/** Returns the sentence for a request to a client that is not running. `client` is null if any client would do. */
+/**
+ * Returns the error message for a request that needs a running client and finds none. `client` is null if the request
+ * does not name a particular client.
+ */
 export const clientDownText = (configuration: ClusterLayout, client: NodeId | null): string =>
   client === null ? 'no client is running' : `${labelOf(configuration, client)} is not running`;
 
@@ -222,7 +230,10 @@ export type ProcessPhase = 'down' | 'starting' | 'up' | 'paused' | 'stopping' | 
 
 type ProcessRequest = 'start' | 'stop' | 'kill' | 'pause' | 'resume' | 'release' | 'plan-crash';
 
-/** Why each request is refused, by the state of the process. The reason is shown after the node's label. */
+/**
+ * For each request, such as start or kill, the process phases in which the request is refused, and the reason. The
+ * reason is shown after the node's label: "a3 is not running".
+ */
 const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life in ProcessPhase]?: string } } = {
   start: {
     starting: 'is running already',

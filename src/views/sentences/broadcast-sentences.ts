@@ -15,7 +15,7 @@ import {
 import type { LogTracker } from './log-tracker.js';
 import { debug, info, type Sentence, type SentenceContext, warning } from './sentence.js';
 
-/** Returns the sentences about a step. `logTracker` must have processed the step already. */
+/** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function broadcastSentences(
   record: StepRecord,
   { label, ballotText }: SentenceContext,
@@ -23,8 +23,8 @@ export function broadcastSentences(
 ): readonly Sentence[] {
   const operationText = (text: string): string => shortOperation(textOfBytes(text));
   const logContext: LogSentenceContext = { record, label, logTracker, ballotText, operationText };
-  // The leader and the learners all count votes, so several nodes find the same quorum. Only the first of these nodes
-  // is mentioned at level info.
+  // The leader and the learners all count votes, so several nodes report the same decision. Only the first report is
+  // logged at level info.
   const isNews = ({ decree }: { readonly decree: number }): boolean => logTracker.isFirstMention(`decided ${decree}`);
   return [
     inputSentence(record.input, logContext),
@@ -93,8 +93,8 @@ function submittedValuesSentence({ record, operationText }: LogSentenceContext):
 }
 
 /**
- * Returns a sentence such as "prints lines 11 to 20: 5, 8, 13 and 7 more". It is also used for learners written by
- * students.
+ * Describes a learner's output, as in "prints lines 11 to 20: 5, 8, 13 and 7 more". The learner may be a built-in one
+ * or a student's program.
  */
 export function printedLinesSentence(
   { effects }: StepRecord,

@@ -60,8 +60,8 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
     case 'boot':
       return bootSentence(input, context.canVoteOrPropose?.(node) ?? true, context);
     case 'timer':
-      // Often this timer only sets the next timer, because the election is still in progress or already over. A step
-      // that does more than that has restarted the election.
+      // The `election-silence` timer often just sets itself again, because the election is still in progress or already
+      // over. If the step has any further effect, the node has restarted the election.
       return input.timer.type === 'election-silence' && !effects.every(isSilentEffect)
         ? info('has received no election message for a while, so it restarts the election')
         : null;
@@ -70,7 +70,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
       return info(`is asked to propose ${input.value}${where}`);
     }
     case 'act':
-      return null; // Only hosted programs have this input, which hosted-sentences.ts describes.
+      return null; // Only hosted programs (users' own node implementations) get this input. See hosted-sentences.ts.
     case 'open-decree':
       return debug(`opens decree ${input.decree}`);
     case 'load':
@@ -127,7 +127,8 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'elected':
       return info(`wins election ${effect.election}: no node in the ring has a higher id`);
     case 'started':
-      // Every node receives the same message, so only the winner logs it at level info.
+      // The election winner tells every node to start Paxos. To avoid one identical line per node, only the winner's
+      // line is at level info.
       return (record.node === effect.leader ? info : debug)(startMessageText(record, label));
     case 'suspect':
       return warning(`gets no answer from ${label(effect.node)} during the ring election, and skips that node`);
@@ -172,8 +173,8 @@ function receivedDecisionText(
 }
 
 /**
- * Returns the sentence for a late answer to a client. The client had already learned the decision when it submitted its
- * value, so the answer only repeats that decision.
+ * Describes the answer to a late submission: the client already knew the decision when it submitted its value. Example:
+ * "7 was not chosen: 5 was already decided in 1.p0".
  */
 function lateAnswerSentence(
   node: NodeId,
@@ -224,7 +225,8 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
   const quorum = `has a quorum of promises for ${ballotText(ballot)}${names}`;
   const { adoptedFrom } = effect;
   if (adoptedFrom === null) {
-    // A broken version may ignore a reported value.
+    // The proposer adopted no value. Normally this means that no promise reported one, but a deliberately broken
+    // proposer may have ignored the report.
     const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
     if (reporter === undefined || !report) return `${quorum}: none reports a value, so it proposes its own, ${value}`;
     return `${quorum}: proposes its own value, ${value}, although ${context.label(reporter)} reports ${report.value}`;
@@ -296,8 +298,8 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
         tokenText(node, message.candidate, isTokenResend(input), formatNodes(to, label), label),
       );
     case 'role':
-      // Role messages are first sent in the step that wins the election, and START in the step that starts the node.
-      // Any other step is resending them.
+      // The election winner may send `role` and `start` messages several times. The first send is in the step with the
+      // effect `elected` (for `role`) or `started` (for `start`). Any other send is a resend.
       return hasEffect(record, 'elected')
         ? info(`gives ${manyNodes(to, label)} their roles`)
         : repeatedMessageSentence(to, message, context);
@@ -367,8 +369,9 @@ function promiseSentence(
 
 /**
  * Whether the node is resending this promise or vote. Two conditions must hold:
- * - The step persists nothing. A correct node persists only on the first send.
- * - `voteTracker` has seen the message before. This is needed because a broken node may never persist.
+ * - The step does not persist the promise or vote. A correct node persists it before the first send only.
+ * - `voteTracker` has seen the message before. Without this check, every send of a broken node that never persists
+ *   would look like a resend.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

@@ -1,6 +1,6 @@
 /**
- * Remembers promises and votes for the last few ballots of each node. With them, the event log can name the members of
- * a quorum, and recognise repeated messages.
+ * Remembers each node's promises and votes in the last few ballots. The event log uses this history to name the members
+ * of a quorum, and to recognise resent messages.
  */
 import type { Ballot, Decree, NodeId, Proposal } from '../../paxos/ballot.js';
 import type { Message } from '../../paxos/message.js';
@@ -21,7 +21,8 @@ type VoteTally = {
  */
 const voteTalliesMax = 8;
 /**
- * Number of sent votes that are remembered for each node. Several decrees may be open, each with a promise and a vote.
+ * Number of sent promises and votes that are remembered per node, to recognise resends. The limit leaves room for
+ * several open decrees, each with one promise and one vote.
  */
 const sentVotesMax = 16;
 
@@ -51,7 +52,10 @@ export class VoteTracker {
     }
   }
 
-  /** Remembers the sent promises and votes. Call it only after the sentences about the step were written. */
+  /**
+   * Remembers the promises and votes that the step sends. Call this after the event log has described the step, or a
+   * first send could look like a resend.
+   */
   recordSentVotes({ node, effects }: StepRecord): void {
     for (const effect of effects) {
       if (effect.type !== 'send') continue;
@@ -124,8 +128,8 @@ export class PendingSubmissions {
   }
 
   /**
-   * Updates the pending values. Call it only after the step has been described in the event log, since that description
-   * needs the earlier values.
+   * Updates the pending submissions. Call this after the event log has described the step, since the description needs
+   * the submissions as they were before the step.
    */
   fold({ node, input, effects }: StepRecord): void {
     if (input.type === 'boot') this.open.delete(node);

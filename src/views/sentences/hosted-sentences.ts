@@ -1,4 +1,4 @@
-/** Sentences about hosted programs and their clients. */
+/** The event log's sentences about hosted programs (users' own node implementations) and their clients. */
 import type { NodeId } from '../../paxos/ballot.js';
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import type { Effect, SendEffect } from '../../paxos/effect.js';
@@ -36,8 +36,8 @@ function effectSentence(effect: Effect, label: NodeLabel): Sentence | null {
 }
 
 /**
- * Describes the programs that students write for the course: the values that the programs receive, the lines that they
- * print, and the messages that they send to groups.
+ * Describes one step of a student's program: the values that it was given, the lines that it printed, and the messages
+ * that it received or sent.
  */
 export function studentProgramSentences(record: StepRecord, label: NodeLabel): readonly Sentence[] {
   const values = record.effects.flatMap((effect) => (effect.type === 'invoke' ? [textOfBytes(effect.operation)] : []));

@@ -20,23 +20,26 @@ import { debug, info, type Sentence, type SentenceContext, warning } from './sen
 export type LogSentenceContext = {
   readonly record: StepRecord;
   readonly label: (node: NodeId) => string;
-  /** What the event log remembers about the replicated log. It already includes `record`. */
+  /** What the event log remembers about the replicated log. The tracker has already processed `record`. */
   readonly logTracker: LogTracker;
   readonly ballotText: BallotFormatter;
-  /** Shortens an operation, and decodes the values of a broadcast. */
+  /**
+   * Formats an operation for display by shortening it. In an atomic broadcast, the operation is first decoded from
+   * bytes to text.
+   */
   readonly operationText: (operation: string) => string;
 };
 
 /**
- * Whether the input is a prepare. A prepare makes a replica follow its sender, which is only a candidate so far and may
- * never become the leader.
+ * Whether the input is a prepare message. Callers use this to tell a candidate from a leader: a replica follows the
+ * sender of a prepare, although that sender has not won phase 1 yet.
  */
 export const isPrepareInput = (input: Input): boolean =>
   input.type === 'message' && input.message.type === 'slot-prepare';
 
 /**
- * Returns a sentence at level info if `key` occurs for the first time, or with another `detail` than before. Otherwise
- * returns a sentence at level debug.
+ * Logs news at level info and repetitions at level debug. A sentence is news if its `key` is new, or if `detail` has
+ * changed since the last sentence with this `key`.
  */
 export const infoOnce = (logTracker: LogTracker, text: string, key: string, detail?: string): Sentence =>
   logTracker.isFirstMention(key, detail) ? info(text) : debug(text);
@@ -161,14 +164,16 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     }
     case 'acceptor-probe': {
       const { configuration, isActive } = message;
-      // Proposers also ask whether the acceptors have a leader. Learners do not, since they need no leader.
+      // A proposer's probe also asks whether the acceptors have a leader. A learner needs no leader, so its probe does
+      // not ask.
       const leader = label(node).startsWith('p') ? ', and whether they are in contact with a leader' : '';
       if (configuration === null) return once('probes', '', `asks which acceptors are running${leader}`);
       const names = formatNodes(
         configuration.members.map((member) => member.node),
         label,
       );
-      // The list also names the disk of each acceptor, so that a lost disk is detected later.
+      // The configuration also contains each acceptor's disk id, so that nodes can later detect a lost disk. The
+      // sentence leaves these ids out.
       const text = isActive
         ? `announces the acceptors of this run: ${names}`
         : `picks ${names} as the acceptors of this run, and asks them to store this list`;
@@ -228,7 +233,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
 
 type DecideEffect = Extract<Effect, { type: 'decide' }>;
 
-/** Number of values that a line shows. */
+/** Maximum number of decided values shown in one line of the event log. */
 const shownValuesMax = 2;
 
 export function decisionSentences(
@@ -363,7 +368,7 @@ const snapshotText = ({
   `${installed ? 'installs' : 'takes'} a snapshot of all slots below ${slot} ` +
   `(checksum of their commands: ${formatDigest(history)})`;
 
-// Sentences for the coarser trace levels, where nodes report protocol events and counts instead of steps.
+// Sentences for less detailed traces, in which nodes report only protocol events and counters instead of every step.
 
 /**
  * Describes protocol events. Proposed, accepted and applied slots are logged at level debug, because they are frequent

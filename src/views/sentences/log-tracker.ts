@@ -1,6 +1,6 @@
 /**
- * Tracks the votes in a replicated log, so that the sentences of the event log can give reasons. It also remembers what
- * the sentences have already said, so that they do not repeat it.
+ * Tracks the votes in a replicated log, so that the event log can say why something happened, such as which votes
+ * decided a slot. Also remembers what the event log has already said, to avoid repetition.
  */
 import { type Ballot, compareBallots, type NodeId, type Slot } from '../../paxos/ballot.js';
 import type { LogSettings } from '../../paxos/log-settings.js';
@@ -21,8 +21,8 @@ type LeaderVotes = {
 type UserOperation = { readonly operation: string; readonly atMs: number };
 
 /**
- * Maximum number of slots whose votes are tracked; beyond it, the oldest are dropped. A leader has at most one window
- * of slots in flight, so the limit is reached only if records are missing.
+ * Maximum number of slots whose votes are tracked. Beyond this limit, the oldest slots are dropped. A leader limits its
+ * slots in flight, so only a trace with missing records can reach this maximum.
  */
 const slotsWithVotesMax = 20_000;
 const decidedSlotsMax = 1_000;
@@ -41,8 +41,8 @@ export class LogTracker {
   constructor(
     readonly settings: LogSettings,
     /**
-     * Whether this is a broken version of Paxos, which omits a rule on purpose. If so, sentences give no reasons, since
-     * a reason might cite the omitted rule.
+     * Whether the cluster runs a deliberately broken Paxos that omits one rule. If so, the event log leaves out
+     * justifications such as "a quorum has confirmed ...", which might be false.
      */
     readonly lacksRule: boolean,
   ) {}
@@ -75,7 +75,10 @@ export class LogTracker {
     }
   }
 
-  /** Removes votes for decided slots. Call it only after the sentences about the step were written. */
+  /**
+   * Removes the votes for decided slots. Call this after the event log has described the step, since the description
+   * names the voters.
+   */
   forgetCompletedWork({ node, effects }: StepRecord): void {
     for (const effect of effects) {
       if (effect.type === 'decide') this.#stopCountingVotes(node, effect.decree);
@@ -112,7 +115,10 @@ export class LogTracker {
     return slot < this.highestProposedSlot;
   }
 
-  /** Whether this is news for the event log: `key` is new, or its `text` has changed. Remembers both. */
+  /**
+   * Whether this is news for the event log: `key` is new, or `text` differs from the last call with this `key`.
+   * Remembers `text` for the next call.
+   */
   isFirstMention(key: string, text = ''): boolean {
     if (this.mentions.get(key) === text) return false;
     this.mentions.delete(key);

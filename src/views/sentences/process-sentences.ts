@@ -21,7 +21,7 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
     case 'spawned':
       return debug(`runs as process ${event.pid} (the node's ${formatOrdinal(subjectIncarnation)} start)`);
     case 'ready': {
-      // Port 0 stands for a hosted program, which has no port.
+      // Port 0 means that the node is a hosted program (a user's own implementation), which has no port.
       if (event.port === 0 && subjectIncarnation === 1) return debug('is ready');
       if (event.port === 0) return info(restartText(subjectIncarnation));
       const disk = event.canVote
@@ -141,8 +141,8 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
 type ExitEvent = Extract<ProcessEvent, { type: 'exited' }>;
 
 /**
- * Returns the state of the node after an exit. `announced` is what the supervisor was doing to the process, or null. An
- * unexpected exit counts as a crash, and so does a planned crash.
+ * Returns the state of a node whose process has exited. Unexpected exits and planned crashes both give 'crashed'.
+ * `announced` says whether the supervisor was stopping or killing the process, and is null if neither.
  */
 export function stateAfterExit(exit: ExitEvent, announced: 'stop' | 'kill' | null): ProcessState {
   if (exit.crashPoint !== null || !exit.expected) return 'crashed';

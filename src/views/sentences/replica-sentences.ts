@@ -25,7 +25,7 @@ import type { LogTracker } from './log-tracker.js';
 import { findSentMessage, hasEffect, receiversOf } from '../trace/step.js';
 import { debug, info, type Sentence, type SentenceContext, warning } from './sentence.js';
 
-/** Returns the sentences about a step. `logTracker` must have processed the step already. */
+/** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function replicaSentences(
   record: StepRecord,
   { label, ballotText }: SentenceContext,
@@ -68,8 +68,8 @@ function inputSentence(logContext: LogSentenceContext): Sentence | null {
 }
 
 /**
- * Whether the node reports its current state because this dashboard has just attached. Such a report is a step with the
- * input `boot` that is not the first record of the node.
+ * Whether this `boot` step is really a state dump. When a dashboard attaches to a running node, the node reports its
+ * state as a `boot` step. A real boot has sequence number 0.
  */
 const isStateDump = ({ input, sequence }: StepRecord): boolean => input.type === 'boot' && sequence > 0;
 
@@ -97,8 +97,8 @@ function bootSentence(
 }
 
 /**
- * Explains a waiting read (read index): the leader answers the read only after a quorum has confirmed that this node
- * still leads.
+ * Explains why a read has to wait: before answering, the leader needs a quorum to confirm its leadership (ReadIndex, as
+ * in Raft).
  */
 function waitingReadSentence(
   { operation }: { readonly operation: string },
@@ -112,7 +112,10 @@ function waitingReadSentence(
   return infoOnce(logTracker, text, `${record.node} read waits`);
 }
 
-/** Explains an immediate answer. A leader answers at once only if it has executed the command before. */
+/**
+ * Explains why the leader answers a command without executing it: the command is a duplicate, so the leader repeats the
+ * earlier answer.
+ */
 function repeatedCommandSentence(from: NodeId, { record, label, logTracker }: LogSentenceContext): Sentence | null {
   const answers = record.effects.flatMap((effect) =>
     effect.type === 'send' && effect.message.type === 'client-reply' ? [effect.message.answers] : [],
@@ -136,8 +139,8 @@ function waitingSlotSentence({ record, logTracker }: LogSentenceContext): Senten
 
 function preVoteSentence({ record, label, logTracker }: LogSentenceContext): Sentence | null {
   const asked = receiversOf(record, 'pre-vote');
-  // A replica without other members needs no pre-vote. It prepares a ballot in the same step, and another sentence
-  // describes this ballot.
+  // The only member of a cluster has nobody to ask for a pre-vote. It goes straight to phase 1, which gets its own
+  // sentence.
   if (asked.length === 0) return null;
   const text =
     'has not heard from a leader for a while; before it tries to lead, ' +

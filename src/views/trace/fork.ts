@@ -1,9 +1,9 @@
 /** Copies the state of a view, so that the original and its copy continue independently. */
 
 /**
- * Copies the state of the view `original` into the new view `fork`. Arrays, maps and sets are copied, and so is any
- * object that has a `fork()` method. All other objects are shared, since views replace them instead of changing them. A
- * view that changes the objects in one of its lists must copy these objects itself.
+ * Copies all fields of the view `original` into the new view `fork`. Arrays, maps, sets and objects with a `fork()`
+ * method are copied. All other objects are assumed to be immutable and are shared. So if a view mutates such objects in
+ * place, its own `fork()` must copy them.
  */
 export function forkInto<View extends object>(fork: View, original: View): View {
   for (const [name, value] of Object.entries(original)) fork[name as keyof View] = copyOf(value) as View[keyof View];

@@ -30,8 +30,8 @@ export class LatencyHistogram {
   }
 
   /**
-   * Returns the latency in microseconds that this percentage of operations did not exceed. The result is the upper end
-   * of a bucket. The result is null if there are no latencies.
+   * Returns a latency percentile in microseconds, rounded up to the end of its bucket. Returns null if the histogram is
+   * empty.
    */
   percentile(percent: number): number | null {
     if (this.total === 0) return null;

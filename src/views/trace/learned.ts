@@ -1,6 +1,6 @@
 /**
- * Computes from the trace of an atomic broadcast which values clients submitted, and which values each learner printed.
- * All other events are ignored, so a run is judged only by the learners' output.
+ * Extracts two things from the trace of an atomic broadcast: the values that clients submitted, and the values that
+ * each learner printed. Protocol messages are ignored, so a run is judged only by the learners' output.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { ClientPlan, Preset } from '../../schema/preset.js';
@@ -31,20 +31,23 @@ export type LearnedValuesView = {
   linesLearnedBy(node: NodeId): number;
   readonly orderViolation: OrderViolation | null;
   /**
-   * Values that were printed more often than submitted, according to the reports so far. The report of a submission may
-   * arrive later.
+   * Values that learners printed more often than clients submitted them. This may be temporary, since the trace can
+   * report a submission after the printed line.
    */
   readonly unproposedValues: ValueCount;
   /** Values that were submitted and that no learner has printed yet. */
   readonly unlearnedValues: ValueCount;
   /**
-   * Whether the trace contains the lines that learners print. Only trace level `steps` does. Other levels report only
-   * the number of submitted values.
+   * Whether the trace contains the lines that learners print. This is true only at the trace level `steps`. At other
+   * levels, the trace has only the number of submitted values.
    */
   readonly hasLearnedLines: boolean;
   /** Number of values that were acknowledged to live clients. */
   readonly acknowledgedCount: number;
-  /** Whether a learner ran before the trace began. Then the lines are counted from the first reported line. */
+  /**
+   * Whether the trace begins in the middle of a learner's output. If so, lines are counted from the first line in the
+   * trace.
+   */
   readonly isHistoryPartial: boolean;
   /** Number of values that were not acknowledged when their client ended. These values may be lost. */
   readonly abandonedSubmissions: number;
@@ -57,7 +60,7 @@ export class LearnedValuesFold implements LearnedValuesView {
   abandonedSubmissions = 0;
   orderViolation: OrderViolation | null = null;
   isHistoryPartial = false;
-  /** Position of the first reported line; null until there is one. */
+  /** The position in the learners' output at which the trace begins; null until a line is reported. */
   private first: number | null = null;
   private order = new CopyOnWriteLines();
   private learned = new Map<NodeId, number>();
@@ -72,9 +75,9 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Whether clients exit on their own after their last value, as the students' programs do. A client's unacknowledged
-     * values normally count as abandoned on any exit. With this flag, they count as abandoned only if the client was
-     * stopped or killed.
+     * Whether clients exit on their own after their last value, as students' programs do. If true, a client's
+     * unacknowledged values count as abandoned only when the client is stopped or killed. If false, they count as
+     * abandoned on any exit.
      */
     private readonly mayEnd = false,
   ) {
@@ -152,8 +155,8 @@ export class LearnedValuesFold implements LearnedValuesView {
   }
 
   /**
-   * Adds the values that the client has submitted since its last report. The values of earlier incarnations still
-   * count.
+   * Adds the client's new submissions to `submittedCount`. The client's own counters start at 0 after each restart,
+   * while `submittedCount` covers the whole run.
    */
   #count({ node, invoked: invokedCount, answered: answeredCount }: ActivityCountsRecord): void {
     const client = this.clients.get(node);
@@ -221,8 +224,8 @@ const plannedValueCount = ({ values }: ClientPlan): number =>
   values === undefined ? 0 : values.given.length + values.count;
 
 /**
- * An append-only list that is shared by its forks. Each fork reads the shared lines only up to its own length. If a
- * fork appends a line that differs from the next shared line, it copies the list first.
+ * A copy-on-write list of lines that only grows. All forks (copies) share one array, and each fork has its own length.
+ * A fork gets a private array only when it appends a line that differs from the shared line at that position.
  */
 class CopyOnWriteLines {
   private lines: string[] = [];

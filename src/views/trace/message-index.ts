@@ -1,6 +1,7 @@
 /**
- * Finds messages by key. The messages of one step are next to each other in the list, so the index needs only one
- * number for each step. A map with a text key for each message would be far slower.
+ * Finds a message by its key in the list of sent messages. The messages that one step sends are adjacent in that list,
+ * so the index stores only the id of each step's first message. A map with a string key for every message would be far
+ * slower.
  */
 import { isSameMessageKey } from '../../faults/held-messages.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -13,7 +14,7 @@ import { getOrAdd } from '../../paxos/update.js';
 /** The messages of one incarnation of a node. */
 type IncarnationIndex = {
   readonly firstIdByStep: Map<number, number>;
-  /** The newest step whose messages were dropped. */
+  /** The newest step whose messages were removed from the list because of their age. */
   lastDroppedStep: number;
 };
 
@@ -33,8 +34,8 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // A step's messages get consecutive ids, so this one should have the id `first + key.part`. A higher id means that
-    // the trace contains the step twice. The index then points to the second copy.
+    // A step's messages get consecutive ids, so this message's id is at most `first + key.part`. A higher id means that
+    // the trace contains the step twice. The index then points to the step's second occurrence.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 
@@ -42,8 +43,8 @@ export class MessageIndex<Message extends IndexedMessage> {
     const first = this.#incarnationOf(key).firstIdByStep.get(key.step);
     if (first === undefined) return undefined;
     const start = first - (this.messages[0]?.id ?? 0);
-    // Searches backwards from `start + key.part`. The real index may be lower, because a node's messages to itself use
-    // up part numbers but are not in the list.
+    // The message is normally at `start + key.part`, but may be earlier, so the search goes backwards. The reason:
+    // `key.part` also counts a node's messages to itself, and the list omits those.
     for (let at = Math.min(start + key.part, this.messages.length - 1); at >= Math.max(0, start); at--) {
       const message = this.messages[at];
       if (message !== undefined && isSameMessageKey(message.key, key)) return message;
@@ -83,14 +84,14 @@ export type HeldMessageCopy = {
   /** The receiver at which the message is held. */
   readonly node: NodeId;
   readonly key: MessageKey;
-  /** The content; null until the sending step is reported. */
+  /** The content of the message; null until the trace reports the send. */
   readonly message: Message | null;
   readonly heldSinceMs: number;
 };
 
 /**
- * Maximum number of held message copies that are tracked. A real cluster holds far fewer. But if the trace fails to
- * record releases, stale entries would pile up without this limit.
+ * Maximum number of held messages to track, counting each copy. A real cluster holds far fewer. The limit keeps stale
+ * entries from piling up if the trace misses their release.
  */
 const heldCopiesMax = 20_000;
 
@@ -140,7 +141,7 @@ export class HeldMessageView {
     if (place >= 0) this.copies.splice(place, 1);
   }
 
-  /** Removes the messages that a process held, since they are lost when the process ends. */
+  /** Removes the messages that were held at this node. Held messages are lost when the node's process ends. */
   #forget(node: NodeId): void {
     const others = this.copies.filter((copy) => copy.node !== node);
     if (others.length < this.copies.length) this.copies.splice(0, this.copies.length, ...others);

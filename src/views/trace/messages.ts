@@ -1,4 +1,7 @@
-/** The messages of a run and their fates. They are computed from the trace with bounded memory. */
+/**
+ * Computes from the trace which messages were sent, and what happened to each one (delivered, lost, held and so on).
+ * Memory use is bounded.
+ */
 import {
   type Ballot,
   type BallotFormatter,
@@ -28,7 +31,7 @@ export type MessageState =
   | 'delivered'
   | 'lost'
   | 'delayed'
-  /** The receiver holds the message. */
+  /** The message waits at its receiver until the user releases it. */
   | 'held'
   | 'duplicated'
   | 'refused'
@@ -79,8 +82,8 @@ type MessageOutcome = {
 };
 
 /**
- * The trace may say that a message was delivered or lost before it says that the message was sent. Such early outcomes
- * wait for the sender's record. They are kept for at most this many messages.
+ * The trace may report a message as delivered or lost before it reports the send. Such an outcome is buffered until the
+ * send appears. This is the maximum number of messages with buffered outcomes.
  */
 const outcomesBeforeSendMax = 4_096;
 
@@ -94,7 +97,10 @@ class MessageFold implements MessagesView {
   private held = new HeldMessageView();
   private nextId = 0;
   private event = 0;
-  /** The message index. A fork (copy) of this view builds it lazily, since most forks never process a record. */
+  /**
+   * Finds messages by key. In a fork (copy) of this view, the index is built lazily, since most forks never process a
+   * record.
+   */
   private index: MessageIndex<TrackedMessage> | null = null;
   /** The fates of messages whose send is not reported yet, by message key. */
   private readonly earlyOutcomes = new Map<string, MessageOutcome[]>();
@@ -166,7 +172,8 @@ class MessageFold implements MessagesView {
     const { node, message: key, fate } = record;
     const sent = this.#messageIndex.find(key);
     if (fate === 'held' && sent !== undefined) this.held.attachMessage(node, key, sent.message);
-    // A message counts as lost only if no other copy of it is still held.
+    // A duplicated message has several copies. While one copy is still held at the receiver, losing another copy does
+    // not make the message lost.
     if (fate === 'lost' && this.held.hasCopy(node, key)) return;
     this.#recordOutcome(key, deliveryFaultOutcome(record));
   }
@@ -245,7 +252,7 @@ class MessageFold implements MessagesView {
     }
   }
 
-  /** Drops old messages, many at a time, since each removal moves the whole list. */
+  /** Drops the oldest messages. This happens in batches, since each `splice` shifts the whole array. */
   #trim(): void {
     if (this.messages.length <= this.messagesMax * 1.25) return;
     const old = this.messages.splice(0, this.messages.length - this.messagesMax);
@@ -256,8 +263,9 @@ class MessageFold implements MessagesView {
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const isSettled = message.endedAtMs !== null;
-  // The network may duplicate a message. The first copy that arrives or is lost settles the state, and other copies are
-  // ignored. The state 'duplicated' is special: it can be set even after that, and 'delivered' never overwrites it.
+  // The network may duplicate a message. The first copy that arrives or is lost decides the message's state, and the
+  // outcomes of later copies are ignored. The exception is 'duplicated': this state can be set at any time, and
+  // 'delivered' never overwrites it.
   if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
   if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
   if (outcome.isFinal) message.endedAtMs = outcome.atMs;
@@ -301,7 +309,10 @@ class LateLogMessages {
     return forkInto(new LateLogMessages(), this);
   }
 
-  /** Tracks the node's own ballot. Call it after `lateMessageReason`, which needs the ballot from before the step. */
+  /**
+   * Tracks the node's own ballot. For each step, call `lateMessageReason` first, since that method needs the ballot
+   * from before the step.
+   */
   fold({ node, effects }: StepRecord): void {
     for (const effect of effects) {
       if (effect.type === 'scout') this.own.set(node, { ballot: effect.ballot, isOver: false });

@@ -1,6 +1,6 @@
 /**
- * Types for the state of every node and of the cluster. Header and node table show this state. cluster-view.ts computes
- * it.
+ * Types for the state of each node and of the whole cluster, as shown in the dashboard's header and node table.
+ * cluster-view.ts computes this state.
  */
 import type { Ballot, Decree, NodeId, Proposal, Slot } from '../../paxos/ballot.js';
 import type { Protocol, Role } from '../../paxos/configuration.js';
@@ -22,12 +22,18 @@ export type ProcessState = 'later' | 'starting' | 'up' | 'paused' | 'stopped' | 
 
 export type NodeView = {
   readonly node: NodeId;
-  /** The letter of the role, followed by the id. */
+  /** The node's name on the screen: the letter of its role and its id, such as "a3" for acceptor 3. */
   readonly label: string;
   readonly roles: readonly Role[];
-  /** Whether the node has received its role or a START message in this incarnation. */
+  /**
+   * Whether the node has learned its role since it last started. The election winner announces the roles in `role` and
+   * `start` messages.
+   */
   readonly hasAssignedRole: boolean;
-  /** The last ring-election token that the node sent in this incarnation, or null. */
+  /**
+   * The candidate in the last ring-election token that the node sent; null if the node has sent no token since it last
+   * started.
+   */
   readonly passedToken: NodeId | null;
   readonly isLeader: boolean;
   readonly processState: ProcessState;
@@ -35,7 +41,10 @@ export type NodeView = {
   /** Number of starts so far. */
   readonly incarnation: number;
   readonly hasOriginalDisk: boolean;
-  /** The current ballot of the proposer. This field and the next ones are about the current decree. */
+  /**
+   * The proposer's current ballot. Like `ballotPhase`, `promisedBallot` and `acceptedProposal`, this field refers to
+   * the current decree.
+   */
   readonly ballot: Ballot | null;
   /** The ballot's phase: 'preparing', 'accepting', 'backing off', 'chosen', 'given up' (another won), or empty. */
   readonly ballotPhase: string;
@@ -51,7 +60,10 @@ export type NodeView = {
   /** Number of messages to the node that were lost, including datagrams that it refused. */
   readonly lostMessages: number;
   readonly refusedDatagrams: number;
-  /** The loss ratio (0 to 1) set for this node, without network-wide loss. It is the higher of inbound and outbound. */
+  /**
+   * The configured message loss (0 to 1) on this node's links: the higher of its inbound and outbound loss.
+   * Network-wide loss is not included.
+   */
   readonly lossRatio: number;
   /** Says how the process ended; null while it runs. */
   readonly exitReason: string | null;
@@ -66,7 +78,10 @@ export type NodeView = {
   readonly replica: ReplicaView | null;
   /** The state of a client of a replicated log; null for all other nodes. */
   readonly client: LogClientView | null;
-  /** Set for a hosted program, and for a client that has sent it a request; otherwise null. */
+  /**
+   * The state of a hosted program (a user's own node implementation), or of a client that has sent a request to such a
+   * program. Null for all other nodes.
+   */
   readonly hostedNode: HostedNodeView | null;
   /** Timers that the node has set. waits.ts decides which timers matter. */
   readonly waits: readonly Wait[];
@@ -147,7 +162,7 @@ export type ReplicaView = {
   readonly lastAppliedSlot: Slot | null;
   /** The acceptor has all decisions below this slot. Set only for acceptors of an atomic broadcast. */
   readonly decidedBelow: Slot | null;
-  /** The acceptor has accepted nothing at or above this slot. Also set only in an atomic broadcast. */
+  /** The acceptor has accepted nothing at or above this slot. Set only for acceptors of an atomic broadcast. */
   readonly endSlot: Slot | null;
   /** The number of the latest configuration that the replica knows. */
   readonly configurationNumber: number | null;

@@ -1,6 +1,8 @@
 /**
- * The cost of a run of hosted programs: the number of messages between nodes, the time until clients received answers,
- * and the time until every node showed a value. Exercises ask for these figures.
+ * Measures the performance of hosted programs (users' own node implementations), since exercises ask for these figures:
+ * - the number of messages between nodes
+ * - the time until a client gets its answer
+ * - the time until a new value is visible on every node
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { HostedSettings } from '../../paxos/hosted.js';
@@ -12,8 +14,8 @@ import { askedProgram } from './step.js';
 import { forkInto } from './fork.js';
 
 /**
- * The JSON fields that carry values in each workload. `added` is the field of a request that adds a value. `read` is
- * the field of a reply that lists all values.
+ * The JSON field names that each workload uses for its values. In a request that adds a value, the value is in the
+ * field named by `added`. In the reply to a read, all values are in the field named by `read`.
  */
 const valueFields: {
   readonly [Name in HostedSettings['workload']]?: { readonly added: string; readonly read: string };
@@ -22,7 +24,10 @@ const valueFields: {
   'g-set': { added: 'element', read: 'value' },
 };
 
-/** Keeps the error of measured times below 1 %. Users compare these times with a limit, so they must be precise. */
+/**
+ * Histogram precision: 128 buckets per power of two keep the error below 1 %. The times must be this precise because
+ * users compare them with a limit.
+ */
 const subBucketBits = 7;
 
 class TimeSamples {
@@ -47,7 +52,7 @@ class TimeSamples {
   }
 }
 
-/** An acknowledged value that was missing in the latest read from at least one node. */
+/** A value that was acknowledged to its client, but has not yet been read from every node. */
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
   /** The start time of the latest read that did not return the value. */
@@ -56,8 +61,8 @@ type SpreadingValue = {
 };
 
 /**
- * Whether the record shows a fault that puts the hosted programs to the test. Every run ends by killing all programs,
- * so a kill alone does not count. The restart after a kill counts instead.
+ * Whether the record shows an injected fault: a network fault, a pause or a restart. Kills are left out, because every
+ * run ends by killing all programs. A kill in the middle of a run is detected by the restart that follows.
  */
 export const isFault = (record: TraceRecord): boolean =>
   (record.kind === 'faults' && record.settings.rules.length + record.settings.groups.length > 0) ||
@@ -101,7 +106,10 @@ export class RunCostFold {
     return { messagesPerRequest, answers, shownByAll: this.spreadTimes.distribution() };
   }
 
-  /** Number of acknowledged values that some node's reads do not show yet. The times in `cost` omit them. */
+  /**
+   * Number of acknowledged values that have not yet been read from every node. The `shownByAll` times of `cost()` leave
+   * these values out.
+   */
   get spreadingCount(): number {
     return this.spreading.size;
   }
@@ -157,7 +165,7 @@ function parseObject(text: string): { readonly [name: string]: unknown } {
   try {
     return Object(JSON.parse(text));
   } catch {
-    return {}; // This happens only if the recording was edited by hand.
+    return {}; // The JSON can be invalid only if someone edited the recording by hand.
   }
 }
 

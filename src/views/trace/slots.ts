@@ -202,8 +202,8 @@ class SlotsFold implements UpdatableSlotsView {
 
   #snapshot(node: NodeId, slot: number, atMs: number): void {
     if (slot === 0) return;
-    // A trace may begin in the middle of the replicated log. The slots below the snapshot are then missing from the
-    // trace. They are decided, so they must not be shown as holes.
+    // If the trace begins with a snapshot, the slots that the snapshot covers are missing from the trace. Those slots
+    // are decided, so `first` skips them. Otherwise they would be shown as holes in the log.
     if (this.last < 0) this.first = Math.max(this.first, slot - 1);
     this.#updateSlot(slot - 1, atMs, (view) => ({ ...view, nodesWithSnapshot: addNode(view.nodesWithSnapshot, node) }));
   }
@@ -218,8 +218,8 @@ class SlotsFold implements UpdatableSlotsView {
     const known = this.slots.get(slot) ?? emptySlotView(decreeNumber(slot), atMs);
     const changed = change(known);
     this.slots.set(slot, changed);
-    // Only a proposal or a decision moves `last` forward. A new configuration does not, since it is announced long
-    // before the slot at which it takes effect.
+    // `last` is the highest slot with a proposal or a decision. A configuration alone must not advance `last`, since a
+    // configuration is announced long before the log reaches its slot.
     const isOpen = changed.proposals.length > 0 || changed.decision !== null;
     if (slot > this.last && isOpen) this.last = slot;
     if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();
@@ -262,11 +262,14 @@ export function currentProposal({ proposals, decision }: SlotView): SlotProposal
   return ballot === null ? null : { ballot, value, digest, adoptedFrom: null, acceptedBy: [] };
 }
 
-/** Returns the leader of a ballot. The ballot contains the leader's member id. */
+/**
+ * Returns the node that owns the ballot. `ballot.node` is a member id, and one node can have several over time (3, 103,
+ * 203).
+ */
 export const leaderOfBallot = (ballot: Ballot): NodeId => nodeOfMemberId(ballot.node);
 
-// Finds the client that sent a command. A client chooses a new session number at each start, and its commands contain
-// this number.
+// Finds the client that sent a command, by the command's session number. A client chooses a new session number each
+// time it starts.
 
 /** Number of sessions that are remembered. The oldest are dropped, since clients may start again and again. */
 const sessionsMax = 1_000;

@@ -26,11 +26,11 @@ export function findSentMessage<Type extends MessageType>(
 export const receiversOf = ({ effects }: StepEffects, type: MessageType): readonly NodeId[] =>
   effects.flatMap((effect) => (effect.type === 'send' && effect.message.type === type ? effect.to : []));
 
-/** The program that a client asks in this step. */
+/** Returns the node to which a client sends its request in this step, or null. */
 export const askedProgram = ({ effects }: StepEffects): NodeId | null =>
   effects.find((effect) => effect.type === 'send')?.to[0] ?? null;
 
-/** One copy of a message, with the key by which other records name it. */
+/** One message to one receiver. Other trace records refer to this copy by its `key`. */
 export type SentCopy = {
   readonly key: MessageKey;
   readonly to: NodeId;
@@ -38,7 +38,10 @@ export type SentCopy = {
   readonly hasManyReceivers: boolean;
 };
 
-/** Returns a copy for each receiver, including the node itself. */
+/**
+ * Returns the messages that the step sends, with one copy per receiver. Copies that the node sends to itself are
+ * included.
+ */
 export function sentCopiesOf({ node, incarnation, sequence, effects }: StepRecord): readonly SentCopy[] {
   const copies: SentCopy[] = [];
   for (const effect of effects) {
@@ -55,8 +58,8 @@ export const messageKeyText = ({ from, incarnation, step, part }: MessageKey): s
   `${from} ${incarnation} ${step} ${part}`;
 
 /**
- * Removes a step's `cause`, which refers to the step that sent the received message. Use this function if the sender's
- * record might be missing.
+ * Clears `cause`, the link from a step that receives a message to the step that sent the message. Use this when the
+ * sender's record might be missing, so that the link does not dangle.
  */
 export const withoutCause = (record: TraceRecord): TraceRecord =>
   record.kind === 'step' && record.cause !== null ? { ...record, cause: null } : record;

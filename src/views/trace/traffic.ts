@@ -30,11 +30,14 @@ export type TrafficView = {
    * Returns the last `count` complete seconds before `atMs`, the oldest first. Seconds without traffic are included.
    */
   lastSeconds(atMs: number, count: number): readonly TrafficSecond[];
-  /** Returns the average of the latest seconds, including the current one. */
+  /** Returns throughput and latency over the last few seconds, including the current, incomplete second. */
   currentTraffic(atMs: number): CurrentTraffic;
   /** Returns the message count and response times if the nodes are users' own programs; else null. */
   cost(): RunCost | null;
-  /** False if a run of hosted programs has had no fault so far. Other runs do not track faults, and report true. */
+  /**
+   * Whether any fault was injected so far. This is tracked only when the nodes are users' own programs. For all other
+   * runs, the field is always true.
+   */
   readonly hadFaults: boolean;
 };
 
@@ -220,7 +223,8 @@ class TrafficFold implements UpdatableTrafficView {
       slots += each.decidedSlots;
       if (each.latencies !== null) all.merge(each.latencies);
     }
-    // The current second is not over yet, so the rates are computed from the exact time span.
+    // The current second is incomplete, so the counts are divided by the elapsed time, not by a whole number of
+    // seconds.
     const spanMs = Math.max(250, atMs - from * 1_000);
     return {
       operationsPerSecond: (answered * 1_000) / spanMs,

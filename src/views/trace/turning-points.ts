@@ -27,7 +27,7 @@ export type ClusterChange = ChosenValue | { readonly type: 'leads'; readonly nod
 
 export type TurningPointEvent =
   | ClusterChange
-  /** Only the set of running nodes changed. The event log has a sentence about this change. */
+  /** Only the set of running nodes changed. The event log already describes this change. */
   | { readonly type: 'presence' };
 
 export type TurningPoint = {
@@ -59,8 +59,8 @@ export type SavedTurningPoints = {
 };
 
 /**
- * Maximum number of tracked decrees or slots. A slot stays tracked after its value is chosen, so that it is not shown
- * as chosen a second time when nodes accept the value again.
+ * Maximum number of decrees or slots whose votes are tracked. Chosen slots stay tracked. Otherwise a slot would be
+ * reported as chosen twice when acceptors accept its value again.
  */
 const trackedDecreesMax = 5_000;
 

@@ -60,8 +60,8 @@ export function completeOperation(app: AppName, names: Iterable<string>, line: s
   return [found.map((name) => (place + 1 < form.length ? `${name} ` : name)), last];
 }
 
-// Lines typed in a chat. Commands begin with a slash, and everything else is a chat message. A few commands also work
-// without the slash, since nobody would send them as a message: `history 5`, `members add 3`.
+// Parses the lines that a user types in the chat. A line that begins with a slash is a command, and other lines are
+// chat messages. As an exception, unmistakable commands such as `history 5` and `members add 3` need no slash.
 
 /** The commands of a chat client besides /help and /quit. */
 export const chatCommands: readonly CommandUsage[] = [

@@ -1,14 +1,17 @@
 /**
- * Formats values that are bytes. Such a value is a string with one character from U+0000 to U+00FF for each byte. Valid
- * UTF-8 is shown as text. Characters that could confuse a terminal are escaped.
+ * Formats binary values for display. A binary value is stored as a string with one character (U+0000 to U+00FF) per
+ * byte. Valid UTF-8 is shown as text. Characters that could confuse a terminal are escaped.
  */
 
 const shownCharactersMax = 60;
 
-/** Matches control characters, and characters that reverse or hide text. */
+/**
+ * Matches the characters to escape: control characters, double quotes, backslashes, and characters that reverse or hide
+ * text.
+ */
 const unsafeCharacters = /[\u0000-\u001f"\\\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
 
-/** Formats the value in quotes. A long value is cut, and its number of bytes is added. */
+/** Formats the value in quotes. A long value is truncated and followed by its length in bytes. */
 export function quoteBytes(bytes: string): string {
   const head = bytes.slice(0, 4 * shownCharactersMax);
   const whole = bytes.length === head.length ? decodeUtf8(head) : null;

@@ -8,7 +8,10 @@ export type GlossaryTerm = {
   readonly screenLocation: string;
   /** Questions that a user might type into the search to find this term. */
   readonly searchWords?: string;
-  /** A search query that picks the demo for this term from the "Questions" section. Defaults to `word` and `text`. */
+  /**
+   * Each term links to one demo in the "Questions" section of the home screen: the best match for this search query.
+   * Defaults to `word` and `text`.
+   */
   readonly runWords?: string;
 };
 

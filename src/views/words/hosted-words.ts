@@ -1,6 +1,6 @@
 /**
- * Describes messages of hosted programs in a few words, and parses the requests that users type. A message may be any
- * JSON or text of any length.
+ * Summarises the messages of hosted programs (users' own node implementations), and parses the requests that users type
+ * for these programs. A message may be any JSON or plain text, of any length.
  */
 import { stringifyExactJson, parseExactJson } from '../../schema/exact-json.js';
 import { requestRejected } from '../../schema/session.js';
@@ -17,7 +17,10 @@ type HostedMessageParts = {
 const typeLengthMax = 40;
 /** Maximum length of the text that describes a message's fields. No screen shows more of one message. */
 const fieldsLengthMax = 300;
-/** Length that fits into two lines of a diagram. In the diagram, Enter shows the full message. */
+/**
+ * Maximum length of a message's label in a diagram, about two lines. The user can press Enter there to see the full
+ * message.
+ */
 const shortTextLengthMax = 90;
 
 /** Returns a text such as "write key 3, value 4". */
@@ -27,8 +30,8 @@ export function hostedMessageWords(body: string): string {
 }
 
 /**
- * Returns the text of `hostedMessageWords`, cut to `shortTextLengthMax`, since programs often send their complete
- * state.
+ * Like `hostedMessageWords`, but truncated to `shortTextLengthMax`. Messages can be very long, since programs often
+ * send their complete state.
  */
 export function shortHostedMessageWords(body: string): string {
   const words = hostedMessageWords(body);
@@ -115,7 +118,9 @@ type ParsedRequest =
   | { readonly ok: true; readonly body: { readonly [name: string]: unknown } }
   | { readonly ok: false; readonly reason: string };
 
-/** Parses the words of a known request, or any JSON body that has a type. */
+/**
+ * Parses a request that the user typed: either shorthand such as "write 3 hello", or a JSON object with a "type" field.
+ */
 export function parseRequest(workload: HostedSettings['workload'], text: string): ParsedRequest {
   const typed = parseJsonOrText(text);
   if (typeof typed === 'object' && typed !== null && !Array.isArray(typed)) {

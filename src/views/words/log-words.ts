@@ -37,7 +37,10 @@ export function shortOperation(operation: string): string {
   return bare.length <= shownOperationLengthMax ? bare : `${bare.slice(0, shownOperationLengthMax - 1)}…`;
 }
 
-/** Shortens a result. Refusals are not cut, since their end says what to do. */
+/**
+ * Shortens the result of an operation for display. A refusal ("not done: ...") is kept whole, since its last words tell
+ * the user what to do.
+ */
 export const resultWords = (result: string): string =>
   result.startsWith('not done: ') ? result : shortOperation(result);
 
@@ -89,7 +92,10 @@ export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): str
   }
 }
 
-/** Says what a node does when its timer fires. `effects` are those of the step. */
+/**
+ * Says what a node did when its timer fired. `effects` are the effects of that step, and show whether the node did
+ * anything at all.
+ */
 export function firedTimerText(timer: Timer['type'], effects: readonly Effect[]): string {
   const missesLeader = timer === 'election-timeout' && effects.some(({ type }) => type === 'leader-changed');
   const hasActed = missesLeader || timer === 'pre-vote-timeout' || effects.some(({ type }) => type === 'send');
@@ -149,8 +155,8 @@ export function logRecordWords(record: LogRecord, ballotText: BallotFormatter): 
 }
 
 /**
- * Describes an effect. Scenario files quote these texts and compare them on replay. If you change one, add the old
- * wording to src/sim/scenario/released-wording.ts, so that older scenarios still pass.
+ * Describes an effect. Scenario files store these descriptions, and a replay compares against them. If you change a
+ * description, add the old wording to src/sim/scenario/released-wording.ts, so that older scenarios still pass.
  */
 export function logEffectWords(
   effect: LogEffect,
@@ -232,7 +238,8 @@ export function recoveredLogWords(records: readonly LogRecord[], ballotText: Bal
 }
 
 /**
- * Describes a workload: "16 operations at a time, 64 bytes each, 20 % reads", or "4 operations in 2 lanes".
+ * Describes a workload, as in "16 at a time, 64 bytes each, 20 % reads" or "4 operations in 2 lanes". A lane is a list
+ * of operations that run one after another.
  */
 export function workloadWords(workload: Workload): string {
   if (workload.type === 'lanes') {
@@ -244,7 +251,7 @@ export function workloadWords(workload: Workload): string {
   return `${many}${outstanding} at a time, ${bytes} bytes each, ${readsPercent} % reads`;
 }
 
-/** Returns the nodes of these member ids, without duplicates. */
+/** Maps member ids to node ids, without duplicates. For example, the member ids 3 and 103 both belong to node 3. */
 export const nodesOfMemberIds = (seats: readonly NodeId[]): readonly NodeId[] => [
   ...new Set(seats.map(nodeOfMemberId)),
 ];

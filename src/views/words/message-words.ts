@@ -47,7 +47,10 @@ export const ruleTypeName = (type: RuleMessageType): string =>
 const isUsedByProtocol = (type: PaxosMessageType, protocol: Protocol): boolean =>
   type in messageRolesByProtocol[protocol];
 
-/** Finds a message type by its name on the screen, or by its name in the first release. */
+/**
+ * Finds a message type by name. Accepts the name shown on the screen, the internal name, and the old name from the
+ * project's first release.
+ */
 export function parseMessageType(word: string, protocol: Protocol): PaxosMessageType | null {
   const type = currentMessageType(word);
   return (
@@ -87,7 +90,7 @@ const phasesByName: { readonly [name: string]: MessagePhase } = {
 
 export const messagePhase = (type: Message['type']): MessagePhase => phasesByName[messageName(type)] ?? 'other';
 
-// Messages that make up most of the traffic and teach little.
+// Routine messages, such as heartbeats. They make up most of the traffic, but say little about the protocol.
 
 /** Whether the message is a heartbeat or its answer. These arrive many times a second, and contain nothing new. */
 export const isHeartbeat = ({ type }: Message): boolean => type === 'heartbeat' || type === 'replica-status';
@@ -271,7 +274,10 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
 const unknownPartWords = (found: string): string =>
   found.replace(/^datagrams /, 'unknown datagram format ').replace(/^message /, 'unknown message type ');
 
-/** Makes the protocol's reason for ignoring a message readable. For example, the ballot "1.0" becomes "1.p0". */
+/**
+ * Rewords the reason why a node ignored a message, for display. For example, the ballot "1.0" in the reason becomes
+ * "1.p0".
+ */
 export const ignoredReasonWords = (reason: string, ballotText: BallotFormatter): string =>
   plainIgnoredReason(withShownBallot(reason, ballotText));
 

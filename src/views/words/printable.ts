@@ -7,8 +7,8 @@ const unprintableCharacter = new RegExp(unprintableCharacters.source);
 const namedEscapes: { readonly [character: string]: string } = { '\t': '\\t', '\n': '\\n', '\r': '\\r' };
 
 /**
- * Returns one line in which control characters are escaped, as in \x1b[31m. So texts that differ only in invisible
- * characters look different.
+ * Escapes control characters, as in \x1b[31m, and characters that reverse or hide text. The result is a single line
+ * that is safe to print. Texts that differ only in such characters then look different.
  */
 export const printable = (text: string): string =>
   unprintableCharacter.test(text) ? text.replace(unprintableCharacters, escapeCharacter) : text;

@@ -1,12 +1,12 @@
 /**
- * Rewords texts for display. The protocol code itself must never change two kinds of text:
- * - results of the state machine, since they must be the same on all replicas
- * - reasons for ignoring a message, since a replay compares them with the recording
+ * Rewords two kinds of strings for display, because the protocol code must never change their original wording:
+ * - results of the state machine, which must be identical on all replicas
+ * - reasons for ignoring a message, which a replay compares with the recording
  *
- * A text that is not listed here is shown as it is.
+ * Strings that are not listed here are shown unchanged.
  */
 
-/** A pattern for the whole text, and its replacement. Rewording twice must give the same text as rewording once. */
+/** A regular expression that matches the whole string, and its replacement. Rewording must be idempotent. */
 type Rewording = readonly [recorded: RegExp, shown: string];
 
 function reword(text: string, rewordings: readonly Rewording[]): string {
@@ -74,7 +74,7 @@ const appResults: readonly Rewording[] = [
 
 const notDone = 'not done: ';
 
-/** Returns the result of an operation as it is shown to a person. Programs get the result itself. */
+/** Rewords the result of an operation for people to read. Programs get the original result. */
 export const plainResult = (result: string): string =>
   result.startsWith(notDone)
     ? notDone + plainMembershipProblem(result.slice(notDone.length))
@@ -85,8 +85,9 @@ export const plainResult = (result: string): string =>
 const stopped = 'so this replica stops; its disk must not be used again';
 
 /**
- * Scenario files contain these texts. When you reword one, keep its numbers and add no quotes: older scenarios are
- * matched by the nodes, numbers and quotes in a text (src/sim/scenario/released-wording.ts).
+ * Saved scenario files contain these strings. When you reword a string, keep its numbers and do not add quotation
+ * marks. An older scenario is compared with the new wording by its node names, numbers and quoted parts
+ * (src/sim/scenario/released-wording.ts).
  */
 const ignoredReasons: readonly Rewording[] = [
   [

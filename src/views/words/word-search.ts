@@ -17,10 +17,11 @@ export type SearchResult<Item> = {
 };
 
 /**
- * Finds the items that share words with the query. Rare words count more than frequent ones, and a match in the title
- * counts four times. A title that nearly equals the query comes first. Endings are ignored, and synonyms count as
- * equal: "follower died" finds "replica crashes". The last word may be incomplete, since the search runs while the user
- * types.
+ * Returns the items that share words with the query, best match first. Words are stemmed, and synonyms count as equal:
+ * "follower died" finds "replica crashes". The last word also matches as a prefix, since the user may still be typing.
+ *
+ * Rare words weigh more than frequent ones, and a word in the title weighs four times as much as a word in the text. A
+ * title that nearly equals the query gets a further boost.
  */
 export function searchByWords<Item extends object>(
   items: readonly Item[],
@@ -56,12 +57,18 @@ export function searchByWords<Item extends object>(
   return { items: found, fits: best.share >= fittingShareMin };
 }
 
-/** Minimum share of the query that an item must match. It excludes items that match only filler words like "what". */
+/**
+ * An item must match at least this fraction of the query's total word weight. This excludes items that match only
+ * filler words like "what".
+ */
 const shareMin = 0.1;
 const fittingShareMin = 0.4;
 const scoreShareMin = 0.3;
 
-/** Returns a function that weighs a word by how few items contain it. */
+/**
+ * Returns a function that gives a word's weight: the fewer items contain the word, the higher its weight (inverse
+ * document frequency).
+ */
 function createWeights(indexed: readonly IndexedText[]): (stem: string) => number {
   const counts = new Map<string, number>();
   for (const { titles, text } of indexed) {
@@ -73,7 +80,7 @@ function createWeights(indexed: readonly IndexedText[]): (stem: string) => numbe
     emptyWords.has(stem) ? emptyWordWeight : Math.log((indexed.length + 1) / ((counts.get(stem) ?? 0) + 1)) + 0.1;
 }
 
-/** Filler words such as "what" only break ties. */
+/** The weight of filler words such as "what". It is so low that they only break ties. */
 const emptyWordWeight = 0.05;
 
 type IndexedText = {
@@ -82,7 +89,7 @@ type IndexedText = {
   readonly weight: number;
 };
 
-/** The words of each item are extracted only once, since the search runs after every key. */
+/** Caches the words of each item, since the search runs again after every keystroke. */
 const indexedTexts = new WeakMap<object, IndexedText>();
 
 function indexOf<Item extends object>(item: Item, textsOf: (item: Item) => SearchedText): IndexedText {
@@ -117,7 +124,7 @@ const emptyWords: ReadonlySet<string> = new Set(
   ).split(' '),
 );
 
-/** Words that students use for the same thing. Each line has the words for one thing. */
+/** Synonyms that students use, one group per line. */
 const synonyms: ReadonlyMap<string, string> = new Map(
   `crash crashes fail fails failure fault die dies died dead death down offline kill killed outage broken
    restart reboot recover recovery

@@ -33,7 +33,10 @@ export const formatQuantity = (count: number, noun: string): string => `${count}
 export const formatCount = (count: number, noun: string): string =>
   `${formatThousands(count)} ${noun}${count === 1 ? '' : 's'}`;
 
-/** Says why a leader does not propose a change of the members yet. The text omits the leader's name. */
+/**
+ * Says why a leader delays a membership change: the nodes in `silent` do not answer, so the change would leave no
+ * working quorum. The caller adds the leader's name.
+ */
 export function memberChangeBlockedText(operation: string, silent: readonly string[]): string {
   const isOne = silent.length === 1;
   const until = isOne ? `${silent[0]} answers` : `enough of ${formatList(silent)} answer`;
@@ -41,8 +44,8 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
 }
 
 /**
- * Says why a membership change is not complete. The nodes in `lacking` do not have the whole replicated log yet. Until
- * they do, the nodes in `leaving` must keep running. The text omits the leader's name.
+ * Says why a membership change is not complete: the nodes in `leaving` must keep running until the nodes in `lacking`
+ * have the whole replicated log. The caller adds the leader's name.
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
   const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} the whole log`;

@@ -51,8 +51,8 @@ export const chat: App<Chat> = {
 };
 
 /**
- * Returns the messages after message `number`, oldest first. The first of them is always included. The others are
- * included as long as they fit in a result.
+ * Returns the messages after message `number`, oldest first, as many as fit in a result. The oldest one is included
+ * even if it is too long.
  */
 function messagesAfter(lines: readonly string[], number: number): string {
   let row = '';

@@ -2,8 +2,8 @@
  * Runs a user's state machine in place of the built-in apps. Only the command line and the library API can register a
  * state machine, because presets, recordings and scenarios cannot refer to code.
  *
- * Some processes do not load the user's code, such as a client or the checker of a recording. They use a placeholder
- * that returns empty results.
+ * Some processes, such as clients or the checker of a recording, never load the user's code. In those processes the app
+ * is a placeholder that returns empty results.
  */
 import type { App } from '../../app.js';
 import { operationLengthMax } from '../../command.js';
@@ -16,7 +16,7 @@ export type UserStateMachine = {
   /** Serializes the state. You can omit this function if the state is plain data that JSON can represent. */
   readonly snapshot?: (state: unknown) => string;
   readonly restore?: (text: string) => unknown;
-  /** Commands for the clients of simulations and tests. */
+  /** Sample commands that clients send in simulations and tests. */
   readonly commands?: readonly string[];
 };
 
@@ -83,8 +83,8 @@ const plainDataText = (state: unknown): string =>
   }) ?? '';
 
 /**
- * Returns what is wrong with a state machine, or null if it works. The function tries the state machine's commands, and
- * checks that a snapshot contains the whole state.
+ * Smoke-tests a user's state machine: applies its sample commands, and checks that the state survives a snapshot and
+ * restore. Returns a description of the problem, or null if the test passes.
  */
 export function stateMachineProblem(given: unknown): string | null {
   const { create, apply, snapshot, restore, commands = [] } = (given ?? {}) as Partial<UserStateMachine>;

@@ -43,8 +43,9 @@ export const kv: App<KeyValueStore> = {
   isRead: (operation) => operation.startsWith('get '),
   read: (store, operation) => (kv.isRead(operation) ? kv.execute(store, operation) : usage),
   save(store) {
-    // Values are slices of batches, and a slice keeps its whole batch in memory. So each value is replaced by a copy.
-    // This is done only here, at a snapshot, because the log keeps the batches in memory until then anyway.
+    // Replaces each value with a copy, to save memory: a value is a substring of a batch of commands, and V8 keeps the
+    // whole batch alive for it. Copying earlier would gain nothing, because the log holds the batches until a snapshot
+    // is taken.
     for (const [key, value] of store) store.set(key, detachedCopy(value));
     return [...store.keys()]
       .sort()

@@ -9,7 +9,7 @@ export type Word = string | null;
 const missingValueText = '(none)';
 const parseProblem = 'not understood: an operation is one line; words with spaces go in "double quotes"';
 
-/** Maximum length of a value, in UTF-16 units. Even with quotes it fits in a result. */
+/** Maximum length of a value, in UTF-16 units. A read's result has room for a value this long, even when quoted. */
 export const valueLengthMax = 7_900;
 
 /** Control characters are forbidden, because they would break lines on the screen and in log files. */
@@ -60,9 +60,9 @@ export function quoteWord(word: Word): string {
 export const valueTooLong = `no: a value has at most ${valueLengthMax} characters`;
 
 /**
- * Copies a text that was cut out of a batch. Without the copy, V8 would keep the whole batch in memory as long as the
- * app keeps the text. The copy is made by concatenation, and the call of `charCodeAt` forces V8 to flatten it into a
- * new string.
+ * Copies a substring of a batch of commands, so that the batch can be garbage-collected. In V8, a substring keeps its
+ * parent string alive. The copy is a concatenation, which the call of `charCodeAt` forces V8 to flatten into a new
+ * string.
  */
 export function detachedCopy(text: string): string {
   if (text.length < 13) return text; // V8 copies such short texts anyway.

@@ -8,8 +8,8 @@ import type { TimerWait } from '../../timing.js';
 import { batchLengthMax, createCommandFormatter } from '../../command.js';
 
 /**
- * The interval of the resend timer, called a tick. An operation is resent after two ticks without a result. After only
- * one tick, the result could still be on its way.
+ * The interval of the resend timer, called a tick. The client waits two ticks before it resends an operation, because
+ * after one tick the result could still be on its way.
  */
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
 const ticksBeforeResend = 2;
@@ -17,7 +17,7 @@ const ticksBeforeResend = 2;
 const roundsBeforeFailover = 2;
 /** Number of rounds without any result after which the client resends to all replicas. */
 const roundsBeforeBroadcast = 4;
-/** Maximum number of datagrams in one round of resends, so that they do not overload a slow leader. */
+/** Maximum number of datagrams in one round of resends. The limit protects a slow leader from overload. */
 const resentDatagramsPerRound = 8;
 /**
  * Maximum number of redirects that a client follows in one tick. Replicas that redirect to each other could otherwise
@@ -70,7 +70,7 @@ export function sendOperations(
   const write = createCommandFormatter(session, acknowledgedUpTo);
   let commands = '';
   let to: readonly NodeId[] = [];
-  /** The operations whose texts are in `commands`. `ends` contains the end of each text. */
+  /** The operations that are encoded in `commands` so far. `ends` has the offset at which each one ends. */
   const written: Operation[] = [];
   const ends: number[] = [];
   const flush = (): void => {
@@ -101,8 +101,8 @@ export function sendOperations(
 }
 
 /**
- * Saves memory by replacing each operation's string with a slice of the sent text. The original strings were built by
- * concatenation, and V8 keeps such a string as many small pieces. That adds up over thousands of operations.
+ * Saves memory by replacing each operation's string with an equal substring of `commands`. The original strings were
+ * built by concatenation, so V8 stores each as many small pieces (a rope). That adds up over thousands of operations.
  */
 function sliceOperationTexts(commands: string, written: readonly Operation[], ends: readonly number[]): void {
   for (let index = 0; index < written.length; index++) {
@@ -121,8 +121,8 @@ function startRetryTimer(connection: Connection, effects: Effect[]): void {
 }
 
 /**
- * Treats `from` as the leader, because it sent a result. It is either the leader, or a replica that forwards this
- * client's requests to the leader.
+ * Treats the replica `from` as the leader, because that replica sent a result. In fact `from` may only be relaying
+ * between this client and the leader.
  */
 export function recordReply(connection: Connection, from: NodeId): void {
   connection.leader = from;
@@ -132,9 +132,9 @@ export function recordReply(connection: Connection, from: NodeId): void {
 }
 
 /**
- * Follows a redirect from the replica `from` to `leader`. Returns the unanswered operations that were addressed to the
- * redirecting replica, for the caller to resend. There may be none: the redirect may be stale, or may come from a
- * replica that only got a copy of a resend to all replicas.
+ * Handles a redirect: the replica `from` says that `leader` leads. Returns the unanswered operations that were
+ * addressed to `from`, for the caller to resend. The list may be empty: the redirect may be stale, or `from` may only
+ * have received a copy when the client resent to all replicas.
  */
 export function followRedirect(
   connection: Connection,
@@ -155,8 +155,8 @@ export function followRedirect(
 }
 
 /**
- * Handles a redirect from a replica that knows no leader. That replica will not send any results, so the operations are
- * resent at the next tick.
+ * Handles a redirect from a replica that knows no leader. No results will come from that replica, so the operations
+ * sent to it are marked for resending when the timer next fires.
  */
 function recordNoLeader(connection: Connection, from: NodeId, outstanding: OutstandingOperations): void {
   for (const operation of unansweredOperations(outstanding)) {
@@ -225,7 +225,9 @@ function setReceiver(operation: Operation, to: NodeId, tickNow: number): void {
 // The client's unanswered operations: a ring buffer by sequence number, which grows when it is full. Adding and
 // removing take constant time.
 
-/** Who waits for the result: a lane (one scripted list of operations, by index), the random load, or a user. */
+/**
+ * Who asked for an operation: a lane (a scripted list of operations, given by index), the load generator, or a user.
+ */
 export type Requester = number | 'load' | 'user';
 
 export type Operation = {
@@ -250,8 +252,8 @@ export type OutstandingOperations = {
 const initialRingCapacity = 64;
 
 /**
- * Maximum distance from the oldest unanswered sequence number to the next new sequence number. Replicas keep the
- * results of all commands in this range. Without a limit, one late result would let their memory grow forever.
+ * Size of the sliding window of sequence numbers, which starts at the oldest unanswered operation. Replicas keep the
+ * results of all commands in the window. Without a limit, one missing result would let their memory grow forever.
  */
 const sequenceWindowMax = 16_384;
 

@@ -53,7 +53,9 @@ export type LogClient = {
   readonly app: RunningApp;
   readonly connection: Connection;
   outstanding: OutstandingOperations;
-  /** A random number that is new each time the client starts, so that replies from before a restart never count. */
+  /**
+   * The session id. It is chosen at random at each start, so that the client can ignore replies from before a restart.
+   */
   session: number;
   /** Whether the user has ended the session. No operation can start after that. */
   hasSessionEnded: boolean;
@@ -135,8 +137,8 @@ function scheduleLane(client: LogClient, lane: number, afterMs: number): Effect[
 }
 
 /**
- * Starts the next operation of a lane (a scripted list of operations) after a pause. If the workload was replaced
- * during the pause, the timer still belongs to the old workload. That does no harm, because it only shortens a pause.
+ * Starts the next operation of a lane (a scripted list of operations) when the lane's pause ends. The timer may be left
+ * over from an earlier workload. Such a timer is harmless: it only ends a pause early.
  */
 function handleLaneTimer(client: LogClient, lane: number): Effect[] {
   const laneState = client.lanes[lane];
@@ -149,7 +151,7 @@ function handleLaneTimer(client: LogClient, lane: number): Effect[] {
   return startOperations(client);
 }
 
-/** Returns a node that this membership change would add but that is not in the cluster, or null. */
+/** Returns the first node that a `members add` operation names but that is missing from `replicas`, or null. */
 function unknownNodeToAdd(operation: string, replicas: readonly NodeId[]): NodeId | null {
   const asked = isMembersOperation(operation) ? parseMembershipChange(operation) : null;
   if (asked?.ok !== true) return null;
@@ -157,8 +159,8 @@ function unknownNodeToAdd(operation: string, replicas: readonly NodeId[]): NodeI
 }
 
 /**
- * Prefixes "say" to a chat message that begins with "members" but is not a valid membership change. Replicas of any
- * version then treat it as a chat message.
+ * Escapes a chat message that only looks like a membership change: "members are welcome" becomes "say members are
+ * welcome". Replicas of every version treat the escaped text as chat.
  */
 function asChatMessage({ options }: LogClient, operation: string): string {
   const isText = options.app === 'chat' && isMembersOperation(operation) && !parseMembershipChange(operation).ok;
@@ -166,7 +168,7 @@ function asChatMessage({ options }: LogClient, operation: string): string {
 }
 
 function addUserRequest(client: LogClient, text: string, replica: NodeId | null): Effect[] {
-  // Control characters would break the line, and half a surrogate pair cannot be written as UTF-8.
+  // Operations are single lines of UTF-8, so control characters and unpaired surrogates are replaced by spaces.
   const forbiddenCharacters = client.options.app === 'chat' ? /[^\P{Cc}\t]|\p{Surrogate}/gu : /[\p{Cc}\p{Surrogate}]/gu;
   const operation = asChatMessage(client, withNodeNumbers(text.replace(forbiddenCharacters, ' ').trim()));
   const refusal = (reason: string): Effect[] => [{ type: 'ignored', from: client.options.self, reason }];
@@ -186,8 +188,8 @@ function addUserRequest(client: LogClient, text: string, replica: NodeId | null)
 }
 
 /**
- * Starts all operations that may start: first the requested ones in order, then those of the generated load. Appends to
- * `effects` and returns it.
+ * Starts as many operations as the limits allow: first `pendingRequests` in order, then operations from the load
+ * generator. Appends to `effects` and returns that array.
  */
 function startOperations(client: LogClient, effects: Effect[] = []): Effect[] {
   const begun: Operation[] = [];
@@ -218,8 +220,8 @@ function startOperations(client: LogClient, effects: Effect[] = []): Effect[] {
 }
 
 /**
- * Returns the next operation that may start, or null. After `end-session`, replicas execute no more operations from
- * this session. `end-session` therefore waits until all other operations are answered and the workload has none left.
+ * Takes the next request that may start, or returns null. `end-session` is held back until all other operations have
+ * been sent and answered, because replicas execute nothing from a session that has ended.
  */
 function takeNextRequest(client: LogClient): PendingRequest | null {
   const { pendingRequests, outstanding, lanes } = client;
@@ -293,8 +295,8 @@ export function pendingWorkOfClient({
   ]);
 }
 
-// The operations of a generated load. They depend only on app, session and sequence number, so a run can be repeated.
-// No value is written twice, so the result of a read shows which write it comes from.
+// The load generator. Operations are derived from the app, the session and the sequence number, so they are
+// reproducible. Each written value is unique, so a read's result shows which write the read saw.
 
 type GeneratedOperation = { readonly operation: string; readonly isRead: boolean };
 
@@ -340,7 +342,10 @@ export function generateOperation(
   }
 }
 
-/** Caches the text prefixes of one session's operations. Usually only one session generates load. */
+/**
+ * Caches the prefixes of generated operations, such as "put k3 SESSION.". The cache holds one session, because usually
+ * only one session generates load.
+ */
 let cachedOperationParts = { session: Number.NaN, tag: '', puts: [''] };
 
 function operationPartsOf(session: number): typeof cachedOperationParts {
@@ -354,10 +359,7 @@ function operationPartsOf(session: number): typeof cachedOperationParts {
   return cachedOperationParts;
 }
 
-/**
- * A cache of padding strings, indexed by length. It exists because building one takes as long as generating the rest of
- * an operation.
- */
+/** Padding strings, cached by length. Without the cache, padding would double the time to generate an operation. */
 const cachedPaddings = { '.': [''], ' ': [''] };
 
 const cachedPaddingLengthMax = 1024;
@@ -371,8 +373,8 @@ function padOperation(operation: string, bytes: number, filler: keyof typeof cac
 }
 
 /**
- * Generates a bank operation. A session's first operations open the accounts and deposit money. It does no harm if
- * another client has opened them already.
+ * Generates a bank operation. Each session first opens the accounts and deposits money, then makes transfers. It does
+ * no harm if another client has already opened the accounts.
  */
 function bankOperation(choice: number, sequence: number): string {
   if (sequence <= accountCount) return `open a${sequence}`;

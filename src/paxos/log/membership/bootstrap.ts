@@ -4,19 +4,20 @@
  * configurations. `join` only asks for information; it does not make the sender a member.
  *
  * The seed must never create a second log beside an existing one. So it checks that there was a moment when all initial
- * members had empty disks. It probes them in two rounds, and each must answer `bootstrap-empty` both times from the
- * same disk. A disk never becomes empty again, so all disks were empty between the two rounds.
+ * members had empty disks. The seed probes these members in two rounds, and each member must answer `bootstrap-empty`
+ * both times with the same disk id. A used disk never becomes empty again, so all disks were empty at the moment
+ * between the two rounds.
  *
  * Special cases:
- * - The seed ignores answers to probes that it sent before a restart.
+ * - After a restart, the seed ignores answers to its earlier probes.
  * - A `join` message does not prove that its sender's disk is empty, because the message may be old.
- * - Any message that only members send proves that a cluster exists.
- * - If the seed is the only initial member, replicas that joined later may still have the log. The settings list them
- *   as `joiners`. The seed asks them twice, and bootstraps only if none of them answers.
+ * - Some types of message are sent only by replicas that know the members. Receiving one proves that a cluster exists.
+ * - If the seed is the only initial member, replicas that joined later (`joiners` in the settings) may still have the
+ *   log. The seed sends them `join` twice, and creates the cluster only if none of them answers in time.
  *
  * These functions do no I/O. The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message
- * from a replica, and a `handle...` function for each bootstrap message and timer. Once a result contains
- * configurations, the replica starts its work with them.
+ * from a replica, and a `handle...` function for each bootstrap message and timer. The replica begins normal operation
+ * once one of these calls returns configurations.
  */
 import { logTimerWaits } from '../timing.js';
 import type { NodeId, Slot } from '../../ballot.js';
@@ -28,9 +29,12 @@ import { type LogSettings, replicasOf } from '../../log-settings.js';
 import { memberOf } from './membership.js';
 import { ignoreMessage, type Replica } from '../state.js';
 
-/** A round of probes: the seed asks all other initial members whether they already know the membership. */
+/**
+ * A round of probes. Before a node creates the cluster, it asks all other initial members whether their disks are
+ * empty.
+ */
 type BootstrapProbe = {
-  /** A random number that is new each time this node starts. */
+  /** Chosen at random at each start, so that replies to probes from before a restart can be ignored. */
   readonly startNonce: number;
   readonly round: number;
   /** The disk id of each node that has answered `bootstrap-empty` in this round. */
@@ -45,9 +49,12 @@ export type Bootstrap = {
   readonly bugs: Bugs;
   /** The disk id of this replica; null before the first input. */
   ownDiskId: string | null;
-  /** Whether this node is the seed (the initial member with the lowest id) and knows of no existing cluster. */
+  /**
+   * Whether this node may create the cluster: it is the initial member with the lowest id, and knows of no existing
+   * cluster.
+   */
   mayBootstrap: boolean;
-  /** The latest known disks of other replicas. `members add N` uses these disks. */
+  /** The latest known disk id of each other replica. The leader looks up node N here for `members add N`. */
   readonly diskByNode: Map<NodeId, string>;
   probe: BootstrapProbe;
 };
@@ -67,12 +74,12 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
 }
 
 /**
- * Called at each start of the replica, before anything else. A replica that does not know the members sends `join`. The
- * seed node, which is to create the cluster, sends `join` too, because a cluster may exist already. If the settings
- * list no other replica, the seed sends nothing.
+ * Called at each start of the replica, before anything else. A replica that does not know the members sends `join` to
+ * the other replicas, if there are any. Even the seed (the node that is to create the cluster) does so, because a
+ * cluster may exist already.
  *
- * `canVote` is false for a seed that created a cluster and then lost its disk. Such a seed must not create a second
- * cluster, so it behaves like any joining node.
+ * `canVote` is false if the seed is known to have lost its disk. Such a seed must not create a second cluster, so it
+ * behaves like any joining node.
  */
 export function startBootstrap(
   bootstrap: Bootstrap,
@@ -95,8 +102,8 @@ export const handleJoin = (bootstrap: Bootstrap, from: NodeId, known: KnownMembe
   known === null ? sendProbe(bootstrap, [from]) : sendJoinReply(from, known);
 
 /**
- * Answers the node that wants to create the cluster: with `join-reply` if this replica knows the members, otherwise
- * with `bootstrap-empty`.
+ * Answers a probe from the node that wants to create the cluster. The answer is `join-reply` if this replica knows the
+ * members, and `bootstrap-empty` otherwise.
  */
 export function handleBootstrapProbe(
   from: NodeId,
@@ -150,7 +157,7 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // The seed is stuck if its first round of probes is complete, but the second round still lacks an answer.
+  // This node cannot create the cluster while the second round of probes lacks an answer, so it reports the wait.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -166,8 +173,8 @@ const joiningNodeMessageTypes: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Records the sender's disk id. If the message is of a type that only members send, a cluster exists already, and this
- * node gives up creating one.
+ * Records the sender's disk id. Some types of message are sent only by replicas that know the members, and so prove
+ * that a cluster exists. After such a message, this node no longer tries to create a cluster.
  */
 export function observeReplicaMessage(
   bootstrap: Bootstrap,
@@ -188,7 +195,10 @@ export function observeReplicaMessage(
 const membersWithoutReply = ({ self, logSettings, probe }: Bootstrap): NodeId[] =>
   logSettings.members.filter((member) => member !== self && !probe.emptyDiskByNode.has(member));
 
-/** Creates the cluster as soon as each initial member has sent any message. Only the bug `founds-twice` does this. */
+/**
+ * The deliberate bug `founds-twice`: creates the cluster as soon as each initial member has sent any message, without
+ * checking that their disks are empty.
+ */
 function bootstrapWithoutProbe(bootstrap: Bootstrap): BootstrapResult {
   const { self, logSettings, mayBootstrap, diskByNode } = bootstrap;
   const isComplete = logSettings.members.every((member) => member === self || diskByNode.has(member));
@@ -196,8 +206,8 @@ function bootstrapWithoutProbe(bootstrap: Bootstrap): BootstrapResult {
 }
 
 /**
- * Creates the first configuration. It becomes durable before any reply contains it, so this node never creates a
- * different one after a restart.
+ * Creates the first configuration. The configuration is on disk before any other node hears of it, so a restart cannot
+ * lead to a second, different one.
  */
 function bootstrapCluster(
   { self, logSettings, ownDiskId, diskByNode }: Bootstrap,
@@ -219,8 +229,8 @@ function bootstrapCluster(
 }
 
 /**
- * Replies with the members. Sends nothing if this replica is itself a joining node that waits for a snapshot, because
- * it knows no configurations yet.
+ * Sends the known configurations in a `join-reply`. A replica that is still joining and waits for a snapshot has none,
+ * and sends nothing.
  */
 const sendJoinReply = (to: NodeId, { applied, configurations }: KnownMembers): Effect[] =>
   configurations.length === 0 ? [] : [send([to], { type: 'join-reply', applied, configurations })];
@@ -242,7 +252,7 @@ function sendJoin(bootstrap: Bootstrap, attempt: number): Effect[] {
   ];
 }
 
-/** Sends a probe to those of the given nodes that have not answered in this round. */
+/** Sends a `bootstrap-probe` to each of `nodes` that has not answered in this round. */
 function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
   const { startNonce, round } = bootstrap.probe;
   const asked = membersWithoutReply(bootstrap).filter((node) => nodes.includes(node));
@@ -252,9 +262,9 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 }
 
 /**
- * Returns a `blocked` effect that lists the nodes that we wait for. On the seed (the node that creates the cluster),
- * these are the initial members that have not answered. On other nodes the list has only the seed, although an answer
- * from any member will do.
+ * Returns a `blocked` effect, which lists the nodes that the bootstrap is waiting for. The node that creates the
+ * cluster lists the initial members that have not answered its probe. Any other node lists just one peer, normally that
+ * creator, although a reply from any member will do.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -264,20 +274,21 @@ export function reportBlocked(bootstrap: Bootstrap): Effect {
 
 const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configurations: null });
 
-// Log identity: telling two logs of the same cluster apart. This matters only if users start the nodes by hand, without
-// a supervisor. Suppose that all initial members lose their disks. They bootstrap a new log with the same cluster id.
-// Meanwhile, other replicas may still be running the old log.
+// Log identity: keeping apart two logs that have the same cluster id. Two such logs can exist only if users start the
+// nodes by hand, without a supervisor. Suppose that all initial members lose their disks and bootstrap a new log.
+// Replicas that joined later may still be running the old log.
 //
-// A log is identified by the disk ids of its initial members. So each replica keeps configuration 0 forever and sends
-// it in its `join-reply`. A peer's ballots, promises, votes and decisions are ignored until its `join-reply` shows the
-// same log. A membership check is not enough: a client may have added a replica of the old log to the new log.
+// A log is identified by the disk ids of its initial members (configuration 0). Each replica keeps that configuration
+// forever and includes it in every `join-reply`. A peer's ballots, promises, votes and decisions are ignored until the
+// peer's `join-reply` shows the same log. Checking that the peer is a member would not be enough: a client may have
+// added a replica of the old log to the new log.
 
 /** The reason shown to users when messages are ignored because their sender has a different log. */
 export const differentLogReason = 'the log of another run of this cluster';
 
 /**
- * Message types that are ignored unless the sender has the same log identity. The other types must get through, because
- * they are needed to compare logs.
+ * Message types that are accepted only from a replica known to have the same log as we do. `join` and `join-reply` must
+ * stay off this list, because replicas use them to compare logs.
  */
 const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
   'slot-prepare',
@@ -292,8 +303,9 @@ const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Whether this replica may handle the message. Most messages are ignored unless the sender is known to have the same
- * log. An unknown sender is asked about its log with `join`. Ignoring its message is harmless, since it will be resent.
+ * Whether this replica may handle the message. Most types are accepted only from a sender known to have the same log as
+ * we do. If the sender's log is unknown, we send `join` to find out. Dropping the message meanwhile is harmless, since
+ * it will be resent.
  */
 export function isFromSameLog(
   { snapshots, bugs, membership, self }: Replica,
@@ -323,8 +335,9 @@ export function requestLogIdentities({ snapshots, replicas, self }: Replica, eff
 }
 
 /**
- * Finds out whether the sender of a `join-reply` has the same log, by comparing configurations. This replica may have
- * ignored the sender's messages until now. If so, and if the log is the same, it asks the sender for decisions.
+ * Finds out whether the sender of a `join-reply` has the same log as we do, by comparing configurations. If the log is
+ * the same and we have been dropping the sender's messages, we ask the sender for the decisions that we may have
+ * missed.
  */
 export function handleLogIdentity(
   replica: Replica,
@@ -349,12 +362,12 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether a peer has the same log as we do, or null if we cannot tell. In the same log, configurations with the same
- * number have the same members.
+ * Whether a peer has the same log as we do, or null if we cannot tell. The test: configurations with the same number
+ * must have the same members.
  *
- * The two lists may have no number in common, because a disk of version 0.1.0 may lack the earliest configurations. If
- * the peer's configurations are all later than ours, we trust the peer and return true. Otherwise we return null: a
- * peer that is behind has nothing to teach us.
+ * There may be no configuration to compare, because a disk written by version 0.1.0 may lack the earliest ones. We then
+ * trust a peer whose configurations are all later than ours, and return true. For any other peer we return null, which
+ * costs nothing: a peer that is behind has no decisions that we need.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -382,8 +395,8 @@ export function recordInitialConfiguration(
 }
 
 /**
- * Returns the configurations for a `join-reply`. If the nodes are started by hand, the list always includes
- * configuration 0, which identifies the log.
+ * Returns the configurations for a `join-reply`. If the nodes are started by hand, the list includes configuration 0
+ * (if known), so that the receiver can check that it has the same log.
  */
 export function configurationsToSend({ snapshots, membership }: Replica): readonly MemberConfiguration[] | null {
   const { sameLogByDisk, initialConfiguration } = snapshots;
@@ -394,11 +407,11 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 }
 
 /**
- * Whether this replica may take its first list of members from this reply.
+ * Whether this replica may take its first list of members from this `join-reply`.
  *
- * An initial member that was started by hand trusts only replies from current or former members.
- * Otherwise, a leftover non-voting replica could draw it into an old log whose initial members have all lost their
- * disks. It must bootstrap a new log instead.
+ * An initial member that was started by hand trusts only replies from current or former members. Suppose that all
+ * initial members have lost their disks, while a non-voting replica still runs the old log. The initial members must
+ * not join the old log through that replica, because no member is left to vote in that log.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,
@@ -423,7 +436,8 @@ export function mayAcceptJoinReply(
 
 /**
  * Returns the disk ids that `members add` may use. Replicas that belong to a different log are left out, because they
- * would never vote in this one. This replica's own disk is included, because a removed leader may be added again.
+ * would never vote in ours. Our own disk is included, because a leader that was removed from the members may be added
+ * again.
  */
 export function disksOfSameLog(replica: Replica, disks: ReadonlyMap<NodeId, string>): ReadonlyMap<NodeId, string> {
   const { sameLogByDisk } = replica.snapshots;

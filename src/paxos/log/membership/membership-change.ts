@@ -1,13 +1,14 @@
 /**
- * Decides when a leader proposes a membership change, and when it answers the client.
+ * When a leader may propose a membership change, and when it may answer the client.
  *
- * Proposing: once a change takes effect, only the new members vote. If too few of them are running, the cluster can
- * never decide again, not even to undo the change. So the leader first needs heartbeat replies from enough new members
- * to form a phase-1 and a phase-2 quorum.
+ * Once a change takes effect, only the new members vote. If too few of them are running, the cluster can never decide
+ * again, not even to undo the change. So before it proposes, the leader needs heartbeat replies from enough new members
+ * to form both a phase-1 and a phase-2 quorum.
  *
- * The leader first waits until a slot is free for the change, and counts only replies to heartbeats sent from then on.
- * Older replies may be stale, for example if the leader's process was paused. If too few members reply, the leader
- * drops the change and lists the silent members in a `blocked` effect. The client then resends its request.
+ * These replies must be fresh. The leader waits until a slot is free for the change, and counts only replies to
+ * heartbeats sent from then on. Older replies may be stale, for example if the leader's process was paused. If too few
+ * members reply, the leader drops the change and lists the silent members in a `blocked` effect. The client then
+ * resends its request.
  */
 import { maxSlot, type NodeId, type Slot } from '../../ballot.js';
 import type { Effect } from '../../effect.js';
@@ -27,9 +28,9 @@ import type { ExecutedCommand, Leader, Replica, Scout } from '../state.js';
 const missedHeartbeatsMax = 4;
 
 /**
- * Number of heartbeats that a member may miss while a change waits for its reply. This limit is higher than
- * `missedHeartbeatsMax`, because heavy loss or a slow disk causes long pauses between replies. With the lower limit,
- * the leader would keep dropping the change before a distant member's reply arrived.
+ * Number of heartbeats that a member may miss while the leader collects replies for a membership change. This limit is
+ * higher than `missedHeartbeatsMax`, because heavy packet loss or a slow disk causes long pauses between replies. With
+ * the lower limit, the leader would keep dropping the change before a distant member's reply arrived.
  *
  * Exception: if only one slot may be in flight (`window` is 1), the waiting change blocks all other commands. The lower
  * limit then applies, to keep that wait short.
@@ -54,10 +55,10 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     (followerOf(leader, member)?.nonce ?? 0) >= (heartbeatNonce ?? Infinity) &&
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
-  // Only one change may be in progress, or the second could depend on members that the first removes. The check is
-  // slow, as it visits every slot in flight. So it runs only before the wait for heartbeat replies, and again after it.
+  // Only one change may be in progress, since a second change could depend on members that the first removes. The check
+  // scans every slot in flight, so it is skipped while the leader is waiting for heartbeat replies.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
-  // An invalid change is proposed, too, because its result in the log tells the client the reason.
+  // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
   const missedMax =
     heartbeatNonce === null || replica.logSettings.window === 1 ? missedHeartbeatsMax : missedHeartbeatsMaxInChange;
@@ -77,8 +78,9 @@ export function deferChange(leader: Leader): void {
 }
 
 /**
- * Whether the new members that still reply are too few for a phase-1 or phase-2 quorum. A member counts as silent
- * once it has missed more than `missedMax` heartbeats. This margin allows for late replies from distant members.
+ * Whether too few members of the new configuration are active to form both a phase-1 and a phase-2 quorum. A member
+ * counts as active until it has missed more than `missedMax` heartbeats. This margin allows for late replies from
+ * distant members.
  */
 function lacksActiveMembers(
   leader: Leader,
@@ -97,15 +99,15 @@ function lacksActiveMembers(
 }
 
 /**
- * Returns how many heartbeats the leader has sent since it received this member's last reply. It counts only periodic
- * heartbeats, not extra ones such as those for reads.
+ * Returns the number of heartbeats sent since this member's last reply arrived. Only periodic heartbeats count, not
+ * extra ones such as those for reads.
  */
 const missedHeartbeats = (leader: Leader, member: Member): number =>
   leader.heartbeatsSent - (followerOf(leader, member)?.heartbeatsAtReply ?? 0);
 
 /**
- * Returns the latest status of this member, or undefined if no replica with this node and disk has replied. That also
- * happens if a user mistyped the disk id.
+ * Returns the latest status of this member, or undefined if the member has never replied. Both node id and disk id must
+ * match, so a member whose disk id was mistyped never has a status.
  */
 function followerOf({ followers }: Leader, { node, disk }: Member) {
   const follower = followers.get(disk);
@@ -143,11 +145,12 @@ function membersMissingForQuorum(
   return isEnough ? [] : others.map(({ node }) => node);
 }
 
-// Completion. Once the client learns that a change is done, users may switch off the removed members. So the leader
-// answers only after enough new members have applied all slots before the change. "Enough" means both quorums, so that
-// the log survives the usual number of lost disks. Until then, a `blocked` effect lists the members that are behind.
+// Completing a membership change. Once the client has its answer, users may switch off the removed members. So the
+// leader answers only after enough new members have applied all slots that the old members voted on. "Enough" means
+// both a phase-1 and a phase-2 quorum, so that the log survives the usual number of lost disks. Until then, a `blocked`
+// effect lists the members that are behind.
 
-/** Records the progress of a replica, from a heartbeat reply or from the status that it sends with a new snapshot. */
+/** Records a replica's progress from its `replica-status`, which it sends after a heartbeat or a new snapshot. */
 export function recordFollowerStatus(
   { followers, heartbeatsSent }: Leader,
   node: NodeId,
@@ -165,7 +168,10 @@ export function recordFollowerStatus(
   });
 }
 
-/** Adds the result of a membership change to `answers`, or holds it back until enough new members have caught up. */
+/**
+ * Adds the result of a membership change to `answers` if enough new members have caught up. Otherwise keeps the result
+ * in `incompleteChanges`, to be sent later.
+ */
 export function answerChangeWhenSafe(
   replica: Replica,
   leader: Leader,
@@ -216,8 +222,8 @@ function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot)
 }
 
 /**
- * Emits a `blocked` effect, unless it would repeat the previous one. `nodes` are the members that lack the log, and
- * `removed` are the removed members.
+ * Reports in a `blocked` effect that a membership change is waiting for `nodes` to catch up. The `removed` members must
+ * keep running until then. The same report is never emitted twice in a row.
  */
 function reportMembersLackingLog(
   leader: Leader,

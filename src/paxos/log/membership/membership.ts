@@ -1,22 +1,23 @@
 /**
- * Membership: the configurations that result from the log, and the slots on which each configuration votes. The
- * membership is part of the replicated state, so it is equal at all replicas that have applied the same slots.
+ * Membership: the configurations (sets of members) that the log's commands have created, and which configuration votes
+ * on which slots. The membership is part of the replicated state, so it is equal at all replicas that have applied the
+ * same slots.
  */
 import { nodeId, type NodeId, type Slot } from '../../ballot.js';
 import { majorityQuorums, type QuorumSizes } from '../../quorum.js';
 import { type Member, type MemberConfiguration, nodeOfMemberId, memberIdStride } from '../../members.js';
 
 export type Membership = {
-  /** Number of slots between the command of a change and the first slot that it affects. */
+  /** A membership change takes effect this many slots after the slot of its command (Lamport's alpha). */
   readonly slotWindow: number;
   /** Quorum sizes of the first configuration. Null if this configuration is not known yet. */
   readonly initialQuorums: QuorumSizes | null;
   /**
    * The known configurations, sorted by `from`. The first is the oldest that is still needed, and the last may not be
-   * active yet. The array is never changed in place, because outgoing messages refer to it without copying.
+   * active yet. The array is never changed in place, because outgoing messages share it.
    *
-   * A joining node that lacks configuration 0 has an empty list. It cannot replay the log from slot 0, so it waits for
-   * a snapshot.
+   * The array is empty at a joining node that has not received the initial members (configuration 0). Such a node
+   * cannot replay the log from slot 0, so it waits for a snapshot.
    */
   configurations: readonly MemberConfiguration[];
   /** Number of times that each node was added. Each addition gives the node a new member id. */
@@ -26,8 +27,8 @@ export type Membership = {
 type ChangeOutcome = { readonly result: string; readonly configuration: MemberConfiguration | null };
 
 /**
- * Returns the membership as it is at slot 0. Only the first configuration is used, because executing the log creates
- * all later ones again.
+ * Returns the membership as it is at slot 0. Only configuration 0 is used, because replaying the log recreates the
+ * later configurations.
  */
 export function createMembership(slotWindow: number, configurations: readonly MemberConfiguration[]): Membership {
   const first = configurations.filter(({ number }) => number === 0);
@@ -37,8 +38,9 @@ export function createMembership(slotWindow: number, configurations: readonly Me
 
 /**
  * Returns the configuration that votes on `slot`. `applied` is the first slot that the replica has not applied. Returns
- * null if the replica has dropped that configuration. Also returns null if `slot` is a whole window or more after
- * `applied`, because an unapplied slot might still change the members for `slot`.
+ * null in two cases:
+ * - The replica has already dropped that configuration.
+ * - `slot` is `slotWindow` or more slots after `applied`, so an unapplied command might still change its members.
  */
 export function configurationAt(
   { slotWindow, configurations }: Membership,
@@ -61,8 +63,8 @@ export const newestConfiguration = ({ configurations }: Membership): MemberConfi
   configurations.at(-1) ?? null;
 
 /**
- * Executes a command `members ...` in `slot`. If the change is invalid, the result contains the reason. A change
- * applies to the newest configuration, active or not, so that consecutive changes add up.
+ * Executes the command `members ...` that was decided in `slot`. If the change is invalid, the result says why. Each
+ * change builds on the newest configuration, even one that is not active yet, so that no earlier change is lost.
  */
 export function changeMembers(membership: Membership, slot: Slot, operation: string): ChangeOutcome {
   const parsed = parseMembershipChange(operation);
@@ -81,8 +83,8 @@ export function changeMembers(membership: Membership, slot: Slot, operation: str
 }
 
 /**
- * Returns the slot from which the new members vote. That is the N in the result of a successful membership change:
- * "members ... from slot N on". Returns null for the result of an invalid change.
+ * Returns the slot from which the new members vote, by parsing N from the result "members ... from slot N on". Returns
+ * null if `result` reports a failed change.
  */
 export function firstSlotOfChange(result: string): Slot | null {
   const [, slot] = /^members .* from slot (\d+) on$/.exec(result) ?? [];
@@ -109,8 +111,8 @@ export function configurationsFrom({ configurations }: Membership, slot: Slot): 
 }
 
 /**
- * Returns the reason why a change is invalid, or null. All replicas must return the same reason, so the function must
- * not use old configurations, which some replicas have already dropped.
+ * Returns the reason why a change is invalid, or null. All replicas must compute the same reason. So this function must
+ * not look at old configurations: some replicas have already dropped them.
  */
 function invalidChangeReason(base: MemberConfiguration, { add, remove, quorums }: MembershipChange): string | null {
   const isMember = (node: NodeId): boolean => base.members.some((member) => member.node === node);
@@ -151,9 +153,10 @@ function nextConfiguration(
 }
 
 /**
- * Returns the quorum sizes of a new configuration with `size` members. If the number of members is unchanged, the sizes
- * stay. Otherwise the sizes of the first configuration are used if they fit exactly: phase1 + phase2 = size + 1. In all
- * other cases both quorums are majorities.
+ * Returns the quorum sizes of a new configuration with `size` members. The first rule that applies wins:
+ * 1. If the number of members is unchanged, keep the sizes of `base`.
+ * 2. Use the initial sizes if they are just large enough to overlap: phase1 + phase2 = size + 1.
+ * 3. Use majorities.
  */
 function quorumsFor({ initialQuorums }: Membership, base: MemberConfiguration, size: number): QuorumSizes {
   if (base.members.length === size) return base.quorums;
@@ -177,7 +180,7 @@ export function saveMembership(membership: Membership, slot: Slot): string {
   return [head, ...configurationsFrom(membership, slot).map(formatConfiguration)].join('\n');
 }
 
-/** Restores a saved membership. Throws an Error for a text that `saveMembership` did not write. */
+/** Restores a saved membership. Throws an Error if `text` is not in the format of `saveMembership`. */
 export function loadMembership(text: string): Membership {
   const [head = '', ...lines] = text.split('\n');
   const [window = '', quorums = '', additions = ''] = head.split(';');
@@ -229,7 +232,7 @@ type MembershipChange = {
   /** The nodes to add, each with its disk. `disk` is null until the leader fills it in (`addDiskIds`). */
   readonly add: readonly { readonly node: NodeId; readonly disk: string | null }[];
   readonly remove: readonly NodeId[];
-  /** The new quorum sizes. Null if they follow from the number of members. */
+  /** The new quorum sizes. Null if the command gives none; `quorumsFor` then chooses them. */
   readonly quorums: QuorumSizes | null;
 };
 
@@ -242,7 +245,7 @@ export const isMembersOperation = (operation: string): boolean => isMembersOpera
 
 /** Same as `isMembersOperation(text.slice(start, end))`, without creating the substring. */
 export function isMembersOperationIn(text: string, start: number, end: number): boolean {
-  // A quick first test, because this function is called for each command.
+  // Compares the first letter before anything else, for speed: this function runs for every command.
   if (
     text.charCodeAt(start) !== letterMCode ||
     end - start < operationName.length ||
@@ -255,7 +258,7 @@ export function isMembersOperationIn(text: string, start: number, end: number): 
 const operationName = 'members';
 export const letterMCode = 109;
 
-/** Parses a membership change. Never throws, because users type these operations. `reason` is one phrase. */
+/** Parses a membership change. Users type these operations, so bad input returns a short `reason` and never throws. */
 export function parseMembershipChange(operation: string): ParsedChange {
   const [command, ...words] = operation.trim().split(/\s+/);
   if (command !== 'members' || words.length === 0 || words.length % 2 !== 0) return { ok: false, reason: usage };
@@ -272,11 +275,11 @@ export function parseMembershipChange(operation: string): ParsedChange {
 }
 
 /**
- * Replaces names of nodes in a membership change by their numbers: `members add r3` becomes `members add 3`. Other text
- * stays as it is.
+ * Replaces node names by numbers in a membership change: `members add r3` becomes `members add 3`. Any other operation
+ * is returned unchanged.
  *
- * Clients do this before they send the command. Replicas cannot do it instead: released versions refuse names, and old
- * and new replicas must compute the same result for each command.
+ * The client does this before it sends the command. Replicas must not do it: older versions reject names, and replicas
+ * of all versions must compute the same result for each command.
  */
 export function withNodeNumbers(operation: string): string {
   if (!isMembersOperation(operation)) return operation;
@@ -291,7 +294,7 @@ export function nodesRemovedBy(operation: string): readonly NodeId[] {
 
 type DraftChange = { add: { node: NodeId; disk: string | null }[]; remove: NodeId[]; quorums: QuorumSizes | null };
 
-/** Parses one part of a membership change and adds it to `change`. Returns the error, or null. */
+/** Parses one clause of a membership change, such as `remove 2`, into `change`. Returns the error, or null. */
 function parseChangePart(change: DraftChange, verb: string, object: string): string | null {
   if (verb === 'add') {
     const [, id, disk] = /^(\d{1,2})(?::([0-9a-f]{16}))?$/.exec(object) ?? [];
@@ -314,9 +317,9 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
  * Fills in the disk ids of the added nodes: `add 3` becomes `add 3:DISK`. The leader does this before it proposes the
  * command, because all replicas must execute the same text.
  *
- * If a node has not asked to join, its disk id is unknown. The leader still proposes the command, which then fails with
- * a result that says so. The leader must not answer with this failure directly, because a resent copy of the command
- * could still be decided later, and succeed.
+ * The disk id is unknown if the node has not asked to join. The leader proposes the command anyway, and the command
+ * fails when it is executed. Reporting the failure without going through the log would be wrong: a resent copy of the
+ * command could still be decided later, and succeed.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {

@@ -1,7 +1,7 @@
 /**
- * A snapshot is the state after all slots below a certain slot, serialized as text. The text contains the app, the
- * client sessions, the membership (with changes that are not active yet) and the history hash. It is equal at all
- * replicas. Replicas send and fetch it in parts.
+ * Snapshots, and their transfer between replicas in datagram-sized parts. A snapshot is a string with the state after
+ * applying all slots below a certain slot. It contains the app, the client sessions, the membership (including changes
+ * that are not active yet) and a hash of all applied values. All replicas produce the same string for the same slot.
  */
 import type { NodeId, Slot } from '../../ballot.js';
 import type { LogMessage } from '../../message.js';
@@ -29,7 +29,7 @@ export function takeSnapshot({ slot, historyHash, executor, membership }: Applie
   return { slot, digest: digestOfText(text), text: internText(text) };
 }
 
-/** Parses a snapshot. Throws an Error for a text that `takeSnapshot` did not write. */
+/** Parses a snapshot. Throws an Error if `text` is not in the format of `takeSnapshot`. */
 export function readSnapshot(app: AppName, text: string): AppliedState {
   const [slot, history, membership, executor, ...rest] = parseFields(text);
   if (
@@ -49,8 +49,8 @@ export function readSnapshot(app: AppName, text: string): AppliedState {
   };
 }
 
-// Sending: a replica keeps two snapshots. With only the latest, a transfer could never finish in a busy cluster, which
-// takes snapshots often. The older of the two is not replaced while another replica is still fetching it.
+// Sending snapshots. A replica keeps two: the latest, and an older one that stays for as long as a peer is fetching it.
+// With only the latest, a busy cluster could replace the snapshot again and again before any transfer finished.
 
 export type StoredSnapshots = {
   latestSnapshot: Snapshot | null;
@@ -59,7 +59,10 @@ export type StoredSnapshots = {
   isPreviousSnapshotInUse: boolean;
 };
 
-/** Maximum length of a part in UTF-16 units. Even at three bytes a unit, a part fits in a datagram. */
+/**
+ * Maximum length of one part of a snapshot, in UTF-16 units. A unit takes at most three bytes in UTF-8, so a part
+ * always fits in a datagram.
+ */
 export const snapshotPartLength = 16_000;
 
 export const createStoredSnapshots = (): StoredSnapshots => ({
@@ -76,8 +79,8 @@ export function addSnapshot(source: StoredSnapshots, snapshot: Snapshot): void {
 }
 
 /**
- * Returns the requested part of a snapshot. If that snapshot is no longer stored, returns the first part of the latest
- * snapshot instead, provided that it is newer. Otherwise returns null.
+ * Returns the requested part of a snapshot. If the requested snapshot is gone but a newer one is stored, returns the
+ * first part of the latest snapshot instead. Otherwise returns null.
  */
 export function snapshotPartFor(
   source: StoredSnapshots,
@@ -109,7 +112,9 @@ function snapshotPart({ slot, digest, text }: Snapshot, part: number): LogMessag
   };
 }
 
-/** Moves the boundary between two parts if it would split a surrogate pair, because UTF-8 cannot encode half a pair. */
+/**
+ * Returns `at`, or `at + 1` if cutting the text at `at` would split a surrogate pair. UTF-8 cannot encode half a pair.
+ */
 function characterBoundary(text: string, at: number): number {
   const code = text.charCodeAt(at);
   return code >= 0xdc00 && code <= 0xdfff ? at + 1 : at;
@@ -139,8 +144,8 @@ export type SnapshotFetchResult = {
 type SnapshotPart = LogMessage & { readonly type: 'snapshot' };
 
 /**
- * Maximum number of requested parts that have not arrived. The number is small, because many datagrams that are sent at
- * once could all be lost together.
+ * Maximum number of snapshot parts that are requested but have not arrived. The limit is low, because a large burst of
+ * datagrams could be lost as a whole.
  */
 const partsInFlightMax = 4;
 /** After this number of requests without a new part, the replica abandons the transfer and asks other replicas. */
@@ -160,15 +165,15 @@ export function recordSnapshotPart(
     fetch.from = from;
     return addPart(fetch, part, text, false);
   }
-  // This part belongs to a different snapshot. If it comes from the transfer's sender and is newer, the transfer
-  // restarts with that snapshot. Otherwise the part is ignored.
+  // This part belongs to a different snapshot than the one being fetched. If the replica that we fetch from has moved
+  // on to a newer snapshot, we start over with that snapshot. Otherwise we ignore the part.
   const isOvertaken = from === fetch.from && slot > fetch.slot;
   return isOvertaken ? addPart(startFetch(from, message), part, text, true) : unchangedFetchResult(fetch);
 }
 
 /**
- * Requests missing parts again. `timer.part` is the number of parts that had arrived when the timer was set, which
- * shows whether the transfer has made progress since.
+ * Requests missing parts again. `timer.part` is the number of parts that had arrived when the timer was set. Comparing
+ * it with the current number shows whether the transfer is making progress.
  */
 export function resendSnapshotRequest(
   fetch: SnapshotFetch | null,

@@ -1,7 +1,7 @@
 /**
- * Snapshots and log compaction. A replica takes a snapshot after every `snapshotEvery` slots, or installs one that it
- * has fetched. Then it drops old slots. Installing a snapshot keeps the acceptor's promise, and the values that it
- * accepted in slots after the snapshot.
+ * Snapshots and log compaction. A replica takes a snapshot after every `snapshotEvery` slots, or installs a snapshot
+ * fetched from a peer. The replica can then drop old slots. When a snapshot is installed, the acceptor keeps its
+ * promise and its accepted values for later slots.
  */
 import { maxSlot, type NodeId, type Slot, slotPlus, compareBallots, type Proposal } from '../../ballot.js';
 import { type Effect, type LogRecord, persist, send, type NonCheckpointRecord } from '../../effect.js';
@@ -53,13 +53,13 @@ function storeSnapshot(
   learner.durableBelow = maxSlot(learner.durableBelow, slot);
   recordDurableSnapshot(snapshots.durableSnapshots, self, replica.ownDiskId, slot);
   compactLog(replica, effects);
-  // The checkpoint is taken after `compactLog`, which makes it smaller. The node runner holds back the message below
-  // until the checkpoint is on disk.
+  // `compactLog` runs first, so that the checkpoint is smaller. The `replica-status` below says that the snapshot is on
+  // disk. That is safe, because node-runner.ts sends the message only after the checkpoint is written.
   effects.push(persist(checkpointOf(replica, snapshot)));
   const others = replicas.filter((node) => node !== self);
   const ballot = acceptor.promised ?? { round: 0, node: self };
   const endSlot = maxSlot(acceptor.endSlot, learner.endSlot);
-  // Nonce 0 marks a status that does not reply to a heartbeat.
+  // Nonce 0 marks this `replica-status` as a snapshot announcement rather than a heartbeat reply.
   const { appliedBelow } = learner;
   effects.push(
     send(others, { type: 'replica-status', ballot, nonce: 0, applied: appliedBelow, durable: slot, endSlot, history }),
@@ -154,8 +154,8 @@ function installSnapshot(replica: Replica, from: NodeId, text: string, effects: 
 }
 
 /**
- * Replaces the applied state by that of a snapshot. The replica keeps its decisions for later slots, and the whole
- * state of its acceptor.
+ * Replaces the applied state with the snapshot's state. The acceptor's state and the decisions for later slots are
+ * kept.
  */
 function startFromSnapshot(replica: Replica, { slot, historyHash, executor, membership }: AppliedState): void {
   const { learner, leader } = replica;
@@ -172,18 +172,18 @@ function startFromSnapshot(replica: Replica, { slot, historyHash, executor, memb
   for (const at of leader?.commanders.keys() ?? []) if (at < slot) leader?.commanders.delete(at);
 }
 
-// Checkpoint: the records that replace all earlier ones on a replica's disk, so that the disk does not grow with the
-// log.
+// Checkpoints. A checkpoint is a set of records that replaces all earlier records on a replica's disk, so that disk
+// usage does not grow with the log.
 
 /** Maximum number of slots in one record. */
 const slotsPerRangeMax = 1000;
 
 /**
  * Returns a checkpoint with everything that this replica must not forget:
- * - the snapshot, the round and the promise;
+ * - the snapshot, the highest ballot round and the promise;
  * - the accepted values that are not compacted;
  * - the decisions that cannot be restored from accepted values;
- * - the initial members, which identify the log (only if the nodes are started by hand).
+ * - if the nodes are started by hand, the initial members, whose disk ids tell this log apart from other logs.
  */
 export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Replica, snapshot: Snapshot): LogRecord {
   const { slot, digest, text } = snapshot;
@@ -202,8 +202,9 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // The checkpoint replaces all records, so it must also keep the durable decisions that the snapshot does not cover.
-  // There are such decisions if a snapshot is taken during replay, after a restart with another snapshot interval.
+  // The checkpoint replaces all records, so it must also keep the decisions from the snapshot's slot up to
+  // `durableBelow`. That range is normally empty. The exception is a replica that restarts with a different
+  // `snapshotEvery` and takes a snapshot in the middle of replaying its log.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -215,9 +216,10 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
 }
 
 /**
- * Whether this decision can be restored from the vote (the accepted value) on disk. The vote's ballot must be at least
- * the decision's ballot. A lower vote is not enough, even if it has the decided value. Example: the vote has ballot 1
- * and the decision has ballot 3. A late accept with ballot 2 could still overwrite the vote.
+ * Whether a restart can restore this decision from the replica's vote (its accepted value) on disk. The vote's ballot
+ * must be at least the decision's ballot. A vote at a lower ballot is not enough, even if it has the decided value.
+ * Example: the vote has ballot 1 and the decision has ballot 3. A late accept with ballot 2 could still overwrite the
+ * vote.
  */
 export function isRecoverableFromVote({ accepted }: Acceptor, slot: Slot, decided: Proposal): boolean {
   const vote = accepted.get(slot);
@@ -256,15 +258,15 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
   startFromSnapshot(replica, readSnapshot(replica.logSettings.app, text));
   addSnapshot(replica.snapshots.storedSnapshots, { slot, digest, text });
   replica.learner.durableBelow = slot;
-  // Records written by earlier versions lack `compactedBelow`. The snapshot's slot is a safe default, because those
-  // versions dropped only slots that the snapshot covers.
+  // Older versions of paxos-tui did not store `compactedBelow`. The snapshot's slot is a safe default, because they
+  // compacted only slots that the snapshot covers.
   const compactedBelow = record.compactedBelow ?? slot;
   replica.acceptor.compactedBelow = replica.bugs.has('raises-mark-at-restart') ? slot : compactedBelow;
 }
 
 /**
- * Corrects `compactedBelow` after a restart. If the disk still has an accepted value in a lower slot, that slot was not
- * dropped, so `compactedBelow` is lowered to it. Call this after all records are restored.
+ * Lowers `compactedBelow` to the lowest slot that still has an accepted value on disk, since that slot was evidently
+ * not compacted. Call this after a restart, once all records are restored.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
@@ -272,13 +274,13 @@ export function recoverCompactedBelow({ acceptor }: Replica): void {
 
 // Log compaction: which slots an acceptor may drop.
 //
-// Dropping a slot never breaks safety: a promise says which slots were dropped, and no leader proposes in them. But if
-// all members dropped a decision, no replica could learn it any more. So an acceptor drops a slot only once enough
-// members have that slot in a snapshot on disk.
+// Dropping a slot never breaks safety: a promise says which slots were dropped, and no leader proposes in them. The
+// risk is to liveness: if all members dropped a decision, no replica could learn it any more. So an acceptor drops a
+// slot only once enough members have that slot in a snapshot on disk.
 //
-// Enough means that every phase-1 quorum contains such a member. With n members, that takes n - phase1 + 1 members,
-// such as 3 of 5 with majorities. This number is never larger than a phase-2 quorum, so a cluster that can decide can
-// also compact.
+// "Enough" means that every phase-1 quorum contains a member with such a snapshot. With n members, that takes n -
+// phase1 + 1 members, such as 3 of 5 with majorities. This number is never larger than a phase-2 quorum, so a cluster
+// that can decide can also compact.
 
 /**
  * Records which snapshot another replica has on its disk (`durable` in `replica-status`), and compacts the log if
@@ -296,8 +298,9 @@ export function handleDurableSnapshot(
 }
 
 /**
- * Log compaction: drops the slots below the previous snapshot, if enough members have stored them. Slots between the
- * two latest snapshots are kept, so that a replica that is slightly behind need not fetch a whole snapshot.
+ * Log compaction: drops the slots below the older of the two stored snapshots, if enough members have those slots in a
+ * snapshot on disk. Slots between the two snapshots are kept, so that a replica that is slightly behind need not fetch
+ * a whole snapshot.
  */
 function compactLog(replica: Replica, effects: Effect[]): void {
   const { snapshots, membership, acceptor, learner } = replica;
@@ -321,8 +324,8 @@ function dropDecisionsBelow({ learner }: Replica, below: Slot): void {
 }
 
 /**
- * Records that a node has a snapshot of all slots below `durableBelow` on its disk. Late reports never lower the
- * recorded slot.
+ * Records that a node has a snapshot of all slots below `durableBelow` on its disk. An older report about the same disk
+ * is ignored.
  */
 export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, disk: string, durableBelow: Slot): void {
   const known = reports.get(node);
@@ -331,8 +334,8 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 }
 
 /**
- * Returns the slot below which the log may be compacted. Enough members must have the lower slots in a snapshot on
- * disk. This must hold for the current configuration and for each later configuration.
+ * Returns the slot below which the log may be compacted. In the current configuration and in each later one, every
+ * phase-1 quorum must include a member that has the lower slots in a snapshot on disk.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>
@@ -350,12 +353,16 @@ function quorumDurableBelow(reports: DurableSnapshots, { members, quorums }: Mem
   return (durableBelow[members.length - quorums.phase1] ?? 0) as Slot;
 }
 
-// State-hash check. Replicas that have applied the same slots must have the same history hash, so each replica sends
-// its hash to all others whenever it takes a snapshot. A replica stops if its hash is in the minority.
+// Divergence check. The history hash covers all applied values, so replicas that have applied the same slots must have
+// the same hash. Each replica sends its hash to all others whenever it takes a snapshot. A replica stops if its hash is
+// in the minority.
 
 const stateHashSlotsMax = 8;
 
-/** Records the history hash that a replica reports, or that this replica has computed. */
+/**
+ * Records the hash of all applied values below `slot`, as computed by `from` (a peer or this replica), and checks for
+ * divergence.
+ */
 export function handleStateHash(replica: Replica, from: NodeId, slot: Slot, history: number, effects: Effect[]): void {
   const { stateHashes } = replica.snapshots;
   const known = getOrAdd(stateHashes, slot, () => new Map());
@@ -365,7 +372,10 @@ export function handleStateHash(replica: Replica, from: NodeId, slot: Slot, hist
   if (own !== undefined) matchesStateHashes(replica, slot, own, effects);
 }
 
-/** Compares this replica's history hash with those of the others. Returns false if this replica had to stop. */
+/**
+ * Compares our hash of all applied values below `slot` with the hashes that peers reported. If ours is in the minority,
+ * stops this replica and returns false.
+ */
 export function matchesStateHashes(replica: Replica, slot: Slot, own: number, effects: Effect[]): boolean {
   const known = replica.snapshots.stateHashes.get(slot);
   if (known === undefined) return true;

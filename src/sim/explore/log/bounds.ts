@@ -1,4 +1,4 @@
-/** The bounds that make the exploration of a log finite. */
+/** The bounds that keep the state space finite when the model checker explores a replicated log. */
 import { decreeNumber, nodeId, type NodeId } from '../../../paxos/ballot.js';
 import type { PropertyName } from '../../../checker/verdict/verdict.js';
 import type { PersistRecord } from '../../../paxos/effect.js';
@@ -16,16 +16,23 @@ export type LogBounds = {
   readonly slots: number;
   /** Highest round of a ballot. */
   readonly rounds: number;
-  /** Number of times in a run that a replica may ask another replica for decisions. */
+  /**
+   * Maximum number of catch-ups on one path of the search, summed over all replicas. In a catch-up, a replica asks
+   * another replica for the decisions that it missed.
+   */
   readonly catchUps: number;
-  /** Number of crashes in one run, over all replicas. A crashed replica restarts from its disk at once. */
+  /**
+   * Maximum number of crashes on one path of the search, summed over all replicas. A crashed replica restarts from its
+   * disk at once.
+   */
   readonly crashes: number;
 };
 
 export const logBoundsMax = { replicas: 7, leaders: 3, slots: 3, rounds: 4, catchUps: 9, crashes: 9 } as const;
 
 /**
- * Returns the log settings of a scenario. The window is so large that no exploration fills it. There are no snapshots.
+ * Returns the model checker's log settings. They are the same as in a scenario. The bounds allow so few slots that a
+ * leader never fills its window of slots in flight, and no replica takes a snapshot.
  */
 export function logSettingsFor({ replicas }: LogBounds): LogSettings {
   const members = Array.from({ length: replicas }, (_, place) => nodeId(place));
@@ -44,19 +51,25 @@ export function logSettingsFor({ replicas }: LogBounds): LogSettings {
 
 export const diskIdOf = (node: NodeId): string => node.toString(16).padStart(16, '0');
 
-/** The members know each other from the start: bootstrapping is not explored. */
+/**
+ * Returns the membership record that every replica finds on its disk at the start. This lets the model checker skip
+ * bootstrapping.
+ */
 export function initialMembersRecord(bounds: LogBounds): PersistRecord {
   const { members, quorums } = logSettingsFor(bounds);
   const seats = members.map((node) => ({ node, seat: node, disk: diskIdOf(node) }));
   return { type: 'log-members', configurations: [{ number: 0, from: decreeNumber(0), members: seats, quorums }] };
 }
 
-/** Each possible leader has one client. */
+/** Returns the id of this leader's client. Each replica that may lead has one client. */
 export const clientOfLeader = ({ replicas }: LogBounds, leader: number): NodeId => nodeId(replicas + leader);
 
 const commandValues = ['x', 'y', 'z'] as const;
 
-/** Returns the next request of this leader's client. Every request has its own value. */
+/**
+ * Returns the operation for request number `sequence` of this leader's client, such as "put a x2". Every request writes
+ * a different value.
+ */
 export const operationOf = (leader: number, sequence: number): string =>
   `put a ${commandValues[leader]}${sequence === 1 ? '' : sequence}`;
 
@@ -86,7 +99,10 @@ export const checkedLogProperties: readonly PropertyName[] = [
   'learned-means-chosen',
 ];
 
-/** Bugs in ballots, votes and decisions. The other bugs are in parts of the core that are not explored. */
+/**
+ * The deliberate bugs that the model checker can find: those in ballots, votes and decisions. The other bugs are in
+ * protocol code that the search never exercises.
+ */
 export const explorableLogBugs: readonly BugName[] = [
   'omits-slots-from-promise',
   'adopts-lowest-pvalue',

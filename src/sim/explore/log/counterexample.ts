@@ -1,4 +1,7 @@
-/** Turns a violation into a scenario. This file handles violations that the model checker found in a replicated log. */
+/**
+ * When the model checker finds a violation in a replicated log, this file turns the path to the violation into a
+ * scenario that a user can replay.
+ */
 import { type BugName, noBugs } from '../../../paxos/bugs.js';
 import { type Counterexample, stepsAlongTrail } from '../single/counterexample.js';
 import type { Finding } from '../single/properties.js';
@@ -16,7 +19,7 @@ import { replayScenario } from '../../scenario/replay.js';
 import { formatMessage } from '../../scenario/words.js';
 import { clientOfLeader, describeLogBounds, type LogBounds, operationOf } from './bounds.js';
 
-/** Describes the shortest run to a violation. Returns null if nothing was violated. */
+/** Returns the shortest sequence of steps that leads to a violation, or null if the search found no violation. */
 export function findLogCounterexample(
   { end }: SearchResult,
   options: LogWorldOptions,
@@ -24,8 +27,8 @@ export function findLogCounterexample(
 ): Counterexample | null {
   if (end.state !== 'violated') return null;
   const world = createLogWorld(options);
-  // The violations of the last step. They come from the replay and not from the search, since the search reorders
-  // interchangeable replicas, while the replay keeps their ids.
+  // The violations that the last step causes. We recompute them while retracing the path, so that they name the right
+  // replicas. The search's own findings may have the wrong ids, because symmetry reduction reorders the replicas.
   let findings: readonly Finding[] = [];
   const moves = stepsAlongTrail<LogMove>(
     logStateSpaceOf(world),
@@ -42,8 +45,8 @@ export function findLogCounterexample(
   return logCounterexampleOf({ core: options.core, bounds: options.bounds, quirks, findings, moves });
 }
 
-// Writes the steps of a violation as commands, replays them on the same protocol code as the search, and runs the full
-// checker.
+// Writes the steps that lead to a violation as a scenario. Then replays the scenario on the protocol code that the
+// search used, and runs the full checker on the result.
 
 type LogViolationTrace = {
   readonly core: LogNodeFunctions;
@@ -63,8 +66,8 @@ function logCounterexampleOf({ core, bounds, quirks, findings, moves }: LogViola
   const cluster = [`cluster replicas=${replicas} clients=${leaders}`, ...quirks.map((quirk) => `quirk=${quirk}`)];
   const replay = (commands: readonly string[]) =>
     replayScenario(`${comments}\n${commands.join('\n\n')}`, (options) => createReplayedMachine(core, options));
-  // While the log is bootstrapped, the first replica sends pre-votes (`canvass`). They are dropped, since the
-  // counterexample does not need them.
+  // At the start of a scenario, the first replica sends pre-votes (called `canvass` in scenarios). They are not part of
+  // the counterexample, so we drop them.
   const commands = [cluster.join(' '), ...(replicas > 1 ? ['drop all canvass'] : [])];
   const requests = new Map<NodeId, number>();
   for (const [index, move] of moves.entries()) {

@@ -1,9 +1,10 @@
 /**
- * The messages between replicas in an exploration of a log. A request of a candidate or leader stays in the network
- * forever. It may be delivered at any time, repeatedly, or never. A reply stays in the network until its receiver no
- * longer needs it.
+ * How the model checker models the messages between the replicas of a log:
  *
- * A rejection is delivered at once or never. It need not stay in the network, since the request can be rejected again.
+ * - A request from a candidate or leader stays in the network forever. It may be delivered at any time, repeatedly, or
+ *   never.
+ * - A reply stays in the network as long as its receiver is waiting for it.
+ * - A rejection is delivered at once or never. To get a late rejection, the search delivers the request again.
  */
 import type { LogMessage } from '../../../paxos/message.js';
 import {
@@ -28,16 +29,16 @@ export type LogEnvelope = RequestMessage | ReplyMessage;
 export type LogEnvelopes = InternTable<LogEnvelope>;
 
 /**
- * Maximum number of envelopes in an exploration. With this limit, an envelope's id and its receiver's state id fit into
- * a single number, which serves as a cache key.
+ * Maximum number of distinct messages (envelopes) in one search. The limit lets us pack a message's id and the id of
+ * the receiver's state into one number, which serves as a cache key.
  */
 export const logEnvelopesMax = 2 ** 16;
 
 export const createLogEnvelopes = (): LogEnvelopes => createInternTable<LogEnvelope>();
 
 /**
- * Returns the message without the fields that make no difference to the exploration. Returns null for messages that are
- * not explored.
+ * Normalises a message for the model checker by setting irrelevant fields to constants. Returns null for messages that
+ * the model checker ignores.
  */
 export function logEnvelopeOf(message: { readonly type: string }): LogEnvelope | null {
   const envelope = message as LogMessage;

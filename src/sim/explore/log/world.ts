@@ -1,9 +1,9 @@
 /**
- * The model of a replicated log that the search explores: replicas that run the real protocol code, a network that can
- * deliver a message late, repeatedly or never, and every possible next step.
+ * The model checker's model of a replicated log. The replicas run the real protocol code, and the network can deliver a
+ * message late, repeatedly or never. For each state, this file lists every possible next step.
  *
- * A state is a vector of numbers. The first numbers stand for the states of the replicas, possible leaders first. The
- * last number says how many more crashes and catch-ups are allowed.
+ * A state is a vector with one state id per replica; the replicas that may lead come first. One more number at the end
+ * says how many crashes and catch-ups are still allowed.
  */
 import { type Ballot, compareBallots, decreeNumber, nodeId, type NodeId, type Slot } from '../../../paxos/ballot.js';
 import type { LogNodeFunctions } from '../../../paxos/log/replica.js';
@@ -40,7 +40,7 @@ export type LogMove =
   | { readonly type: 'campaign'; readonly who: NodeId; readonly voters: readonly NodeId[] }
   | { readonly type: 'request' | 'beat' | 'crash'; readonly who: NodeId }
   | { readonly type: 'hear'; readonly who: NodeId; readonly deliveries: readonly Delivery[] }
-  /** A replica rejects a request. `who` sent the request and receives the rejection. */
+  /** Replica `rejectedBy` rejects a request from `who`, and `who` receives the rejection in the same step. */
   | {
       readonly type: 'refuse';
       readonly who: NodeId;
@@ -57,8 +57,8 @@ export type LogWorldOptions = {
   readonly bugs: Bugs;
   readonly bounds: LogBounds;
   /**
-   * Whether replicas that can never become leader are interchangeable (symmetry reduction). If not, swapping two of
-   * these replicas gives a separate state. A test compares both modes.
+   * Turns on symmetry reduction: states count as equal if they differ only in the order of the replicas that never
+   * lead. A test compares the results with and without the reduction.
    */
   readonly usesSymmetryReduction: boolean;
   /** The properties to check; null checks all. */
@@ -75,7 +75,10 @@ export type LogWorld = {
 
 const noFindings: readonly Finding[] = [];
 
-/** Packs two budgets into a state's last number: remaining catch-ups * `catchUpBudgetUnit` + remaining crashes. */
+/**
+ * The last number in a state vector holds two counters. Its value is (catch-ups left) * `catchUpBudgetUnit` + (crashes
+ * left).
+ */
 const catchUpBudgetUnit = 16;
 
 export function createLogWorld(options: LogWorldOptions): LogWorld {
@@ -95,7 +98,7 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
     next.set(before);
     next[who] = outcome.nextStateId;
     next[count] = (before[count] ?? 0) - cost;
-    // A reply disappears once its receiver has no more use for it.
+    // Remove from the network all replies that their receiver is no longer waiting for.
     for (let asker = 0; asker < leaders; asker++) {
       const office = lookUp.leadershipIdOf(next[asker] ?? 0);
       if (asker !== who) next[who] = lookUp.withoutUnusedReplies(next[who] ?? 0, asker, office);
@@ -124,8 +127,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // A candidate chooses a round above every round that its voters have promised. Different quorums of voters can
-    // therefore lead to different rounds. The exploration tries one quorum for each of these rounds.
+    // A candidate picks a round above the highest round that its pre-vote quorum has promised. So different quorums can
+    // lead to different rounds. We try one quorum for each round that can result.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);
@@ -137,7 +140,7 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       if (outcome !== null) finish(who, outcome, 0, () => ({ type: 'campaign', who, voters: nodes }));
     }
   };
-  /** Returns the replies of other replicas to this ballot, with their senders. */
+  /** Returns the replies in flight that belong to this ballot and match `isMeant`, each with its sender. */
   const answersTo = (ballot: Ballot, isMeant: (envelope: LogEnvelope) => boolean) =>
     places.flatMap((from) =>
       stateOf(from)
@@ -258,7 +261,10 @@ function combinationsOfSize<Item>(items: readonly Item[], count: number): readon
   );
 }
 
-/** Checks that everything this replica has applied was decided. */
+/**
+ * Checks that each value applied by replica `who` was accepted by a quorum, and that no replica applied a different
+ * value in the same slot.
+ */
 function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array, who: NodeId, phase2: number) {
   const findings: Finding[] = [];
   const { stateTable } = world.replicas;
@@ -272,8 +278,8 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
       const text = `${what}, but r${other} executed "${batchWords(all[other]?.executedValues[slot] ?? '')}"`;
       findings.push({ property: 'agreement', text });
     }
-    // A chosen value was accepted by a quorum. Higher ballots can only propose the same value again, so that quorum
-    // must still hold the value now.
+    // It is enough to count the current votes. Once a quorum has accepted a value, higher ballots can propose only that
+    // value, so the same quorum must still hold it.
     if (holding >= phase2) continue;
     const voters = holding === 0 ? 'no acceptor' : `only ${formatQuantity(holding, 'acceptor')}`;
     const text = `${what}, but ${voters} accepted it, and a quorum needs ${phase2}`;
@@ -303,9 +309,9 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
   const asking: (boolean | undefined)[] = [];
   const histories: (string | undefined)[] = [];
   return {
-    /** Returns the applied values as one text. The texts are equal for states that applied the same values. */
+    /** Returns the replica's applied values joined into a string, for quick comparison. */
     history: (state: number): string => (histories[state] ??= itemOf(stateTable, state).executedValues.join()),
-    /** Returns a number that identifies the state of the replica's leadership. */
+    /** Returns an id for the replica's `LeadershipState`. Equal leadership states get the same id. */
     leadershipIdOf(state: number): number {
       const known = offices[state];
       if (known !== undefined) return known;
@@ -316,7 +322,10 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
       offices[state] = number;
       return number;
     },
-    /** Removes the replies that `asker` no longer needs in its current role. */
+    /**
+     * Takes a replica's `state`, and removes its replies to `asker` that `asker` is no longer waiting for. Returns the
+     * id of the resulting state. `number` is the result of `leadershipIdOf` for `asker`.
+     */
     withoutUnusedReplies(state: number, asker: number, number: number): number {
       const key = (state * 8 + asker) * logEnvelopesMax + number;
       const known = kept.get(key);
@@ -352,7 +361,7 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
     beat: (state: number): ReplicaOutcome => once(`${state} beats`, () => replicas.sendHeartbeat(state)),
     crash: (state: number): ReplicaOutcome => once(`${state} crashes`, () => replicas.crash(state)),
     asks: (state: number): boolean => (asking[state] ??= replicas.wouldCatchUp(state)),
-    /** Returns a number that identifies the reply, or null if there is none. */
+    /** Returns an id for the reply that this replica would give to a catch-up request, or null if there is no reply. */
     catchUpReplyIdOf(state: number, from: Slot): number | null {
       const key = state * 8 + from;
       let number = told.get(key);
@@ -376,8 +385,8 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
   };
 }
 
-// Adapts a `LogWorld` to the search's `StateSpace` interface. Interchangeable replicas are sorted, so that their order
-// makes no difference.
+// Adapts a `LogWorld` to the search's `StateSpace` interface. For symmetry reduction, `canonicalize` sorts the replicas
+// that never lead by the hashes of their states.
 
 export function logStateSpaceOf(world: LogWorld): StateSpace {
   const { replicas, options } = world;

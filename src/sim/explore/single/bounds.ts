@@ -1,4 +1,7 @@
-/** The bounds that make the exploration of single decrees finite. Everything within them is explored. */
+/**
+ * The bounds that keep the state space finite when the model checker explores single-decree Paxos. Within these bounds,
+ * the search is exhaustive.
+ */
 import { nodeId, type NodeId } from '../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../paxos/configuration.js';
 import { formatQuantity } from '../../../views/words/words.js';
@@ -10,12 +13,19 @@ export type SingleDecreeBounds = {
   /** Highest round of a ballot. A step that would begin a higher round is not taken. */
   readonly rounds: number;
   /**
-   * Maximum number of duplicates in a run: deliveries that leave a copy of the message in flight. 'any' means no limit.
+   * Maximum number of duplicated messages on one path of the search, or 'any' for no limit. To duplicate a message, the
+   * search delivers it and leaves a copy in flight.
    */
   readonly duplicates: number | 'any';
-  /** Number of crashes in one run, over all nodes. A crashed node restarts from its disk at once. */
+  /**
+   * Maximum number of crashes on one path of the search, summed over all nodes. A crashed node restarts from its disk
+   * at once.
+   */
   readonly crashes: number;
-  /** Number of times that each retransmission timer may fire. For back-off timers, only the limit on rounds applies. */
+  /**
+   * Number of times that each retransmission timer may fire. Back-off timers start a new round, so `rounds` limits them
+   * instead.
+   */
   readonly timers: number;
   /** Whether losing a message is a step of its own. If not, a loss is modelled by never delivering the message. */
   readonly loss: boolean;
@@ -70,13 +80,17 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
   ].join(', ');
 }
 
-// The layout of a state: a vector of small numbers, each of which stands for an interned part.
+// A state of the whole cluster is a vector of small integers. Most are ids of interned values, such as one node's state
+// or a set of messages. This type says which index holds what.
 
 export type StateLayout = {
   readonly numbersPerState: number;
   /** Number of proposers and learners. Their states come first in the vector, from index 0. */
   readonly proposerLearnerCount: number;
-  /** Index of the entry for the set of messages in flight among clients, proposers and learners. */
+  /**
+   * Index of the entry that holds the messages in flight among clients, proposers and learners. Messages to or from an
+   * acceptor are stored in that acceptor's entry instead.
+   */
   readonly linksIndex: number;
   /** Index of the number that says how many crashes and duplicates may still happen. */
   readonly faultBudgetIndex: number;

@@ -1,6 +1,6 @@
 /**
- * Turns a violation into a scenario: writes the steps as commands, replays them on the explored protocol code, and runs
- * the full checker.
+ * Turns the path to a violation into a scenario that a user can replay. The scenario is then run on the protocol code
+ * that the search used, and the full checker judges the result.
  */
 import type { BallotFormatter, NodeId } from '../../../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../../../paxos/configuration.js';
@@ -83,7 +83,10 @@ export function counterexampleOf({
 const formatStepCount = (steps: number): string => (steps === 1 ? '1 step' : `${steps} steps`);
 
 function scenarioCommandsOf(happenings: readonly TrailStep[], name: (node: NodeId) => string): readonly string[] {
-  /** Nodes whose syncs are held until a command completes them. */
+  /**
+   * Nodes for which the scenario has issued `hold-disk`. From then on, each write of such a node needs an explicit
+   * `sync` command.
+   */
   const held = new Set<NodeId>();
   return happenings.flatMap((happening, index) => {
     const { type: kind, node, input, outcome } = happening;

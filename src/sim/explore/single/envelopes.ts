@@ -1,6 +1,6 @@
 /**
- * Messages in flight. The network is a set, so a message that is in flight twice counts once. Messages to and from an
- * acceptor are stored with that acceptor; all others are stored together.
+ * The model checker's messages in flight. The network is modelled as a set, so two identical messages count as one.
+ * Each acceptor has its own sets of incoming and outgoing messages. All other messages share one set.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { SingleDecreeMessage } from '../../../paxos/message.js';
@@ -17,8 +17,8 @@ import {
 import { canonicalKeyOf } from '../plain-data.js';
 
 /**
- * A message with its sender and receiver. A message to or from an acceptor is stored with that acceptor, so the
- * acceptor's id is left out: `to` or `from` is null.
+ * A message with its sender and receiver. If one of the two is an acceptor, its field is null. The acceptor's id is
+ * implied, since the envelope is stored with that acceptor.
  */
 export type Envelope = {
   readonly from: NodeId | null;
@@ -29,8 +29,8 @@ export type Envelope = {
 export type Envelopes = InternTable<Envelope>;
 
 /**
- * Maximum number of envelopes in one exploration. With this limit, an envelope's id and an acceptor's index fit into a
- * single number, which serves as a cache key.
+ * Maximum number of distinct messages (envelopes) in one search. The limit lets us pack a message's id and an
+ * acceptor's index into one number, which serves as a cache key.
  */
 export const envelopesMax = 2 ** 16;
 
@@ -54,7 +54,7 @@ export const withoutEnvelope = (set: EnvelopeSet, parcel: number): EnvelopeSet =
 export const hashOfEnvelopes = (envelopes: Envelopes, set: EnvelopeSet) =>
   hashOfSet(set.map((each) => hashOf(envelopes, each)));
 
-// The messages between proposers and learners, and those from clients.
+// The messages in flight that involve no acceptor: those between proposers and learners, and those from clients.
 
 type LinkDelivery = {
   readonly envelopeId: number;

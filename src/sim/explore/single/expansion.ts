@@ -1,4 +1,4 @@
-/** The inner loop of an exploration: lists all successors of a state, by looking up what each node does. */
+/** The model checker's inner loop, which lists all successors of a state. It uses the cached steps of each node. */
 import type { NodeId } from '../../../paxos/ballot.js';
 import { allNodes, ballotFormatterOf, type ClusterLayout, labelOf } from '../../../paxos/configuration.js';
 import {
@@ -65,8 +65,9 @@ export function createExpansion(options: ExpansionOptions) {
   const { next, applyStep, resetToCurrentState, visitSuccessor } = draft;
 
   /**
-   * Delivers an envelope to a proposer or learner. The parameter `holder` is the envelope's index in the state vector.
-   * After the delivery, the vector has the value `without` at this index.
+   * Visits each way to deliver the message `parcel` to the proposer or learner `to`: normally, leaving a duplicate in
+   * flight, or followed by a crash. `holder` is the index of the state vector's entry that contains the message.
+   * `without` is the value of that entry once the message is removed.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);
@@ -131,7 +132,10 @@ export function createExpansion(options: ExpansionOptions) {
   };
 }
 
-/** The input of `StepCheck` for one step. */
+/**
+ * What `StepCheck` needs to know about a step: the violations found in the stepping node alone, and whether that node's
+ * history changed.
+ */
 type StepFindings = { readonly findings: readonly Finding[]; readonly changesHistory: boolean };
 const noStepFindings: StepFindings = { findings: [], changesHistory: false };
 
@@ -142,7 +146,10 @@ function createSuccessorDraft({ bounds, layout, acceptorSteps, proposerLearnerLi
   const before = new Int32Array(numbersPerState);
   const next = new Int32Array(numbersPerState);
   let visit: VisitSuccessor = () => {};
-  /** Whether the step changes nothing but the remaining budget of crashes and duplicates. */
+  /**
+   * Whether the step left all nodes and messages unchanged. Such a step is skipped, even if it used up one of the
+   * allowed crashes or duplicates.
+   */
   const isIdle = (): boolean => {
     for (let part = 0; part < numbersPerState; part++) {
       if (next[part] !== before[part] && part !== layout.faultBudgetIndex) return false;
@@ -186,8 +193,8 @@ function createSuccessorDraft({ bounds, layout, acceptorSteps, proposerLearnerLi
   };
 }
 
-// Checks each step. First it checks the properties that a single node can violate. If the history of this node has
-// changed, it also checks the properties over all nodes.
+// Checks each step for violations. Properties of a single node are always checked. Properties that span nodes are
+// checked only if the step changed the node's history (its past promises, votes, proposals and decisions).
 
 export type StepCheck = {
   /**
@@ -224,7 +231,7 @@ export function createStepCheck({
     submittedValues,
   };
   const owners = [...proposersAndLearnersOf(configuration), ...configuration.acceptors];
-  /** Caches whether a combination of histories violates a property. */
+  /** A cache that maps the histories of all nodes to true if they violate a property, and to false otherwise. */
   const known = createVectorMap<boolean>(owners.length);
   const numbers = new Int32Array(owners.length);
   const isJudged = ({ property }: Finding): boolean =>
@@ -255,7 +262,8 @@ export function createStepCheck({
   return {
     findingsOfStep(next, who, own, isNews) {
       if (!isNews && own.length === 0) return noFindings;
-      // If both a write and a message of the same step show a violation, it is reported only once.
+      // A step may violate the same property twice, with a disk write and with a message. Report only the first
+      // violation.
       const first = ({ property }: Finding, place: number): boolean =>
         own.findIndex((other) => other.property === property) === place;
       const alone = own

@@ -1,7 +1,9 @@
 /**
- * The steps of acceptors. An acceptor's "column" is its state plus all messages in flight to and from it. A step of an
- * acceptor changes only its column, so the steps of each column are computed once and cached. A promise or vote leaves
- * the column when it is delivered. The proposer or learner that counts it then stores it.
+ * The model checker's steps for acceptors. An acceptor's "column" is its state plus its incoming and outgoing messages
+ * in flight. An acceptor's step changes only its own column, so the steps of each column are computed once and cached.
+ *
+ * Delivering a promise or vote removes it from the column. From then on, the receiving proposer or learner remembers
+ * the reply.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {
@@ -65,8 +67,8 @@ type AcceptorMove = {
 };
 
 /**
- * The delivery of a message that an acceptor sent. Delivering removes the message from the acceptor's column
- * (`AcceptorWithLinks`). `nextStateId` is the id of the resulting column.
+ * The delivery of a message that an acceptor sent. `nextStateId` is the id of the acceptor's `AcceptorWithLinks` (its
+ * state and its messages in flight) after this message is removed.
  */
 type OutboundDelivery = { readonly envelopeId: number; readonly to: NodeId; readonly nextStateId: number };
 
@@ -186,7 +188,7 @@ function acceptorMovesOf(
   }
   if (bounds.crashes === 0) return moves;
   const crashed = nodes.crash(acceptorState);
-  // A crash is a step only if it changes the node. This is the case if the node knew something that is not on its disk.
+  // Skip the crash if the restarted node is in the same state as before, which happens if it had everything on disk.
   if (crashed.nextStateId !== acceptorState)
     move(moveTypes.crash, -1, { ...column, acceptorState: crashed.nextStateId }, crashed);
   return moves;
@@ -232,7 +234,8 @@ export type ProposerLearnerStep = StateAfterStep & {
   readonly acceptorEnvelopes: readonly { readonly acceptorIndex: number; readonly envelopeId: number }[];
   readonly proposerLearnerEnvelopes: readonly number[];
   /**
-   * The state if the node crashes right after writing; null if the node wrote nothing, or if the bounds allow no crash.
+   * The alternative outcome in which the node crashes right after its disk write. Null if the step wrote nothing, or if
+   * the bounds allow no crash.
    */
   readonly stateAfterCrash: StateAfterStep | null;
 };

@@ -56,7 +56,7 @@ export function historyAfterStep(
   return { history, findings };
 }
 
-/** Checks a restart: the disk must contain everything that others rely on. */
+/** Checks that a restarted node's disk still holds the node's highest promise and its latest vote. */
 export function findingsOfRestart(
   { promised, votes }: NodeHistory,
   disk: DurableBallots,
@@ -184,7 +184,7 @@ const optionalBallotText = (ballot: Ballot | null, ballotText: BallotFormatter):
 // Properties that involve several nodes. (`historyAfterStep` checks the properties of a single node.) The checks read
 // only histories, never the state of a proposer, acceptor or learner.
 
-/** A node with its history. Lists of such nodes are in ascending order: proposers, acceptors, learners. */
+/** A node with its history. Lists of these are sorted by node id: proposers first, then acceptors, then learners. */
 export type HistoryOfNode = { readonly node: NodeId; readonly history: NodeHistory };
 
 export type PropertyContext = {
@@ -244,8 +244,8 @@ function checkOneValuePerBallot({ ballotText }: PropertyContext, nodes: readonly
 
 /**
  * Checks that every proposal is safe at its ballot, as defined in "The Part-Time Parliament" and in Lamport's Voting
- * specification. For each lower ballot, there must be a quorum of acceptors that voted for this value, or that did not
- * vote and never will.
+ * specification. For each lower ballot b, there must be a quorum in which every acceptor either voted for the
+ * proposal's value in b, or will never vote in b.
  */
 function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: readonly HistoryOfNode[]): Finding | null {
   const acceptors = historiesOf(configuration.acceptors, nodes);
@@ -257,8 +257,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // No lower ballot may be able to choose another value. `isSafe` checks each lower ballot that has votes. A lower
-      // ballot without votes is safe once a quorum has promised the proposal's ballot.
+      // The proposal is safe if no lower ballot can choose another value. `isSafe` covers the lower ballots that have
+      // votes. The other lower ballots are blocked once a quorum has promised the proposal's ballot.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = `${proposal.value} at ballot ${ballotText(proposal.ballot)}`;
@@ -270,7 +270,7 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
   return null;
 }
 
-/** Checks that a node considers a proposal chosen only if a quorum has accepted its value in its ballot. */
+/** Checks each proposal that a node considers chosen: a quorum must have accepted that value in that ballot. */
 function checkChosenMeansQuorum(
   { configuration, ballotText }: PropertyContext,
   nodes: readonly HistoryOfNode[],
@@ -293,7 +293,7 @@ function checkChosenMeansQuorum(
   return null;
 }
 
-/** Whether the acceptor voted for this value in this ballot, or can no longer vote in it. */
+/** Whether the acceptor voted for `value` in `ballot`, or skipped `ballot` and has promised a higher one. */
 function allowsValue(facts: NodeHistory, ballot: Ballot, value: string): boolean {
   const vote = facts.votes.find((each) => compareBallots(each.ballot, ballot) === 0);
   if (vote !== undefined) return vote.value === value;

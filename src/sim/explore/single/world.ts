@@ -1,7 +1,7 @@
 /**
- * The model of single decrees that the search explores: nodes that run the real protocol code, a set of messages in
- * flight, and every possible next step. The election with which a real cluster starts up is skipped. Clients are not
- * modelled; instead, the initial state has one request in flight to each proposer.
+ * The model checker's model of single-decree Paxos: nodes that run the real protocol code, and a set of messages in
+ * flight. The model skips the election that a real cluster holds at startup. It has no clients either; instead, the
+ * initial state has one request in flight to each proposer.
  */
 import { decreeNumber } from '../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../paxos/configuration.js';
@@ -40,8 +40,8 @@ export type SingleDecreeWorldOptions = {
   readonly core: SingleDecreeFunctions;
   readonly bounds: SingleDecreeBounds;
   /**
-   * Whether acceptors count as interchangeable (symmetry reduction). If not, swapping two acceptors gives a separate
-   * state. A test compares both modes.
+   * Turns on symmetry reduction: states count as equal if they differ only in the order of the acceptors. A test
+   * compares the results with and without the reduction.
    */
   readonly usesSymmetryReduction: boolean;
   /** The properties to check; null checks all. */
@@ -101,7 +101,7 @@ export function createSingleDecreeWorld({
   };
 }
 
-/** Returns the explored world in the form that the search needs. */
+/** Adapts a `SingleDecreeWorld` to the search's `StateSpace` interface. */
 export function singleDecreeStateSpaceOf(world: SingleDecreeWorld): StateSpace {
   const { layout, symmetryReduction, usesSymmetryReduction } = world;
   return {
@@ -158,7 +158,10 @@ function createInitialState({
 // Sends states to another thread. A state refers to its parts by id, and each thread assigns its own ids. So the sender
 // also sends every part that the receiver does not know yet, and the receiver translates the ids to its own.
 
-/** The interned parts of states. Each thread numbers them on its own. */
+/**
+ * The tables that assign ids to the parts of a state, such as messages and node states. Each thread has its own tables,
+ * so ids differ between threads.
+ */
 type InternedParts = {
   readonly envelopes: Envelopes;
   readonly nodes: NodeStates;
@@ -166,7 +169,10 @@ type InternedParts = {
   readonly proposerLearnerLinks: ProposerLearnerLinks;
 };
 
-/** The definitions of the ids that the receiving thread does not know yet, in the order of the sending thread's ids. */
+/**
+ * The messages, node states and other parts that are new to the receiving thread. Each list is ordered by the sender's
+ * ids.
+ */
 type InternedDefinitions = {
   readonly envelopes: readonly Envelope[];
   readonly nodes: readonly SerializableState[];
@@ -175,8 +181,8 @@ type InternedDefinitions = {
 };
 
 /**
- * Creates a function that packs states for one other thread. A state refers to its parts by id, so the thread also
- * needs the definitions of those parts. Each definition is sent only once.
+ * Creates a function that packs states into batches for one other thread. A state contains only this thread's ids for
+ * its nodes and messages. So a batch also carries the content behind each id that has not been sent before.
  */
 function createStateSender({ envelopes, nodes, acceptorSteps, proposerLearnerLinks }: InternedParts) {
   const told = { parcels: 0, nodes: 0, columns: 0, middle: 0 };

@@ -1,7 +1,7 @@
 /**
- * Random faults of a replicated log, for the phase of a schedule in which only safety matters. Besides the faults of
- * every protocol, there are extra operations and membership changes, crashes at chosen points, and wiped disks. Disks
- * are wiped only if the quorums can spare them.
+ * Injects random faults into a replicated log. While these faults last, only safety is checked. In addition to the
+ * faults common to all protocols, this file causes extra client operations, membership changes, crashes at chosen
+ * points, and wiped disks. A disk is wiped only if the other replicas still form quorums.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import { crashPoints } from '../../../paxos/node-runner.js';
@@ -30,7 +30,10 @@ export type LogFaultContext = FaultContext & {
   readonly profile: LogFaultProfile;
   readonly logSettings: LogSettings;
   readonly progress: LogProgress;
-  /** All operations of the clients' workloads. Some of them are requested again. */
+  /**
+   * All operations in the clients' workloads. The test picks from this list when it makes a client send an extra
+   * request.
+   */
   readonly operations: readonly string[];
   readonly hasLargeValues: boolean;
 };
@@ -207,7 +210,7 @@ export function operationsOf({ clients }: Preset): readonly string[] {
   return clients.flatMap(({ workload }) => (workload?.type === 'lanes' ? workload.lanes.flat() : []));
 }
 
-// The kinds of faults that a random schedule of a log chooses from, in addition to those of the network.
+// The kinds of faults that a randomized test can inject into a replicated log, on top of the random network faults.
 
 type LogFaultName =
   | 'kill'
@@ -233,25 +236,34 @@ export type LogFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly LogFaultName[];
   /** The nodes that the faults hit. 'anyone' means any node, with a bias towards the leader. */
   readonly victims: 'anyone' | 'leader' | 'replicas' | 'clients';
-  /** Each schedule picks its log settings at random from these lists, but never exceeds the preset's own setting. */
+  /** Each run picks its log settings at random from these lists. The preset's own setting is the upper limit. */
   readonly windowChoices: readonly number[];
   readonly batchMaxChoices: readonly number[];
   readonly snapshotEveryChoices: readonly number[];
   /**
-   * How often a schedule uses very large values, so that promises and snapshots need several messages. For example, 4
-   * means one schedule in four.
+   * With a value of n, one run in n writes very large values, so that promises and snapshots must be split into several
+   * messages.
    */
   readonly runsPerLargeValues: number;
   /**
-   * One in `runsPerHighLoad` schedules simulates high load: a node handles all messages that arrived during a disk
-   * write as one batch, and combines its replies. 0 means never.
+   * With a value of n, one run in n simulates high load; 0 means never. Under high load, messages queue up during each
+   * disk write. The node then handles them as one batch and combines its replies.
    */
   readonly runsPerHighLoad: number;
-  /** With a value of n, 1 in n schedules adds permanent faults once the temporary ones have ended. 0 means never. */
+  /**
+   * With a value of n, one run in n injects a permanent fault after the cluster has recovered from the temporary
+   * faults. 0 means never.
+   */
   readonly runsPerPermanentFault: number;
-  /** One schedule in this many ends with just enough nodes running to form the quorums. 0 means never. */
+  /**
+   * With a value of n, one run in n ends by permanently stopping nodes until just enough remain to form quorums. 0
+   * means never.
+   */
   readonly runsPerMinimalQuorum: number;
-  /** Whether some nodes may stay down after the cluster has healed, as long as quorums remain. */
+  /**
+   * Whether the test may leave some replicas down when it heals the cluster. The remaining replicas always form
+   * quorums.
+   */
   readonly canLeaveNodesDown: boolean;
 };
 

@@ -1,8 +1,8 @@
 /**
- * A random schedule of a replicated log. It alternates between faults and recovery. First, random faults happen while
- * clients work. Then the cluster heals, though some replicas may stay down or isolated if the quorums can spare them.
- * Every client must now get its answers, all replicas must reach the same history, and all members must follow the same
- * leader.
+ * A randomized fault test ("schedule") for a replicated log. It alternates between two phases. First, random faults
+ * happen while clients send requests. Then the cluster heals, except perhaps for a few replicas that the quorums do not
+ * need. After that, every client must get its answers, all healthy replicas must reach the same history, and all
+ * healthy members must follow the same leader.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import { isMembersOperation, parseMembershipChange } from '../../../paxos/log/membership/membership.js';
@@ -46,7 +46,7 @@ import { survivorRecoveryMaxMs } from '../fewest-nodes.js';
 
 export type LogScheduleOptions = WorldOptions & {
   readonly logProfile?: LogFaultProfile;
-  /** Minimum number of events. The schedule repeats its cycle of faults and recovery until it has this many. */
+  /** The test keeps adding rounds of faults and recovery until it has produced at least this many events. */
   readonly eventsMin?: number;
 };
 
@@ -115,8 +115,9 @@ function createFinalPhase(seed: number): FinalPhase<LogFaultContext> {
 }
 
 /**
- * Runs until the work is done. The remaining nodes can reach each other, so every client must be answered, and every
- * replica must get the whole log.
+ * Runs the cluster after some nodes were stopped for good, until every surviving client has its answers and every
+ * surviving replica has the whole log. The survivors can reach each other, so failing to get there is a liveness
+ * failure.
  */
 function awaitSurvivorRecovery(
   { world, nodes, preset, progress, logSettings }: LogFaultContext,
@@ -138,8 +139,8 @@ const progressReport = ({ appliedSlots, answeredOperations }: LogProgress) => ({
 });
 
 /**
- * Whether this schedule simulates high load, with slow syncs and batched messages. A separate hash of the seed decides
- * this, so that the other random choices are not shifted.
+ * Whether this run simulates high load, with slow syncs and batched messages. The choice comes from a hash of the seed,
+ * not from the shared random generator, so the run's other random choices stay the same.
  */
 const hasHighLoad = (seed: number, { runsPerHighLoad }: LogFaultProfile): boolean =>
   runsPerHighLoad > 0 && hashNumbers(seed, 0xb059) % runsPerHighLoad === 0;
@@ -153,14 +154,15 @@ const hasPermanentFaults = (seed: number, { runsPerPermanentFault }: LogFaultPro
   runsPerPermanentFault > 0 && hashNumbers(seed, 0x1a57) % runsPerPermanentFault === 0;
 
 /**
- * Whether a schedule with permanent faults pauses the leader. The choice uses a separate hash of the seed, so it does
- * not shift the other random choices.
+ * Whether the permanent fault of this run is `pauseLeaderAndLoseMembers`. The choice comes from a hash of the seed, not
+ * from the shared random generator, so the run's other random choices stay the same.
  */
 const shouldPauseLeader = (seed: number): boolean => hashNumbers(seed, 0xa3) % 4 === 0;
 
 /**
- * Runs until the healed cluster has finished its work. If some links stay cut (`isWhole` is false), some nodes may not
- * hear the leader, and the log may be unable to continue.
+ * Runs until the healthy clients have their answers and the healthy replicas have the same log. If the network is fully
+ * healed (`isWhole`), all healthy voters must also follow the same leader. That check is skipped after a permanent
+ * fault, since a cut link may keep a voter from hearing the leader.
  */
 function awaitRecovery(
   { world, preset, progress, logSettings }: LogFaultContext,
@@ -171,7 +173,7 @@ function awaitRecovery(
   const isServed = (): boolean => {
     if (!isWhole) return true;
     const serving = configurationsInUse(world, progress);
-    // No configuration exists before the log is bootstrapped. The first replica bootstraps it only when all members are
+    // There is no configuration yet, so the log still has to be bootstrapped. That requires every initial member to be
     // up.
     if (serving.length === 0) return logSettings.members.every((node) => healthyNodes.has(node));
     return canFormQuorums(world, serving, (node) => healthyNodes.has(node));
@@ -223,8 +225,8 @@ function unfinishedWorkIn(
 }
 
 /**
- * Swarm testing: each schedule gets its own settings and fault rates, and some rates are zero. Most bugs show only if
- * some kinds of faults are absent.
+ * Swarm testing: each run gets its own settings and fault rates. Some rates are zero, because one kind of fault can
+ * hide a bug that another kind would expose.
  */
 function drawPreset(random: Random, preset: Preset, profile: LogFaultProfile): Preset {
   const { configuration } = preset;
@@ -242,8 +244,8 @@ function drawPreset(random: Random, preset: Preset, profile: LogFaultProfile): P
 }
 
 /**
- * Returns the quorum sizes. Sometimes they are flexible quorums: one phase needs one vote more than a majority, and the
- * other phase just enough to intersect. With five members, that is 4 and 2.
+ * Picks the quorum sizes for a run. Some runs use Flexible Paxos: one phase needs a majority plus one, and the other
+ * phase needs just enough votes for the quorums to intersect. With five members, the sizes are 4 and 2.
  */
 export function drawQuorums(random: Random, { members, quorums }: LogSettings): LogSettings['quorums'] {
   const isUsual = random.between(0, 3) > 0 || members.length < 4;
@@ -279,12 +281,13 @@ function drawHealthyNodes({
   for (let leaving = random.between(1, 2); leaving > 0; leaving--) {
     const node = pick(random, replicasOf(logSettings));
     healthyNodes.delete(node);
-    // The healthy nodes must form the quorums. One of them must also know the member list, to send it to the others.
+    // The healthy nodes must form quorums, and at least one of them must know the member list so that the others can
+    // learn it.
     const isServed =
       canFormQuorums(world, serving, (other) => healthyNodes.has(other)) &&
       nodes.some(canShareMembership(healthyNodes, progress));
-    // A client's workload may add this node as a member. The node must then stay healthy: a node that is down or
-    // isolated cannot join, so the client would wait forever.
+    // Keeps the node healthy if a client's workload adds it as a member. A node that is down or isolated cannot join,
+    // so the client would wait forever.
     const canGoOn = isServed && !operations.some((text) => addsMember(text, node));
     if (!canGoOn) healthyNodes.add(node);
   }

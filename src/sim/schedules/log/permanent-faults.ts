@@ -19,8 +19,8 @@ import { configurationAfterChange, type Membership, addDiskIds } from '../../../
 import { stopNodesExcept } from '../fewest-nodes.js';
 
 /**
- * Injects a fault that never ends. Returns the nodes that must still finish their work, or null if this log cannot have
- * the fault.
+ * Injects a fault that never ends. Returns the nodes that must make progress despite the fault, or null if the fault
+ * does not apply to this cluster.
  */
 type PermanentFault = (
   logFaultContext: LogFaultContext,
@@ -49,9 +49,12 @@ const canProposeOperations = (logFaultContext: LogFaultContext, healthyNodes: Re
   dataOperationsOf(logFaultContext).length > 0;
 
 /**
- * Pauses the leader, and then cuts off members until a bare quorum is left. A client then asks to remove a member of
- * that quorum. When the leader resumes, it may read this request together with replies that were sent before the cut.
- * Call this function only when every earlier request is answered.
+ * Stages a membership change that would destroy the quorum, at a leader with stale information:
+ * 1. The leader is paused, and members are cut off until a bare quorum is left.
+ * 2. A client asks to remove a member of that quorum.
+ * 3. The leader resumes. It may read the request together with old replies from the members that are now cut off.
+ *
+ * Call this function only when every earlier request has been answered.
  */
 export const pauseLeaderAndLoseMembers: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, preset } = logFaultContext;
@@ -80,8 +83,8 @@ export const pauseLeaderAndLoseMembers: PermanentFault = (logFaultContext, healt
   setRules(logFaultContext, [...logFaultContext.rules, ...voters.flatMap(isolationRules)]);
   world.propose(asker, `members remove ${pick(random, [leaver, ...stay])}`, leader);
   advanceTime(logFaultContext, random.between(0, 3000));
-  // The client that requested the membership change restarts, since the change may never complete. After the restart,
-  // the client no longer waits for the answer.
+  // The membership change may never complete. Restart the client that requested the change, so that the client stops
+  // waiting for the answer.
   world.act({ type: 'restart', node: asker, wipe: false });
   world.act({ type: 'resume', node: leader });
   const remaining = new Set([...healthyNodes].filter((node) => !voters.includes(node)));
@@ -90,8 +93,8 @@ export const pauseLeaderAndLoseMembers: PermanentFault = (logFaultContext, healt
 };
 
 /**
- * Isolates a replica for a while. Afterwards one of its links, usually to the leader, keeps losing messages in one
- * direction: either all messages, or those of one type.
+ * Isolates a replica for a while, then reconnects it except for one link, usually its link with the leader. In one
+ * direction, that link permanently drops all messages, or all messages of one type.
  */
 const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
@@ -117,8 +120,9 @@ const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
 };
 
 /**
- * Cuts off all replicas except the leader and a phase-2 quorum. The remaining members can decide slots, but are too few
- * to elect a leader. The leader is then isolated for a while, and must resume deciding slots once it is reachable.
+ * Tests flexible quorums where phase 2 needs fewer votes than phase 1. Cuts off all replicas except the leader and a
+ * phase-2 quorum, which can decide slots but cannot elect a new leader. Then the leader is isolated for a while, too.
+ * Once reconnected, the leader must resume deciding slots.
  */
 const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
@@ -181,9 +185,9 @@ const cutClientFromLeader: PermanentFault = (logFaultContext, healthyNodes, rand
 };
 
 /**
- * For a while, drops all messages from the replicas to one client. Then only the link from the leader heals. By then
- * the client may have turned to another replica, which forwards its requests to the leader. Results that come back
- * through that replica are still lost.
+ * Leaves one client able to hear only the leader. At first, all messages from replicas to the client are dropped, so
+ * the client may switch to a follower. Then only the link from the leader heals. The follower forwards the client's
+ * requests to the leader, but replies sent back through the follower are still lost.
  */
 const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { logSettings, preset } = logFaultContext;
@@ -215,7 +219,10 @@ const slowAllLinks: PermanentFault = (logFaultContext, healthyNodes, random) => 
   return isDispensable ? remaining : healthyNodes;
 };
 
-/** Returns the leader that all voters follow. Returns null if that leader has just stopped or is not healthy. */
+/**
+ * Returns the leader that all healthy voters follow. Returns null if they do not all follow the same leader, or if that
+ * leader is unhealthy or has just stopped.
+ */
 function leaderOf({ world, progress }: LogFaultContext, healthyNodes: ReadonlySet<NodeId>): NodeId | null {
   const remain = (node: NodeId): boolean => healthyNodes.has(node);
   const voter = progress.configurations.at(-1)?.members.find(({ node }) => remain(node))?.node;
@@ -227,7 +234,7 @@ function leaderOf({ world, progress }: LogFaultContext, healthyNodes: ReadonlySe
   return healthyNodes.has(leader) && leads ? leader : null;
 }
 
-/** Leaves out membership changes, since they may have to wait for a node that is gone. */
+/** Returns the workload's operations without the membership changes, which might wait forever for a stopped node. */
 const dataOperationsOf = ({ operations }: LogFaultContext): readonly string[] =>
   operations.filter((operation) => !operation.startsWith('members'));
 
@@ -260,7 +267,8 @@ export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Ran
     if (node === undefined) break;
     survivors.delete(node);
     const remain = (other: NodeId): boolean => survivors.has(other);
-    // A non-member is stopped only half of the time.
+    // Stops a node only if the cluster can do without it. A non-member that could be stopped is still left running half
+    // of the time.
     const isMember = serving.some(({ members }) => members.some((member) => member.node === node));
     const isDispensable =
       canFormQuorums(world, [...serving, ...possibleConfigurations(logFaultContext)], remain) &&
@@ -272,8 +280,8 @@ export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Ran
 }
 
 /**
- * Returns every configuration that may still result from the pending membership changes. A stopped leader may have
- * proposed these changes in any order.
+ * Returns every configuration that the pending membership changes could still produce. We try all orders of the
+ * changes, because a leader may have proposed them in any order before it stopped.
  */
 function possibleConfigurations({ world, progress, logSettings }: LogFaultContext): readonly MemberConfiguration[] {
   const { configurations, requestedChanges } = progress;
@@ -317,14 +325,15 @@ export function stopReplicasExcept(
     eventCounters: [() => progress.electionCount, () => progress.snapshotCount],
   });
   const clients = preset.configuration.clients.filter((client) => survivors.has(client));
-  // A client that requested a membership change may wait for a stopped node. After a restart it no longer waits.
+  // A pending membership change may wait forever for a stopped node. Restarting the clients makes them give up on such
+  // requests.
   for (const node of clients) {
     if (progress.isChangingMembers || random.between(0, 3) === 0) world.act({ type: 'restart', node, wipe: false });
   }
   proposeFromClients(logFaultContext, clients, random);
 }
 
-/** Requests a further operation from each client. */
+/** Makes each client send one to four more operations, picked at random. */
 export function proposeFromClients(
   { world, operations }: LogFaultContext,
   clients: readonly NodeId[],

@@ -1,4 +1,7 @@
-/** Tracks the progress of a simulated log in its trace: requests and answers, applied slots, and members. */
+/**
+ * Reads the trace of a simulated replicated log to track its progress: requests and answers, applied slots, and
+ * members.
+ */
 import type { Ballot, NodeId, Slot } from '../../../paxos/ballot.js';
 import type { Effect, Input } from '../../../paxos/effect.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
@@ -15,14 +18,17 @@ export type AppliedHistory = { readonly slot: Slot; readonly historyHash: number
 type ClientProgress = {
   /** Number of operations in the client's workload. A restarted client begins its workload again. */
   readonly plannedOperations: number;
-  /** Operations that the current incarnation sent and that are not answered, by session and sequence number. */
+  /**
+   * Operations that the client has sent since its last start and that still await an answer. Each is identified by
+   * session and sequence number.
+   */
   readonly unansweredOperations: Set<string>;
   startedOperations: number;
-  /** Number of operations that the schedule has requested, but that the client has not begun yet. */
+  /** Number of extra operations that the test has told the client to send, and that the client has not sent yet. */
   requestedOperations: number;
   /**
-   * How many operations the client has begun since it started, and how many were answered. These are the latest counts
-   * that it reported. Clients report counts only at trace levels that omit steps.
+   * The client's latest report of how many operations it has sent since its last start, and how many were answered.
+   * Clients report these counts only when the trace omits individual steps.
    */
   latestActivityCounts: ActivityCountsRecord | null;
 };
@@ -37,15 +43,18 @@ export class LogProgress {
   readonly #configurations: MemberConfiguration[] = [];
   /** Nodes that have reported a configuration since they started. */
   readonly #nodesKnowingMembers = new Set<NodeId>();
-  /** For each node, the ballot of the leader that its current incarnation follows. */
+  /** For each node, the ballot of the leader that the node follows. A restart resets the entry. */
   readonly #leaderBallots = new Map<NodeId, Ballot | null>();
   /** The replica that became leader last, or null. */
   leader: NodeId | null = null;
-  /** Number of answered operations, over all incarnations. */
+  /** Total number of answered operations, including those before client restarts. */
   answeredOperations = 0;
   /** End of the applied slots: one above the highest slot that any replica applied. */
   appliedSlots = 0;
-  /** Membership changes that may still be decided, even if the client that requested them has stopped. */
+  /**
+   * Membership changes that were requested but not answered yet. A change stays here even if its client stops, since
+   * the change may still be decided.
+   */
   readonly #changes = new Map<string, string>();
   /** Number of times that a replica became leader. */
   electionCount = 0;

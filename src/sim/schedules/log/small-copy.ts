@@ -24,7 +24,9 @@ const startDelayMaxMs = 200;
 const outstandingRequestsMax = 4;
 const commandBytesMax = 64;
 
-/** Returns a scaled-down copy of the preset, without its faults, since random schedules choose their own. */
+/**
+ * Returns a scaled-down copy of the preset. The preset's faults are left out, since a randomized test picks its own.
+ */
 export function smallPresetOf(preset: Preset): Preset {
   const { clients, names } = preset.configuration;
   const small = smallLogSettings(logSettingsOf(preset.configuration));

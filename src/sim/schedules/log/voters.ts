@@ -1,6 +1,6 @@
 /**
- * Tells which replicas of a simulated log may vote, and how many more voters the log can afford to lose. Random faults
- * never take away a quorum for good.
+ * Works out which replicas of a simulated log may vote, and how many more of them the log can afford to lose. The fault
+ * injector uses this to avoid destroying a quorum for good.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../../paxos/members.js';
@@ -9,13 +9,16 @@ import { hasDisk } from '../../world/nodes.js';
 import type { World } from '../../world/world.js';
 import type { LogProgress } from './progress.js';
 
-/** Returns the members that still have the disk with which they were admitted. */
+/**
+ * Returns the members that still have the disk with which they joined. A member whose disk was wiped may no longer
+ * vote.
+ */
 export const membersWithOriginalDisk = ({ nodes }: World, { members }: MemberConfiguration): readonly NodeId[] =>
   members.filter(({ node, disk }) => hasDisk(nodes, node, disk)).map(({ node }) => node);
 
 /**
- * Returns a voter that does not follow the latest leader yet, and so cannot take part. Returns undefined if there is
- * none. Only voters for which `remain` returns true are considered.
+ * Finds a voter that does not follow the latest leader yet, or returns undefined. Only voters for which `remain`
+ * returns true are considered.
  */
 export function findVoterWithoutLeader(
   world: World,
@@ -54,14 +57,14 @@ export function canFormQuorums(
 }
 
 /**
- * Whether the log survives if this node loses its disk. Returns false during a membership change, and before the log
- * has members.
+ * Whether the test can wipe this node's disk without stalling the log for good. Always false during a membership change
+ * and before the bootstrap.
  */
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // Only replicas that already know the members count towards the quorums. With too few of these replicas, the log
-  // would stall for good, since it is bootstrapped only once.
+  // Counts only the replicas that already know the member list. The bootstrap never runs a second time, so the log
+  // would stall for good if too few such replicas remained.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 
@@ -82,8 +85,8 @@ export function canChangeMembers(
   if (newest === undefined) return false;
   const size = newest.members.length - remove.length + add.length;
   if (size === 0) return false;
-  // The request may give the quorum sizes. If it does not, a change that keeps the number of members also keeps the old
-  // sizes, and any other change uses majorities.
+  // Quorum sizes in the request take precedence. Without them, the old sizes stay if the number of members is
+  // unchanged, and majorities apply otherwise.
   const { phase1, phase2 } = quorums ?? (size === newest.members.length ? newest.quorums : majorityQuorums(size));
   const stand = membersWithOriginalDisk(world, newest).filter((node) => !remove.includes(node)).length + add.length;
   return stand >= Math.max(phase1, phase2);
