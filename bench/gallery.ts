@@ -79,8 +79,8 @@ function firstFailing(kills: readonly Kill[]): number | null {
 const page = (rows: ReadonlyMap<string, string>): string => `# How soon each broken version of Paxos is caught
 
 The gallery has broken versions of Paxos, each with one wrong rule. Commands and presets call a broken version a
-*quirk*, as in \`--quirk forgets-promise\`. \`npm run bench -- gallery\` writes this page. It measures how soon
-random schedules expose the bug in each version. The cluster and the faults of these schedules are chosen so that the
+*quirk*, as in \`--quirk forgets-promise\`. \`npm run bench -- gallery\` writes this page. The page shows how soon
+random runs expose each bug. Each seed gives one run. The cluster and the faults of these runs are chosen so that the
 wrong rule matters (\`src/sim/gallery/bug-setups.ts\`).
 
 - The column *its property* names the safety or progress property that the broken version violates.
@@ -88,8 +88,8 @@ wrong rule matters (\`src/sim/gallery/bug-setups.ts\`).
   The column *seeds until disagreement* says how many had to be tried before a run decided two values.
   Each figure is the median of ${beginnings.length} searches. A search tries up to ${seedsMax} seeds in a row.
   The searches begin at the seeds ${beginnings.join(', ')}.
-- The first failing run is reduced to a short scenario. The column *shrunk to* says how many steps are left.
-  The property that this scenario violates is in parentheses.
+- The first failing run is reduced to a short scenario. The column *shrunk to* says how many events it has.
+  The property that this scenario violates is in parentheses. A dash means that the column does not apply.
 
 ## Single decrees
 
@@ -103,7 +103,7 @@ Most broken versions of the log fail in some other way than by deciding two valu
 leaves out the column *seeds until disagreement*.
 
 - *Commands* is the number of commands in the scenario that \`npx paxos-tui gallery NAME\` plays.
-- *No scenario* means that the failing schedule cannot be written as a scenario.
+- *No scenario* means that the failure could not be reproduced with scenario commands.
 - A dash under *seeds until violated* means that random schedules hardly ever find the bug, so it was not measured.
 
 | quirk | what is wrong | its property | seeds until violated | commands | shrunk to |
