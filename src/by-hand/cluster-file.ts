@@ -74,7 +74,7 @@ export function standaloneClusterPreset(
   return standalonePreset(
     {
       name: file,
-      title: `${formatQuantity(ports.length, 'replica')} of ${appTitles[logSettings.app]}, started by hand`,
+      title: `${appTitles[logSettings.app]} on ${formatQuantity(ports.length, 'replica')}, started by hand`,
       teaches: 'replicas and clients that were each started in their own terminal',
       configuration: { proposers: [], acceptors: [], learners: [], clients: [], log: logSettings },
       ports,

@@ -52,7 +52,7 @@ export async function loadClusterFile(
 }
 
 export const keyNotNeededText = (keyFile: string | undefined, config: string): string =>
-  `--key ${keyFile}: no key is needed, since all replicas of ${config} run on this host`;
+  `--key ${keyFile}: all replicas in ${config} run on this host, so they need no key; leave out --key`;
 
 export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly reason: string };
 
@@ -68,7 +68,10 @@ export function readKeyFile(file: string): KeyResult {
     }
     const { mode } = statSync(file);
     if ((mode & 0o077) !== 0) {
-      return { ok: false, reason: `--key ${file}: other users can read this file; run chmod 600 ${file}` };
+      return {
+        ok: false,
+        reason: `--key ${file}: other users can read this secret key; to fix this, run: chmod 600 ${file}`,
+      };
     }
     return { ok: true, key: Buffer.from(text, 'hex') };
   } catch (error) {

@@ -332,7 +332,7 @@ export class DashboardLink {
     if (frame !== null) this.options.onFrame(frame);
     else if (!this.#hasComplained) {
       this.#hasComplained = true;
-      this.options.note('ignoring a request from the dashboard: this version of paxos-tui does not support it');
+      this.options.note("ignoring a dashboard request that this node's version of paxos-tui does not support");
     }
   }
 

@@ -51,7 +51,7 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
       const other = decodeNotice(bytes, notice.cluster);
       if (other === null || hasRival || other.startedAtMs >= notice.startedAtMs) return;
       hasRival = true;
-      note(`a dashboard on ${other.address} already watches this cluster: the nodes report to that dashboard`);
+      note(`the nodes do not report to this dashboard, because another one (on ${other.address}) was started first`);
     },
   });
   const bytes = encodeNotice(notice);

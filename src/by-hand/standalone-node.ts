@@ -211,11 +211,11 @@ async function openHostSocket(
   if (ownIndex === null) return { socket, listenAddress: `port ${socket.port}` };
   if (isStray && (await duplicateIdCheck?.isDuplicateRunning(ownIndex, socket)) === true) {
     socket.close();
-    const hint = replicaIdHint(ownIndex, hosts, places) ?? 'to move it to this host, stop it there first';
+    const hint = replicaIdHint(ownIndex, hosts, places) ?? 'to move it to this host, first stop the running copy';
     const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
-  const whose = isStray ? `; the config file says ${hosts[ownIndex]}, but a replica may move to another host` : '';
+  const whose = isStray ? `; the config file puts it on ${hosts[ownIndex]}, but running it here is fine` : '';
   const all = `port ${socket.port} on every network interface of this host (${localAddresses().join(', ')})${whose}`;
   return { socket, listenAddress: socket.address === '0.0.0.0' ? all : `${socket.address}:${socket.port}` };
 }
@@ -374,7 +374,7 @@ function createDuplicateReplicaCheck(note: (sentence: string) => void) {
       if (addresses.length < addressChangeThreshold || told.has(replica)) return;
       told.add(replica);
       const places = [...new Set(addresses)].sort().join(' and ');
-      note(`replica ${replica} is running in several places (${places}): stop all but one`);
+      note(`replica ${replica} is running more than once (at ${places}): stop all copies but one`);
     },
   };
 }

@@ -109,7 +109,7 @@ class StandaloneClusterSession implements StandaloneSession {
     private readonly options: StandaloneSessionOptions,
     private readonly teardown: Teardown,
   ) {
-    this.#run = new RecordedRun(options.guardPath, teardown, 'the folder of this run will be left behind');
+    this.#run = new RecordedRun(options.guardPath, teardown, 'the temporary folder of this run will not be deleted');
     this.ended = this.#run.ended;
     const heldMessages = this.#run.trackHeldMessages();
     const { journal } = this.#run;
@@ -156,7 +156,7 @@ class StandaloneClusterSession implements StandaloneSession {
     const note = (sentence: string): void => journal.note('warning', sentence);
     const { key, port } = remoteAccess;
     const onUnauthenticated = (address: string): void =>
-      note(`refused a connection from ${address}: it does not have the cluster's key`);
+      note(`refused a connection from ${address}, which does not have the cluster's secret key (--key)`);
     const remoteListener = await openRemoteListener({ hub, cluster, key, port, onUnauthenticated });
     this.teardown.add(() => remoteListener.close());
     // We announce our clock's id only on Linux, where the id is unique to the machine. On other systems every host
@@ -320,7 +320,7 @@ export async function openRemoteListener(options: {
   await new Promise<void>((resolve, reject) => {
     server.on('error', (error: NodeJS.ErrnoException) => {
       const why = error.code === 'EADDRINUSE' ? 'it is in use' : errorReason(error);
-      reject(new Error(`TCP port ${port} is not available: ${why}; choose another one with --port`, { cause: error }));
+      reject(new Error(`TCP port ${port} is not available: ${why}; choose another port with --port`, { cause: error }));
     });
     server.listen({ host: '0.0.0.0', port }, resolve);
   });

@@ -69,7 +69,7 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
   }
   const deadLink = missing.find((name) => name !== undefined && isBrokenSymlink(path.join(folder, name)));
   if (deadLink !== undefined)
-    return failureResult(`${path.join(folder, deadLink)}: this link leads to a file that does not exist`);
+    return failureResult(`${path.join(folder, deadLink)}: this symbolic link points to a file that does not exist`);
   if (missing.length > 0)
     return failureResult(`${folder}: ${missingScriptsText(folder, missing as readonly string[])}`);
   const scripts = Object.fromEntries(found) as { readonly [Name in GroupName]: string };
@@ -113,7 +113,7 @@ const isBrokenSymlink = (file: string): boolean =>
 const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
 
 const windowsLineEndsText =
-  'Windows line endings (a shell reads the \\r as part of the last word): save the file with Unix line endings';
+  'Windows line endings, which can break a shell script: save scripts with Unix line endings (LF)';
 
 /**
  * Finds configuration files under other names than paxos.conf, such as config.txt. A file qualifies if it has an

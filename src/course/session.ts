@@ -149,7 +149,7 @@ class CourseSession {
       },
       restart: (node) => this.#programs.restart(node, () => this.#start(node, [])),
       propose: (value) => this.#submitTypedValue(value),
-      loadRefusalReason: 'the clients get all their values at the start: set how many with --values',
+      loadRefusalReason: 'the clients get all their values at the start; set their number with --values',
     });
   }
 
@@ -194,10 +194,14 @@ class CourseSession {
       onEvent: (event) => this.#handleRelayEvent(event),
       onDatagram: (datagram) => this.#handleDatagram(datagram),
       onUnexpectedExit: () =>
-        this.#run.note('warning', 'the message relay has exited: the programs can no longer reach each other'),
+        this.#run.note(
+          'warning',
+          'the programs can no longer reach each other: the process that passes on their messages has exited',
+        ),
     });
     if (this.#run.isClosed) return null;
-    if (this.#relay === null) return failed('cannot start the relay that passes messages between the programs');
+    if (this.#relay === null)
+      return failed('cannot start the helper process that passes messages between the programs');
     this.#run.guard.addGroup(this.#relay.pid);
     if (!this.#relay.isMulticastLocal && !this.plan.allowsExternalTraffic) return failed(externalTrafficText);
     if (this.#relay.commandPrefix.length === 0)
@@ -293,7 +297,7 @@ class CourseSession {
       const how = `${script} ended ${exitText(first)} before it opened a socket for its multicast group`;
       return { reason: `${name} failed to start: ${how}${lastError}`, problem: 'ended' };
     }
-    const silent = `${name} did not start to listen for multicast messages within ${listenTimeoutMs / 1_000} s`;
+    const silent = `${name} did not start listening for multicast messages within ${listenTimeoutMs / 1_000} s`;
     const expected = `Check that your program uses the port from the "${role}" line of the config file`;
     return { reason: `${silent}${lastError}. ${expected}`, problem: 'late' };
   }
@@ -310,12 +314,15 @@ class CourseSession {
     const why =
       "The course's test scripts stop only processes that have the config file's path as an argument. " +
       'Pass that path to every process';
-    this.#run.note('warning', `${name} leaves processes behind: ${truncateText(first, 80)}${more}. ${why}`);
+    this.#run.note(
+      'warning',
+      `${name} was stopped, but left processes running: ${truncateText(first, 80)}${more}. ${why}`,
+    );
   }
 
   async #runClients(): Promise<void> {
     const { clientStartDelayMs, values, timeLimitMs, nemesis, hasLateLearner } = this.plan;
-    this.#run.note('info', `all programs are listening; clients begin in ${clientStartDelayMs / 1_000} s`);
+    this.#run.note('info', `all programs are ready; the clients start in ${clientStartDelayMs / 1_000} s`);
     await this.#run.sleepLoadAdjusted(clientStartDelayMs);
     if (nemesis.length > 0) this.#startNemesis();
     this.#clientsWithInput = values.length;
@@ -427,7 +434,7 @@ class CourseSession {
     if (learner === undefined) return;
     const messages = formatQuantity(receivedBy(learner), 'message');
     const received = `${learner.name} received ${messages} but has printed nothing yet`;
-    const why = 'it may be waiting for a value that it missed, or it may not flush its output after each line';
+    const why = 'perhaps it waits for a value that it missed, or does not flush its output after each line';
     const warning = `${received}: ${why}${learner.program?.bufferedOutputHint() ?? ''}`;
     this.#silence = { learner, warning };
     this.#run.note('warning', warning);
@@ -476,7 +483,7 @@ class CourseSession {
     const learners = this.#nodesOf('learners').filter(({ program }) => program !== null);
     const isFull =
       submitted > 0 && learners.length > 0 && learners.every(({ printedLineCount }) => printedLineCount >= submitted);
-    return isFull ? 'each learner printed enough lines (one per submitted value)' : null;
+    return isFull ? 'each learner printed at least as many lines as there are submitted values' : null;
   }
 
   #runPlannedKills(): void {
@@ -504,13 +511,13 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `messages from ${node.name} to other ${node.role} are lost. ` +
+        `paxos-tui cannot pass on messages from ${node.name} to other ${node.role}, so they are lost. ` +
           'To fix this, install Perl, or upgrade Node.js to at least version 22.12',
       );
     }
     if (event.type === 'overflow') {
-      const lost = formatQuantity(event.datagrams, 'datagram');
-      this.#run.note('warning', `${node.name} read too slowly: the system dropped ${lost}`);
+      const lost = formatQuantity(event.datagrams, 'message');
+      this.#run.note('warning', `${node.name} read its messages too slowly, so the operating system dropped ${lost}`);
     }
   }
 

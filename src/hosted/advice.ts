@@ -79,7 +79,7 @@ export class TrafficMonitor {
     const text =
       floods.length === 0
         ? null
-        : `${sendersText(floods)} ${words(floods)}: does the program send in a loop without pausing?`;
+        : `${sendersText(floods)} ${words(floods)}. That is a lot: check for a loop that sends without pausing`;
     for (const [name] of floods) this.#reported.add(name);
     this.#sent = new Map();
     this.#requests = 0;

@@ -135,7 +135,7 @@ export class ClientLoad {
       if (run.isClosed || isLate || (silent.length === 0 && able.length > 0)) return able;
       const problem =
         silent.length === 0
-          ? 'all nodes refuse the requests'
+          ? 'all nodes answer with errors'
           : `no answer from ${formatList(silent.map(({ name }) => name))}`;
       if (round === 0) run.note('info', `${problem}: the clients will retry for up to ${recoveryTimeoutMs / 1_000} s`);
       await run.sleep(finalReadIntervalMs);
@@ -179,7 +179,7 @@ export class ClientLoad {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(
           'info',
-          `the nodes give different answers: repeating the reads until the answers are stable for ${seconds} s`,
+          `the nodes answer the final read differently: retrying until they agree, or nothing changes for ${seconds} s`,
         );
       }
       before = texts;

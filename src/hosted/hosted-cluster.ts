@@ -86,7 +86,7 @@ function handleRequest<Node extends ProgramNode>(
   const { run, network, preset, programs } = options;
   if (run.isClosed) return requestRejected('the run has ended');
   if (isNodeFault(request))
-    return requestRejected('this fault cannot be injected into your own program. You can kill or pause the program');
+    return requestRejected('this fault does not work on your own program; kill or pause it instead');
   switch (request.type) {
     case 'kill':
     case 'stop':
@@ -112,7 +112,7 @@ function handleRequest<Node extends ProgramNode>(
     case 'propose':
       return options.propose(request.value, request.client);
     case 'pace':
-      return requestRejected('your own programs cannot be slowed down or sped up: delay their messages instead');
+      return requestRejected('cannot change the speed of your own programs: delay their messages instead');
     case 'load':
       return requestRejected(options.loadRefusalReason);
     case 'next-decree':

@@ -142,7 +142,7 @@ export class HostedPrograms<Node extends ProgramNode> {
     if (program !== null && program.requestedEnd === null) this.signal(node, 'kill');
     await node.exited;
     if (run.isClosed) return requestRejected('the run has ended');
-    if (node.incarnation !== incarnation) return requestRejected(`${node.name} was already being restarted`);
+    if (node.incarnation !== incarnation) return requestRejected(`${node.name} is already being restarted`);
     const failure = await start(node);
     if (failure === null) return requestAccepted;
     run.note('warning', failure.reason);

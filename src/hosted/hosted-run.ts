@@ -67,7 +67,7 @@ const markerEnvironmentVariable = 'PAXOS_TUI_HOSTED';
 const machineLoadIntervalMs = 1_000;
 const processorShortageTexts = {
   ours: 'a request got no answer, perhaps because your programs keep all CPUs of this machine busy',
-  theirs: 'a request got no answer, perhaps because other programs keep this machine busy',
+  theirs: 'a request got no answer, perhaps because other software keeps this machine busy',
 };
 const withdrawnWarningPrefix = 'no longer true: ';
 export const parseWithdrawnWarning = (note: string): string | null =>
@@ -95,7 +95,7 @@ export class HostedRun {
 
   constructor(preset: Preset, options: HostedRunOptions, teardown: Teardown) {
     this.#load = new MachineLoad(options.readProcessorTimes ?? createProcessorReader(), () => performance.now());
-    this.#run = new RecordedRun(options.guardPath, teardown, 'hosted programs may keep running');
+    this.#run = new RecordedRun(options.guardPath, teardown, 'your programs may keep running');
     this.guard.addEnvironmentMarker(`${markerEnvironmentVariable}=${this.runId}`);
     this.traceReporter = new TraceReporter(this.#run.journal, () => this.nowMs());
     this.finishedAtMs = new Promise((resolve) => {
@@ -151,7 +151,7 @@ export class HostedRun {
   extendTimeLimit(limitMs: number): boolean {
     if ((this.busyTime()?.busyMs ?? 0) === 0 || this.#extensions === timeLimitExtensionsMax) return false;
     this.#extensions++;
-    const why = 'this run has no result yet, perhaps because other programs keep this machine busy';
+    const why = 'this run has no result yet, perhaps because other software keeps this machine busy';
     this.note('info', `${why}: extending the run by ${limitMs / 1_000} s`);
     return true;
   }

@@ -190,7 +190,7 @@ class HostedSession {
       },
       restart: (node, wipe) => this.#restart(node, wipe),
       propose: (value, client) => this.#sendTypedRequest(value, client),
-      loadRefusalReason: 'the clients send requests to your programs automatically: set the rate with --rate',
+      loadRefusalReason: 'the clients already send requests automatically: set the rate with --rate',
     });
   }
 
@@ -318,7 +318,7 @@ class HostedSession {
       const to = this.#participants.get(line.dest);
       if (to === undefined) {
         const dest = truncateText(line.dest, 40);
-        this.#warnOnce(`${node.name} sends to ${dest}, but no node, client or service has that name`);
+        this.#warnOnce(`${node.name} sends a message to "${dest}", but no node, client or service has that name`);
         continue;
       }
       node.messageCount++;
@@ -404,7 +404,7 @@ class HostedSession {
       this.#run.schedule(invalidLineWindowMs, () => {
         const left = node.invalidLineCount - invalidLinesMax;
         node.invalidLineCount = 0;
-        if (left > 0) this.#run.note('warning', `${node.name} printed ${left} more lines that are not messages`);
+        if (left > 0) this.#run.note('warning', `${node.name} printed ${left} more lines that are not valid messages`);
       });
     }
     return node.invalidLineCount <= invalidLinesMax;
@@ -423,7 +423,7 @@ class HostedSession {
     if (program !== null && program.unreadBytes > 0 && !program.isPaused && !node.isSlowReaderReported) {
       node.isSlowReaderReported = true;
       const size = `${formatThousands(Math.ceil(program.unreadBytes / 1_000))} kB`;
-      this.#run.note('warning', `${name} cannot keep up with its input: ${size} are waiting to be read`);
+      this.#run.note('warning', `${name} reads its standard input too slowly: ${size} of messages are still unread`);
     }
     const states = this.#programs.nodes.map((each) => ({
       isUp: each.isUp,
@@ -455,7 +455,7 @@ class HostedSession {
   async #finish(): Promise<void> {
     this.#phase = 'finishing';
     this.#load.stop();
-    this.#run.note('info', 'the time limit is reached: all faults end, and clients send no new requests');
+    this.#run.note('info', 'the time limit is reached: ending all faults, then waiting for the last answers');
     await this.cluster.request({ type: 'faults', rules: [], groups: [] });
     for (const node of this.#programs.nodes) {
       if (node.program?.isPaused === true) await this.cluster.request({ type: 'resume', node: node.node });
@@ -468,7 +468,7 @@ class HostedSession {
     this.#run.traceReporter.flush();
     const cost = this.#cost.cost();
     if (cost !== null) this.#run.record({ kind: 'note', level: 'info', text: runCostSentence(cost), cost });
-    this.#run.finish('all answers have arrived');
+    this.#run.finish('the clients have finished');
   }
 }
 
@@ -491,12 +491,12 @@ function initFailureHint({ hasPrinted, firstInvalidLine }: HostedNode, program: 
   if (hasPrinted) return 'it printed messages, but not the expected reply (init_ok)';
   const begun = program.unfinishedLine();
   if (begun === '') {
-    const advice = 'a program must flush its output after each line, which many languages do not do by default';
-    return `it printed nothing: ${advice}${program.bufferedOutputHint()}`;
+    const advice = 'flush the output after each line';
+    return `it printed nothing. Perhaps its output is stuck in a buffer: ${advice}${program.bufferedOutputHint()}`;
   }
   const advice = begun.trimStart().startsWith('{')
     ? 'end each message with \\n'
-    : 'a hosted program cannot ask a user for input';
+    : 'your program cannot prompt for input here, since its standard input carries messages';
   const text = JSON.stringify(truncateText(begun, invalidLineLengthMax));
   return `it printed ${text} without a line break at the end: ${advice}`;
 }

@@ -19,7 +19,7 @@ export type ParsedLine =
 
 /** Describes an invalid line. The result completes a sentence that begins like "n1 prints ...". */
 export const invalidLineText = (text: string, problem: string): string =>
-  `the line "${text}", which is not a message (${problem})`;
+  `the line "${text}", which is not a valid message (${problem})`;
 
 export function parseProgramLine(text: string, isParticipant: (name: string) => boolean): ParsedLine {
   let value: unknown;

@@ -26,8 +26,8 @@ export function isExecutable(file: string): boolean {
  * these files anyway, but the user should know.
  */
 export const notExecutableWarning = (names: readonly string[], files = names): string =>
-  `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} not executable, but this run works anyway. ` +
-  `To fix this, run: ${chmodCommand(files)}`;
+  `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} not executable. paxos-tui can go on anyway. ` +
+  `To get rid of this warning, run: ${chmodCommand(files)}`;
 
 const chmodCommand = (files: readonly string[]): string => `chmod +x ${shellQuoted(files)}`;
 
@@ -60,7 +60,7 @@ export function readFirstLine(file: string): ScriptFirstLine | 'no line' | null 
 }
 
 const windowsLineEndsText =
-  'the file has Windows line endings, so the system cannot find its interpreter: save it with \\n line endings';
+  'the file has Windows line endings, which break its #! line: save the file with Unix line endings (LF)';
 
 /**
  * Checks a script's `#!` line for Windows line endings and for a missing interpreter. Returns the problem, worded to
@@ -72,7 +72,7 @@ export function firstLineProblem(file: string): string | null {
   if (line.hasWindowsLineEnd) return windowsLineEndsText;
   const [interpreter = ''] = line.interpreterCommand;
   const isThere = !interpreter.startsWith('/') || statSync(interpreter, { throwIfNoEntry: false }) !== undefined;
-  return isThere ? null : `its #! line names ${interpreter}, which does not exist`;
+  return isThere ? null : `its first line (#!) asks for the interpreter ${interpreter}, which does not exist`;
 }
 
 function readFileHead(file: string): string | null {

@@ -53,7 +53,7 @@ const missingInputPattern = /\bEOFError\b|\bNo line found\b|\bEOF when reading\b
  */
 export function lastErrorText(line: string): string {
   if (line === '') return '';
-  const advice = missingInputPattern.test(line) ? ' (a hosted program cannot ask a user for input)' : '';
+  const advice = missingInputPattern.test(line) ? ' (under paxos-tui, your program cannot ask a user for input)' : '';
   return `; its last output: ${line}${advice}`;
 }
 

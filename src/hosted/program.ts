@@ -37,7 +37,7 @@ export type ProgramOptions = {
 
 const lineMebibytesMax = 8;
 const lineBytesMax = lineMebibytesMax * 2 ** 20;
-export const lineTooLongText = `printed a line of more than ${lineMebibytesMax} MiB, which is dropped`;
+export const lineTooLongText = `printed a line of more than ${lineMebibytesMax} MiB; the line is ignored`;
 /**
  * Maximum number of bytes that we buffer for a program that is not reading its standard input. Further lines are
  * dropped.

@@ -86,8 +86,9 @@ function interfaceMtu(address: string): number {
  */
 function unknownHostsText(names: readonly string[]): string {
   return (
-    `this host cannot resolve ${names.join(', ')} yet, and keeps trying; ` +
-    'if this persists, correct the config file or use IP addresses in it. All hosts need the same config file'
+    `cannot find the IP address of ${names.join(', ')} yet; still trying. ` +
+    'If this persists, correct the host names in the config file, or use IP addresses. ' +
+    'All hosts need the same config file'
   );
 }
 

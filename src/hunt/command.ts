@@ -79,7 +79,7 @@ export function parseSchedule(text: string): ParsedSchedule {
         return {
           ok: false,
           line: index + 1,
-          reason: 'expected "cluster nodes=3 workload=consensus" as the first command',
+          reason: 'expected a first command such as "cluster nodes=3 workload=consensus"',
         };
       setting = { workload, nodeCount: Number(count) };
       continue;

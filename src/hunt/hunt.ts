@@ -78,7 +78,7 @@ export class Hunt {
 
   /** Creates the folder for the programs. If that fails, throws an error with a one-sentence message. */
   constructor({ plan, guardPath, programVersion, faults }: HuntOptions) {
-    const run = new RecordedRun(guardPath, this.#teardown, 'hosted programs may keep running');
+    const run = new RecordedRun(guardPath, this.#teardown, 'your programs may keep running');
     const environmentMarker = `PAXOS_TUI_HOSTED=${run.tokens.viewToken.slice(0, 16)}`;
     run.guard.addEnvironmentMarker(environmentMarker);
     const { folder, guard } = run;

@@ -78,7 +78,9 @@ class ClusterClient implements Client {
   #sendToStore(command: string, options: RequestOptions): Promise<string> {
     const app = this.connection.configuration.log?.app;
     if (app === 'kv') return this.submit(command, options);
-    return Promise.reject(new PaxosError(`${command}: the cluster has no key-value store; use submit()`, false));
+    return Promise.reject(
+      new PaxosError(`${command}: this cluster does not run a key-value store; call submit() instead`, false),
+    );
   }
 
   async #send(unit: DecisionUnit, text: string, options: ProposeOptions): Promise<string> {
@@ -179,7 +181,7 @@ class PendingRequests {
     const request = this.#take(id);
     const known = mayHaveHappened
       ? 'the request may have been executed, or may be executed later'
-      : 'it was not executed';
+      : 'the request was not executed';
     request?.reject(new PaxosError(`${shortened(request.text)}: ${reason}; ${known}`, mayHaveHappened, options));
   }
 

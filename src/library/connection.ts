@@ -111,11 +111,12 @@ async function attachToOnly(
   if (only === undefined) throw new PaxosError(noneText, false);
   const names = formatList(clusters.map(({ preset }) => preset.name));
   if (clusters.length > 1)
-    throw new PaxosError(`several clusters are running (${names}): choose one with the config option`, false);
+    throw new PaxosError(`several clusters are running (${names}): name one in the "config" option`, false);
   const { preset } = only;
   if (preset.trace !== undefined && preset.trace !== 'steps')
     throw new PaxosError(
-      `${preset.name} runs with "trace: ${preset.trace}", but a client needs "trace: steps" to get its answers`,
+      `the cluster ${preset.name} was started with the setting "trace: ${preset.trace}", ` +
+        'but a client gets answers only with "trace: steps"',
       false,
     );
   const attached = await attachSession(only.url);

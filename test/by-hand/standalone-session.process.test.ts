@@ -155,11 +155,11 @@ test.each<[SessionRequest, string]>([
   [{ type: 'pause', node: r0 }, 'r0 was started by hand: pause and resume it in its own terminal'],
   [
     { type: 'disk-lies', node: r0, lies: true },
-    'r0 was started by hand: this dashboard cannot inject process or disk faults into it',
+    'r0 was started by hand: the dashboard cannot give it process or disk faults',
   ],
   [{ type: 'kill', node: nodeId(7) }, 'there is no node 7 in this cluster'],
   [{ type: 'loss', node: nodeId(7), lossRatio: 1 }, 'there is no node 7 in this cluster'],
-  [{ type: 'next-decree' }, 'a replicated log needs no new decree: propose a command, and it gets the next slot'],
+  [{ type: 'next-decree' }, 'no need to open a decree: in a log, each new command gets the next slot'],
 ])('%j is refused', async (request, reason) => {
   const session = await sessionOn(await createPlace());
   expect(await session.request(request)).toEqual({ ok: false, reason });

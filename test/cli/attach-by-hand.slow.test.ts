@@ -58,7 +58,7 @@ async function asked(...operations: readonly string[]): Promise<void> {
 
 async function threeReplicas(): Promise<Program[]> {
   const all = [0, 1, 2].map(replica);
-  await Promise.all(all.map((each) => each.waitFor(/^(?:leads with|follows replica)/m)));
+  await Promise.all(all.map((each) => each.waitFor(/^(?:this replica now leads|the leader is replica)/m)));
   return all;
 }
 
@@ -155,7 +155,7 @@ test('a second dashboard receives the records from the first one, and exits with
   const second = attach('--json');
   await allFound(second);
   expect(second.stderr()).toMatch(
-    /^paxos-tui: another dashboard \(process \d+\) already watches this cluster; both will show/,
+    /^paxos-tui: another dashboard \(process \d+\) already watches this cluster; yours will show/,
   );
   const [run] = recordsOf(second);
   expect(run).toEqual(recordsOf(first)[0]);
@@ -239,7 +239,7 @@ describe('attach --key fails with one sentence', () => {
       code: 2,
       stderr:
         `paxos-tui: cannot attach to this cluster: TCP port ${port} is not available: it is in use; ` +
-        'choose another one with --port\n',
+        'choose another port with --port\n',
     });
     expect(readdirSync(meetings)).toEqual([]);
   });

@@ -34,7 +34,7 @@ test('the files of a correct run pass, and the report lists each check', async (
 check 2  only-proposed  OK         every learned line was proposed (6 lines)
 check 3  all-learned    OK         learn1 and learn2 hold each of 2 distinct proposed values
 
-beyond the course:
+extra checks, which the course does not require:
          as-often       OK         each value was learned exactly as often as proposed, 3 lines in all
          whole-lines    OK         every line of learn1 and learn2 is complete (it ends with a line break)
 
@@ -55,7 +55,9 @@ test('if files differ only in their line endings, the report names that as the l
   const windows = write('windows', '7\r\n5\r\n7\r\n');
   const { code, stdout } = await check('--course', learn1, windows, '--proposed', prop1, prop2);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/^the likely cause is the format of the files:\n {11}windows has Windows line endings, /m);
+  expect(stdout).toMatch(
+    /^the checks probably failed because of the format of the files:\n {11}windows has Windows line endings, /m,
+  );
 });
 
 test('with one acceptor empty files pass, and full ones do not', async () => {
@@ -102,13 +104,13 @@ describe('check refuses with one sentence', () => {
     [[], 'nothing to check: give a recording, or use --course and --proposed'],
     [
       ['--proposed', prop1],
-      "--proposed and --acceptors need the learners' files too: list them after --course, as in --course learn1 learn2",
+      '--proposed and --acceptors also need the files that the learners printed, as in --course learn1 learn2',
     ],
     [['--course', 'nowhere', '--proposed', prop1], 'nowhere: there is no such file'],
     [['--course', folder, '--proposed', prop1], 'this is a folder; expected a file with one value in each line'],
     [
       ['--course', learn1, `${folder}/./learn1`, '--proposed', prop1],
-      'learn1: given twice; expected one file for each client',
+      'learn1: this file is listed twice; expected one file for each client',
     ],
     [['--course', learn1, '--proposed', prop1, '--acceptors', '4'], 'expected a number of acceptors from 0 to 3'],
   ])('%j', async (words, reason) => {

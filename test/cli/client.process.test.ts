@@ -110,7 +110,7 @@ test('a chat client continues after the leader is killed, and the history has it
   const asked = client('--client_id', '3', '--ip', 'localhost', '--port', '0', ...flagsOfOld);
   asked.ask('say cheese!', 'members of\tmy club: 3');
   await asked.printed(2);
-  const leader = replicas.find((program) => /^leads with ballot/m.test(program.stdout()));
+  const leader = replicas.find((program) => /^this replica now leads/m.test(program.stdout()));
   leader?.kill('SIGKILL');
   await leader?.exit;
   expect(leader).toBeDefined();
@@ -127,7 +127,7 @@ test('a client that gets no answer in time exits with code 1 and explains why', 
   asked.ask('get a');
   expect(await asked.code).toBe(1);
   expect(asked.stderr()).toMatch(
-    /^paxos-tui: line 1: no answer within 0\.5 s from the replicas at ports \d+, \d+ and \d+; check that a majority of them are running and were started with --app kv$/m,
+    /^paxos-tui: line 1: no answer within 0\.5 s from the replicas at ports \d+, \d+ and \d+; check that a majority of the replicas are running and were started with --app kv$/m,
   );
   expect(asked.stdout()).toBe('');
 });

@@ -41,27 +41,28 @@ describe('a role, an id and a config file are parsed, followed by options', () =
 
 describe('invalid arguments are refused', () => {
   test.each([
-    ['', {}, 'expected a role, one of client, proposer, acceptor, learner, found nothing'],
+    ['', {}, 'expected a role (client, proposer, acceptor, learner), found nothing'],
     [
       'accepter 1 x',
       {},
-      'expected a role, one of client, proposer, acceptor, learner, found "accepter"; did you mean acceptor?',
+      'expected a role (client, proposer, acceptor, learner), found "accepter"; did you mean acceptor?',
     ],
-    ['learner', {}, 'expected an id and a file, as in ./learner.sh 1 /path/to/paxos.conf, found nothing'],
-    ['learner 1', {}, 'expected an id and a file, as in ./learner.sh 1 /path/to/paxos.conf, found "1"'],
-    ['learner 1 x y', {}, 'expected an id and a file, as in ./learner.sh 1 /path/to/paxos.conf, found "1 x y"'],
+    ['learner', {}, 'expected an id and a config file, as in ./learner.sh 1 /path/to/paxos.conf, found nothing'],
+    ['learner 1', {}, 'expected an id and a config file, as in ./learner.sh 1 /path/to/paxos.conf, found "1"'],
+    ['learner 1 x y', {}, 'expected an id and a config file, as in ./learner.sh 1 /path/to/paxos.conf, found "1 x y"'],
     ['learner 0 x', {}, 'expected an id from 1 to 19, found "0"'],
     ['learner 20 x', {}, 'expected an id from 1 to 19, found "20"'],
     ['learner one x', {}, 'expected an id from 1 to 19, found "one"'],
     [
       'acceptor 4 x',
       {},
-      'there is no acceptor 4, since the cluster has only 3; start every process with --acceptors 4 or more',
+      'there is no acceptor 4, since the highest acceptor id is 3; ' +
+        'for more acceptors, start every process with --acceptors 4',
     ],
     ['client 1 x --out y', {}, '--out works only for learners'],
     ['client 1 x --acceptor 5', {}, 'there is no option --acceptor; did you mean acceptors?'],
     ['client 1 x --acceptors', {}, '--acceptors: expected a whole number from 1 to 19, found nothing'],
-    ['client 1 x --loss 101%', {}, '--loss: expected a ratio from 0 to 1 or 0% to 100%, found "101%"'],
+    ['client 1 x --loss 101%', {}, '--loss: expected a ratio from 0 to 1, or from 0% to 100%, found "101%"'],
     ['client 1 x', { PAXOS_TTL: '256' }, 'PAXOS_TTL: expected a whole number from 0 to 255, found "256"'],
   ])('%s %j', (words, environment, reason) => {
     expect(read(words, environment)).toEqual({ ok: false, reason });

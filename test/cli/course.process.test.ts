@@ -133,7 +133,12 @@ async function grown(file: string, bytes: number): Promise<void> {
 describe('a program that cannot start prints one sentence and exits with code 2', () => {
   test.each([
     ['acceptor', '0', [], 'course: expected an id from 1 to 19, found "0"'],
-    ['client', '1', ['--loss', 'much'], 'course: --loss: expected a ratio from 0 to 1 or 0% to 100%, found "much"'],
+    [
+      'client',
+      '1',
+      ['--loss', 'much'],
+      'course: --loss: expected a ratio from 0 to 1, or from 0% to 100%, found "much"',
+    ],
     [
       'learner',
       '1',
@@ -180,8 +185,8 @@ describe('course-kit', () => {
     const folder = path.join(course.folder, 'mine');
     mkdirSync(folder);
     writeFileSync(path.join(folder, 'thesis.txt'), '');
-    const advice = 'choose an empty folder, or an existing kit to overwrite';
-    const sentence = `${folder}: the folder contains thesis.txt; ${advice}`;
+    const advice = 'choose an empty folder, or one that course-kit wrote earlier';
+    const sentence = `${folder}: the folder is not empty (it contains thesis.txt); ${advice}`;
     expect(await run('course-kit', folder)).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });
     expect(readdirSync(folder)).toEqual(['thesis.txt']);
   });

@@ -100,10 +100,10 @@ test.skipIf(bridge === null).each(counts)(
     await replicas[1].waitFor(/slot \d+: put a 3/);
 
     expect(await asked(0, 'get a\\n', otherKey, '5')).toMatch(
-      /was refused: it is not signed with this cluster's key; start all replicas and clients with the same --key/,
+      /from \S+: it is not signed with this cluster's key; start all replicas and clients with the same --key/,
     );
     await replicas[2]?.waitFor(
-      /was refused: it is not signed with this cluster's key; start all replicas and clients with the same --key/,
+      /from \S+: it is not signed with this cluster's key; start all replicas and clients with the same --key/,
     );
     const stranger = at(0, '', 'attach', '--config', config, '--key', otherKey, '--app', 'kv', '--headless');
     await stranger.waitFor(/ uses a different key: start all nodes and dashboards with the same --key/);
@@ -142,7 +142,7 @@ test.skipIf(bridge === null || !isLong)(
       at(host, ['replica', '--id', `${id}`, ...own, '--storage', `${disks}${host}`]);
     const replicas = [0, 1, 2].map((id) => replica(id, id));
     await Promise.all(replicas.map((program) => program.waitFor(/all members are running/)));
-    expect(replicas[0]?.stdout()).toContain(`replica 0 of 3 listens on ${bridge.hosts[0]?.address}:10000;`);
+    expect(replicas[0]?.stdout()).toContain(`replica 0 (one of 3) listens on ${bridge.hosts[0]?.address}:10000;`);
     const client = at(0, ['client', ...own], `echo 'put a ${'x'.repeat(7_000)}' | `);
     await client.exit;
     expect(client.stdout()).toBe('ok\n');
@@ -158,7 +158,7 @@ test.skipIf(bridge === null || !isLong)(
       return program.stderr();
     };
     expect(await refused(0, 3)).toBe(
-      'paxos-tui: replica 0 is already running on one; to move it to this host, stop it there first\n',
+      'paxos-tui: replica 0 is already running on one; to move it to this host, first stop the running copy\n',
     );
     expect(await refused(0, 1)).toMatch(
       / it is in use; you are on two, where the config file expects replica 1\. Use --id 1 instead of --id 0\n$/,
@@ -169,12 +169,12 @@ test.skipIf(bridge === null || !isLong)(
     await replicas[0]?.exit;
     const stray = replica(0, 3);
     await stray.waitFor(
-      /on every network interface of this host \(10\.77\.0\.4\); the config file says one, but a replica may move /,
+      /on every network interface of this host \(10\.77\.0\.4\); the config file puts it on one, but running it here /,
     );
     await stray.waitFor(/replicas 0, 1 and 2 keep the log/);
     replica(0, 0);
     const twice =
-      /replica 0 is running in several places \(10\.77\.0\.1:10000 and 10\.77\.0\.4:10000\): stop all but one/;
+      /replica 0 is running more than once \(at 10\.77\.0\.1:10000 and 10\.77\.0\.4:10000\): stop all copies but one/;
     await expect.poll(() => replicas.some((each) => twice.test(each.stderr())), { timeout: 60_000 }).toBe(true);
   },
 );
@@ -183,7 +183,7 @@ test.each([
   ['', 0o600, 'found an empty file'],
   ['5a'.repeat(20), 0o600, 'found only 40 digits: copy the file again'],
   ['r0 10000', 0o600, 'found other text'],
-  ['5a'.repeat(32), 0o640, 'other users can read this file; run chmod 600 KEY'],
+  ['5a'.repeat(32), 0o640, 'other users can read this secret key; to fix this, run: chmod 600 KEY'],
 ])('a key file that is invalid, or readable by other users, is refused: %j', async (text, mode, sentence) => {
   const [config, key] = [file('for-keys.txt'), file('bad.key')];
   writeFileSync(config, '127.0.0.2 10000\n');
@@ -201,7 +201,9 @@ test('host names that cannot be resolved are reported in one sentence', async ()
   const words = ['client', '--config', config, '--key', key, '--timeout', '0.1'].map((word) => `'${word}'`).join(' ');
   const client = start([], { shell: `echo hello | '${process.execPath}' '${mainPath}' ${words}` });
   expect(await client.exit).toMatchObject({ code: 1 });
-  expect(client.stderr()).toMatch(/^paxos-tui: this host cannot resolve no\.\.a \(replica 0\), .*\(replica 2\) yet, /);
+  expect(client.stderr()).toMatch(
+    /^paxos-tui: cannot find the IP address of no\.\.a \(replica 0\), .*\(replica 2\) yet; /,
+  );
 });
 
 /**
@@ -235,7 +237,7 @@ test.skipIf(process.platform !== 'linux')('the script for ssh starts each replic
   };
   const started = startAll();
   expect(await started.exit, started.stderr()).toMatchObject({ code: 0 });
-  expect(started.stdout().match(/^replica \d of 3 listens on 127\.0\.0\.\d:\d+;/gm)).toHaveLength(3);
+  expect(started.stdout().match(/^replica \d \(one of 3\) listens on 127\.0\.0\.\d:\d+;/gm)).toHaveLength(3);
   const ids = [0, 1, 2].map((id) =>
     Number(readFileSync(file(`at/127.0.0.${id + 2}/paxos-tui-cluster/replica${id}.pid`), 'utf8')),
   );
@@ -260,12 +262,13 @@ test.each([
     'compose',
     '10.0.0.1 10000',
     'CONFIG: every replica needs its own host name without dots, such as r0, because Docker Compose names its ' +
-      'services after the hosts. The file has "10.0.0.1"',
+      'services after the hosts. The config file has "10.0.0.1"',
   ],
   [
     'kubernetes',
     'r0 10000',
-    'CONFIG: Kubernetes gives each replica a fixed host name, so the file must have "paxos-0.paxos" instead of "r0"',
+    'CONFIG: Kubernetes gives each replica a fixed host name, ' +
+      'so the config file must say "paxos-0.paxos" instead of "r0"',
   ],
 ])('hosts --print %s refuses unsuitable input in one sentence', async (tool, line, sentence) => {
   const config = file(`${tool}.txt`);

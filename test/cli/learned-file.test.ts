@@ -95,7 +95,9 @@ describe('a file that this run did not write is left as it is', () => {
     ],
   ])('%s', async (_, before, learned, place) => {
     writeFileSync(file, before);
-    expect(await learn(...learned)).toBe(`${place}, so the file belongs to another run: choose another file`);
+    expect(await learn(...learned)).toBe(
+      `${place}, so the file belongs to another run: choose another file with --out`,
+    );
     expect(held()).toBe(before);
   });
 });

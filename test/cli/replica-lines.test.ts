@@ -109,9 +109,9 @@ describe('membership and leadership', () => {
     };
     expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
-      'this replica has a new disk: it learns decisions, but cannot vote yet. ' +
+      'this replica cannot vote yet, because its disk is new; it only learns decisions. ' +
         'To let the replica vote again, remove it from the cluster and add it back. ' +
-        'To do both at once, type "members add 0 remove 0" in a client',
+        'One command does both: type "members add 0 remove 0" in a client',
     );
   });
 
@@ -135,9 +135,9 @@ describe('membership and leadership', () => {
         [{ type: 'leader-changed', ballot: null }],
       ),
     ).toEqual([
-      'this replica campaigns with ballot 1.r0',
-      'leads with ballot 1.r0, from slot 0 on',
-      'follows replica 1, which leads with ballot 2.r1#2',
+      'this replica tries to become the leader, with ballot 1.r0',
+      'this replica now leads with ballot 1.r0, starting at slot 0',
+      'the leader is replica 1, with ballot 2.r1#2',
       'this replica has lost contact with the leader',
     ]);
   });
@@ -148,10 +148,10 @@ test('a candidate is printed as the leader only after its first heartbeat', () =
   const from = (message: Message): Input => ({ type: 'message', from: nodeId(2), message });
   const follow = { type: 'leader-changed', ballot: ballot(3, 2) } as const;
   expect(lines.formatStep(from({ type: 'slot-prepare', ballot: ballot(3, 2), from: slot(0) }), [follow])).toEqual([
-    'replica 2 campaigns with ballot 3.r2, and this replica sends it a promise',
+    'replica 2 tries to become the leader, with ballot 3.r2; this replica sends it a promise',
   ]);
   const heartbeat = from({ type: 'heartbeat', ballot: ballot(3, 2), nonce: 1, decided: slot(0) });
-  expect(lines.formatStep(heartbeat, [])).toEqual(['follows replica 2, which leads with ballot 3.r2']);
+  expect(lines.formatStep(heartbeat, [])).toEqual(['the leader is replica 2, with ballot 3.r2']);
   expect(lines.formatStep(heartbeat, [])).toEqual([]);
 });
 
@@ -180,12 +180,12 @@ describe('applied slots', () => {
     const lines = createReplicaOutput(nodeId(0));
     const effects = [decide(0, batch('a')), applied(0, 5), decide(1, batch('b')), applied(1, 6)];
     expect(lines.formatStep(boot, effects)).toEqual([
-      'back from disk: recovered all slots up to 1',
+      'recovered the log from disk, up to slot 1',
       'EXECUTION HISTORY SEQ NUM 2 HASH 00000006',
     ]);
     const [snapshot]: Effect[] = [{ type: 'snapshot', decree: slot(10), digest: 1, history: 7, installed: true }];
     expect(lines.formatStep(timer, snapshot === undefined ? [] : [snapshot])).toEqual([
-      'installed a snapshot of all slots below 10',
+      "copied another replica's state (a snapshot of all slots below 10)",
     ]);
   });
 });

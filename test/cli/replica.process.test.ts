@@ -60,7 +60,7 @@ describe('a replica that cannot start is refused in one sentence', () => {
     replica(2, '--storage', 'memory', '--app', 'kv');
     await first.waitFor(
       new RegExp(
-        '^a datagram from \\S+ was refused: the sender belongs to another cluster; ' +
+        '^ignored a message from \\S+: the sender belongs to another cluster; ' +
           'start all replicas and clients with the same config file, --f and --app$',
         'm',
       ),
@@ -72,12 +72,12 @@ describe('three replicas', () => {
   test('a killed replica recovers from its disk, and all chat logs are equal', async () => {
     const place = ['--log-dir', path.join(folder, 'chat', 'logs')];
     const all = [0, 1, 2].map((id) => replica(id, ...place));
-    await Promise.all(all.map((each) => each.waitFor(/^(?:leads with|follows replica)/m)));
+    await Promise.all(all.map((each) => each.waitFor(/^(?:this replica now leads|the leader is replica)/m)));
     await said('one', 'two');
     all[0]?.kill('SIGKILL');
     await said('three', 'four');
     const back = replica(0, ...place);
-    await back.waitFor(/^back from disk: recovered all slots up to /m);
+    await back.waitFor(/^recovered the log from disk, up to slot /m);
     await said('five', 'six');
     const lines = ['one', 'two', 'three', 'four', 'five', 'six'].map((text) => `Ann: ${text}`);
     const history = /^EXECUTION HISTORY SEQ NUM 6 HASH ([0-9a-f]{8})$/m;
@@ -97,7 +97,9 @@ describe('three replicas', () => {
     const third = replica(2);
     for (const each of [first, second, third])
       await each.waitFor(/^all members are running: replicas 0, 1 and 2 keep the log$/m);
-    await Promise.all([first, second, third].map((each) => each.waitFor(/^(?:leads with|follows replica)/m)));
+    await Promise.all(
+      [first, second, third].map((each) => each.waitFor(/^(?:this replica now leads|the leader is replica)/m)),
+    );
     for (const each of [first, second, third]) each.kill('SIGINT');
     expect(await first.exit).toMatchObject({ code: 0 });
     expect(first.stderr()).toBe('paxos-tui: replica 0 ended by SIGINT\n');

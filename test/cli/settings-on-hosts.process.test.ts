@@ -79,7 +79,7 @@ test.skipIf(bridge === null).each(settings)(
     );
     const dead = [...before];
     if (leaderDies) {
-      const leads = replicas.map((program, id) => program.waitFor(/^leads with ballot/m).then(() => id));
+      const leads = replicas.map((program, id) => program.waitFor(/^this replica now leads/m).then(() => id));
       const leader = await Promise.any(leads);
       await replicas[leader]?.waitFor(/^slot \d+: /m);
       await end(leader);

@@ -81,7 +81,7 @@ test('a byte-order mark and Windows line endings stay in the values, with one wa
   await turn();
   expect(submitted).toEqual(['\u00ef\u00bb\u00bf5\r', '7\r', '9\r']);
   expect(notes).toEqual([
-    'the input begins with a byte-order mark, which becomes part of the first value',
+    'the input begins with an invisible character (a byte-order mark), which becomes part of the first value',
     'the input has Windows line endings, so each value ends in \\r',
   ]);
 });

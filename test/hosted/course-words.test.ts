@@ -84,13 +84,13 @@ describe('a folder is read before anything in it is started', () => {
   test('a script that is a dangling symlink is refused', () => {
     rmSync(path.join(folder, 'learner.sh'));
     symlinkSync('gone.sh', path.join(folder, 'learner.sh'));
-    const reason = `${path.join(folder, 'learner.sh')}: this link leads to a file that does not exist`;
+    const reason = `${path.join(folder, 'learner.sh')}: this symbolic link points to a file that does not exist`;
     expect(readCourseFolder(folder, null)).toEqual({ ok: false, reason });
   });
 
   test.each([
     ['#!/bin/sh\r\nexec node x\r\n', { ok: false, reason: expect.stringContaining('Windows line endings') }],
-    ['exec node x\r\n', { ok: true, remarks: [expect.stringMatching(/^client\.sh has Windows line endings \(a/)] }],
+    ['exec node x\r\n', { ok: true, remarks: [expect.stringMatching(/^client\.sh has Windows line endings, /)] }],
     ['#!/bin/sh\nexec node x\n', { ok: true, remarks: [] }],
   ])('the script %j is checked for Windows line endings', (text, expected) => {
     writeFileSync(path.join(folder, 'client.sh'), text);
@@ -98,9 +98,9 @@ describe('a folder is read before anything in it is started', () => {
   });
 });
 
-test('an EOFError gets the hint that a hosted program cannot ask for input', () => {
+test('an EOFError gets the hint that under paxos-tui, your program cannot ask for input', () => {
   expect(lastErrorText('EOFError: EOF when reading a line')).toMatch(
-    /\(a hosted program cannot ask a user for input\)$/,
+    /\(under paxos-tui, your program cannot ask a user for input\)$/,
   );
   expect(lastErrorText('KeyError: 3')).toBe('; its last output: KeyError: 3');
   expect(lastErrorText('')).toBe('');

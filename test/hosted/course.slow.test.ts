@@ -62,7 +62,7 @@ describe.concurrent('correct programs pass', () => {
   test.runIf(hasPython)('in Python, with scripts that have no #! line, one of them not executable', async () => {
     const { code, stdout } = await host(fileURLToPath(new URL('fixtures/course-python', import.meta.url)));
     expect(stdout).toContain(
-      'client.sh is not executable, but this run works anyway. To fix this, run: chmod +x client.sh',
+      'client.sh is not executable. paxos-tui can go on anyway. To get rid of this warning, run: chmod +x client.sh',
     );
     expect(stdout).toContain('the expectation held: l1 and l2 learned all 40 submitted values, in the same order');
     expect(code).toBe(0);
@@ -98,7 +98,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
       /needs-quorum: l\d learned "\d+" without a quorum\. Ever since that value was submitted, fewer than 2 acceptors /,
     ],
     ['ends', [], 3, /a\d failed to start: acceptor.sh ended with code 1 .* its last output: ModuleNotFoundError/],
-    ['deaf', [], 3, /a\d did not start to listen for multicast messages within \d+ s/],
+    ['deaf', [], 3, /a\d did not start listening for multicast messages within \d+ s/],
   ] as const;
   test.each(programs.filter(isForEachRun))('%s %j', async (way, rest, expected, sentence) => {
     const { code, stdout, stderr } = await host(folderOf(way), ...rest);
@@ -111,7 +111,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
     const programs = folderOf(`hoards until ${flushFile}`, 'prints late');
     const program = start([...wordsFor(programs), '--time-limit', '500']);
     const [warning] = await program.waitFor(/l\d received \d+ messages but has printed nothing yet.*/);
-    expect(warning).toContain('it may be waiting for a value');
+    expect(warning).toContain('perhaps it waits for a value');
     expect(warning).not.toContain('PYTHON');
     writeFileSync(flushFile, '');
     await program.waitFor(/no longer true: l\d received \d+ messages but has printed nothing yet/);
@@ -132,7 +132,7 @@ describe.concurrent('child processes of hosted programs are cleaned up', () => {
   test.each(['SIGINT', 'SIGKILL'] as const)('after %s', async (signal) => {
     const words = ['--log-level', 'info', '--course', folderOf('leaves'), '--settle', '60'];
     const program = start(['host', '--headless', ...words]);
-    await program.waitFor(/all programs are listening/);
+    await program.waitFor(/all programs are ready/);
     // Seven programs with one child each, the relay and the guard.
     expect(program.left().length).toBeGreaterThanOrEqual(16);
     program.kill(signal);

@@ -32,9 +32,9 @@ test.concurrent('the program in each folder is graded, and one that cannot start
   expect(stdout).toMatch(/^ann +ok +1 of 1$/m);
   // Ben passes without the execute permission, since archives often lose it.
   expect(stdout).toMatch(/^ben +ok +1 of 1$/m);
-  expect(stdout).toMatch(/also: node\.sh is not executable, but this run works anyway. To fix this, run: chmod \+x /);
+  expect(stdout).toMatch(/also: node\.sh is not executable\. paxos-tui can go on anyway\. .*, run: chmod \+x /);
   expect(stdout).toMatch(/^cem +- +0 of 1$/m);
-  expect(stderr).toMatch(/cem\/node\.sh: the file has Windows line endings, so the system cannot find its interpreter/);
+  expect(stderr).toMatch(/cem\/node\.sh: the file has Windows line endings, which break its #! line/);
   expect(readFileSync(csv, 'utf8')).toMatch(/^ann,1,1,passed,/m);
   expect(code).toBe(1);
 });
@@ -73,7 +73,7 @@ test('recordings of two submissions never get the same file name', () => {
 
 test.each([
   ['#!/usr/bin/env python3\r\nimport sys\r\n', /Windows line endings/],
-  ['#!/nowhere/python3 -u\n', /its #! line names \/nowhere\/python3, which does not exist/],
+  ['#!/nowhere/python3 -u\n', /asks for the interpreter \/nowhere\/python3, which does not exist/],
   ['#! /bin/sh -e\n', null],
   ['print("hi")\n', null],
 ])('the #! line is checked before a program is started: %j', (text, problem) => {

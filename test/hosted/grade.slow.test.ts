@@ -49,7 +49,7 @@ test.concurrent('mistakes are reported in a table, in CSV and in JUnit, with a r
   expect(stdout).toMatch(/^leaves +ok +WRONG +1 of 2$/m);
   expect(stdout).toContain('which is a Python bytes object: print value.decode() instead');
   expect(stdout).toMatch(/a\d failed to start: acceptor.sh ended with code 1 .*No module named 'paxos'/);
-  expect(stdout).toMatch(/also: \w\d leaves processes behind: sleep 600.* the config file's path/);
+  expect(stdout).toMatch(/also: \w\d was stopped, but left processes running: sleep 600.* the config file's path/);
   expect(stdout).toContain('package.json: expected a folder with scripts such as acceptor.sh, found a file');
   expect(readFileSync(`${csv}`, 'utf8')).toMatch(/^leaves,1,2,passed,wrong,/m);
   expect(readFileSync(`${junit}`, 'utf8')).toMatch(/<testsuite name="leaves" tests="2" failures="1" errors="0">/);
@@ -82,7 +82,7 @@ test.concurrent('a submission that is a link, or has links, runs as a copy: noth
   symlinkSync('linked', link);
   const { stdout } = await run('grade', link, '--only', 'run');
   expect(stdout).toMatch(/^Zoë Müller \(2\) +ok +1 of 1$/m);
-  expect(stdout).toContain('client.sh and acceptor.sh are not executable, but this run works anyway');
+  expect(stdout).toContain('client.sh and acceptor.sh are not executable. paxos-tui can go on anyway');
   expect(existsSync(path.join(real, 'left'))).toBe(false);
   for (const name of ['client.sh', 'bin/acceptor.sh']) expect(statSync(path.join(real, name)).mode & 0o111).toBe(0);
 });

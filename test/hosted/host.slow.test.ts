@@ -160,7 +160,7 @@ test.runIf(hasPython)(
         runWith('--bin env -- PYTHONUNBUFFERED=1 python3'),
       ]);
       expect(silent.text).toMatch(
-        /printed nothing: a program must flush .*\. You have set PYTHONUNBUFFERED, .* does not pass this variable/,
+        /printed nothing\. .* flush the output .*\. You have set PYTHONUNBUFFERED, .* does not pass this variable/,
       );
       expect(silent.code).toBe(3);
       expect(asked.code).toBe(0);
@@ -188,11 +188,11 @@ describe.concurrent('misbehaving programs are reported', () => {
       /n0 did not answer the "init" message within 10 s; it printed "Your name: " without a line break at the end/,
     ],
     ['forgets-line-ends', 3, /it printed "\{.*init_ok.*" without a line break at the end: end each message with \\n/],
-    ['is-silent', 3, /n0 did not answer the "init" message within 10 s; it printed nothing: a program must flush/],
-    ['says-nobody', 3, /n\d sends to n99, but no node, client or service has that name/],
+    ['is-silent', 3, /n0 did not answer the "init" message within 10 s; it printed nothing\. .* flush the output/],
+    ['says-nobody', 3, /n\d sends a message to "n99", but no node, client or service has that name/],
     ['escapes', 0, /\\x1b\[2J\\x1b\]0;mine\\x07 red/],
-    ['storms', 0, /n\d sends? [\d,]+ messages a second, nearly all "hello".*: does the program send in a loop/],
-    ['is-verbose', 0, /n\d printed a line of more than 8 MiB, which is dropped/],
+    ['storms', 0, /n\d sends? [\d,]+ messages a second, nearly all "hello".*: check for a loop that sends/],
+    ['is-verbose', 0, /n\d printed a line of more than 8 MiB; the line is ignored/],
     ['chatters', 0, /more lines left out/],
   ])('%s', async (how, code, sentence) => {
     const result = await host('misfit.mjs', 'echo', '--', how);
@@ -222,7 +222,7 @@ test.concurrent('a disk path that outlives the run causes a warning', async () =
   try {
     const write = (disk: string) => run('node', '--script', path.join(folder, 'node'), '--disk', disk);
     expect((await write(path.join(folder, 'disks'))).stderr).toMatch(
-      /every run will reuse .+, so values from earlier runs .*\. Use a relative path/,
+      /every test will reuse .+, so values left by an earlier test .*\. Use a relative path/,
     );
     expect((await write('disks')).stderr).toBe('');
   } finally {

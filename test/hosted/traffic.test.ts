@@ -20,7 +20,10 @@ function toldIn(nodes: number, seconds: readonly Second[], type: (index: number)
 test('a node that sends in a loop is named in a single warning', () => {
   const second = { requests: 20, n1: 40, n2: 9_000 };
   const text = 'n2 sends 9,000 messages a second, nearly all "hello", while clients send 20 requests';
-  expect(toldIn(3, [second, second]).told).toEqual([`${text}: does the program send in a loop without pausing?`, null]);
+  expect(toldIn(3, [second, second]).told).toEqual([
+    `${text}. That is a lot: check for a loop that sends without pausing`,
+    null,
+  ]);
 });
 
 test.each([

@@ -21,7 +21,7 @@ test('a formatted schedule parses to the same commands, ignoring the answers', (
 });
 
 test.each([
-  ['kill n1', 1, 'expected "cluster nodes=3 workload=consensus" as the first command'],
+  ['kill n1', 1, 'expected a first command such as "cluster nodes=3 workload=consensus"'],
   ['# nothing\n', 1, 'the file has no commands'],
   ['cluster nodes=3 workload=consensus\n\nkil n1', 3, /"kil n1" is not a valid step; the steps are "ask .*, "deliver /],
   ['cluster nodes=3 workload=consensus\nask c1->n0 {"type":', 2, /is not a valid step; the steps are "ask/],

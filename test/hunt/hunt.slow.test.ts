@@ -32,7 +32,7 @@ async function deliveriesFor(bug: string, ...words: string[]): Promise<number> {
 describe.concurrent('bad input gets one sentence', () => {
   test.each([
     [['--replay', 'no-such-file'], 2, /--replay no-such-file: /],
-    [['--replay', fixture('paxos.mjs')], 2, /paxos\.mjs:2: expected "cluster nodes=3 workload=consensus"/],
+    [['--replay', fixture('paxos.mjs')], 2, /paxos\.mjs:2: expected a first command such as "cluster nodes=3 /],
     [['--faults', 'rain'], 2, /--faults rain: expected "loss", "kill", "loss,kill" or "none"/],
     [['-w', 'echo'], 3, /no request succeeded, even without faults; to see why, run "paxos-tui host --bin/],
   ] as const)('%j', async (words, code, sentence) => {
@@ -111,7 +111,7 @@ test('a hunt that is interrupted while it shortens keeps its failure', async () 
   const program = start([], { shell: `TERM=xterm exec ${shellQuoted(command)}` });
   expect((await program.exit).code).toBe(130);
   await program.nothingLeft();
-  expect(program.stderr()).toMatch(/a shorter failing run may exist: the search for one stopped early\n.* seed 3 /);
+  expect(program.stderr()).toMatch(/this failing run may not be the shortest: shortening stopped early\n.* seed 3 /);
   expect(readFileSync(file, 'utf8')).toContain('agreement is violated: ');
   expect((await hunt('paxos.mjs', '--replay', file, '--', 'own-value')).code).toBe(1);
 });
@@ -136,7 +136,7 @@ describe.runIf(isLong)('a long search', () => {
 
   test('programs with heartbeats get time to elect a leader', async () => {
     const { code, stdout, stderr } = await hunt('leader.mjs', '--out', path.join(folder, 'leader.txt'));
-    expect(stderr).toContain('the program is not deterministic');
+    expect(stderr).toContain('your program is not deterministic');
     expect(stdout).toContain('agreement is violated: ');
     expect(code).toBe(1);
   });

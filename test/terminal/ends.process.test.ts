@@ -109,7 +109,7 @@ describe('the terminal is restored', () => {
 
 test.each([
   ['the dashboard', 'run2 --sim', /safe/],
-  ['a client', 'client --config config.txt', /asking replica 2/],
+  ['a client', 'client --config config.txt', /trying replica 2/],
 ] as const)('closing the window ends %s with code 129, without a crash', async (_, words, isThere) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
   const read = (name: string): string => readFileSync(path.join(folder, name), 'utf8');

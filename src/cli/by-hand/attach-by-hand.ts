@@ -54,7 +54,7 @@ export async function attachToStandaloneCluster(
     else {
       await session.close();
       return exitWithUsageError(
-        '--record: another dashboard already watches this cluster, and only the first one can record',
+        '--record: another dashboard already watches this cluster, and only the first dashboard can record',
       );
     }
   }
@@ -91,7 +91,7 @@ async function openSession(
   const { url, pid } = started.otherDashboard;
   const attachment = await attachSession(url);
   if (attachment.ok) {
-    printNotice(`another dashboard (process ${pid}) already watches this cluster; both will show the same data`);
+    printNotice(`another dashboard (process ${pid}) already watches this cluster; yours will show the same data`);
     return { ...attachment, standaloneSession: null };
   }
   // If the first dashboard no longer listens, it has exited or is exiting, and we take over its role. Any other failure
@@ -109,7 +109,7 @@ async function openSession(
   const reason =
     'reason' in again
       ? again.reason
-      : `another dashboard (process ${again.otherDashboard.pid}) was starting at the same time as yours. Try again`;
+      : `another dashboard (process ${again.otherDashboard.pid}) was starting at the same time. Try again`;
   return { ok: false, reason };
 }
 
@@ -120,7 +120,7 @@ async function attachToRemoteDashboard({ key, watcher }: RemoteAccess, cluster: 
   const url = new URL(discoveryRecordOf(notice, notice.address).url);
   const attachment = await attachWithKey(url, tlsClientOptions(cluster, key));
   if (!attachment.ok) return null;
-  printNotice(`another dashboard (on ${notice.address}) already watches this cluster; both will show the same data`);
+  printNotice(`another dashboard (on ${notice.address}) already watches this cluster; yours will show the same data`);
   return attachment.session;
 }
 
@@ -163,8 +163,8 @@ async function loadCluster(byHand: AttachStandaloneOptions, options: RunOptions)
   if (hosts === null) return { ok: true, ...found };
   if (read === null) {
     printNotice(
-      `${config} lists several hosts, but only the nodes on this host are shown; ` +
-        'to see them all, add --key with the key file that the replicas use',
+      `${config} lists several hosts, but the dashboard shows only the nodes on this host; ` +
+        'to see all nodes, add --key with the key file that the replicas use',
     );
     return { ok: true, ...found };
   }

@@ -9,10 +9,11 @@ import type { RunOptions } from '../basics/run-options.js';
 const helpText = `
 The config file has one "host port" line per replica. Start the replicas with
 "paxos-tui replica" and the same file. The client sends what you type to the
-leader, and resends it if no answer comes. Each command is executed only once.
-Press Tab to complete a word, the arrow keys for earlier lines, ctrl-d to quit.
+leader, and resends it if no answer comes. Even a resent command is executed
+only once.
+Keys: Tab completes a word, Up recalls earlier lines, and ctrl-d quits.
 
-Without a terminal, each input line is one operation. The client waits for each
+If you pipe in the input, each line is one operation. The client waits for each
 answer before it sends the next operation, and prints one result per line.
 
 General options that also apply:
@@ -50,11 +51,11 @@ export function addClientCommand(
   program
     .command('client')
     .description('send requests (typed or piped in) to replicas that were started by hand')
-    .option('--config <file>', 'file with a line "host port" for each replica')
-    .option('--key <file>', 'key file of the cluster, if its replicas run on several hosts')
+    .option('--config <file>', 'file that lists the replicas, one per line, such as "localhost 10000"')
+    .option('--key <file>', 'file with the secret key; needed if the replicas run on several hosts')
     .option(
       '--f <number>',
-      'number of failures to tolerate; the config file must list 2f+1 replicas',
+      'how many replicas may fail; the config file must list 2f+1 replicas',
       wholeNumberParser(0, 999_999),
     )
     .option(

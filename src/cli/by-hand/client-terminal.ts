@@ -48,7 +48,7 @@ export async function runInteractiveClient(
     onBackgroundAnswer: (operation, result) => followed?.handleAnswer(operation, result),
     onRefused: (reason) => promptOutput.print(reason),
     onFailover: (from, to) =>
-      promptOutput.print(promptOutput.dim(`replica ${from} does not answer; asking replica ${to}`)),
+      promptOutput.print(promptOutput.dim(`replica ${from} does not answer; trying replica ${to} instead`)),
     onDatagramRefused: (record) => promptOutput.print(promptOutput.dim(refusedDatagramText(record))),
   });
   const guard = guardTerminal(installation);
@@ -107,8 +107,8 @@ export async function runInteractiveClient(
 function greetingLines(client: StandaloneClient): readonly string[] {
   const { app, configFile } = client;
   return [
-    `${app}, on ${replicaAddressesText(client)} (${printable(configFile)})`,
-    'Type /help for the commands. Press Tab to complete, Up for history, ctrl-d to quit.',
+    `${app} client for ${replicaAddressesText(client)} (from ${printable(configFile)})`,
+    'Type /help for the commands. Tab completes a word, Up recalls a line, ctrl-d quits.',
   ];
 }
 
@@ -118,10 +118,13 @@ function executeLine(line: string, client: StandaloneClient, names: Set<string>)
   if (refusal !== null) {
     process.stdout.write(`${refusal}\n`);
   } else if (word === '/help' || (word === 'help' && client.app !== 'chat')) {
-    const members = { syntax: 'members ...', description: 'changes which replicas vote, as in: members remove 2' };
+    const members = {
+      syntax: 'members ...',
+      description: 'changes which replicas vote: "members remove 2" removes replica 2',
+    };
     const usage = client.app === 'chat' ? chatCommands : [...usageByApp[client.app], members];
     const width = Math.max(...usage.map(({ syntax }) => syntax.length));
-    if (client.app === 'chat') process.stdout.write('  Everything you type is sent as a message, except commands:\n');
+    if (client.app === 'chat') process.stdout.write('  Each line is sent as a chat message, except these commands:\n');
     for (const { syntax, description } of [...usage, { syntax: '/quit', description: 'quits, like ctrl-d' }]) {
       process.stdout.write(`  ${syntax.padEnd(width)}  ${description}\n`);
     }
@@ -188,7 +191,7 @@ function createWaitReminder(client: StandaloneClient, tell: (sentence: string) =
       nextMs *= 2;
       const many = requestLog.pendingRequests.size;
       const since = `${formatQuantity(many, 'request')} still unanswered after ${Math.floor(waitedMs / 1_000)} s`;
-      tell(`${since}; is a majority of the replicas running?`);
+      tell(`${since}; check that a majority of the replicas are running`);
     }
   }, 250);
   return {

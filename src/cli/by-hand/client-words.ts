@@ -42,5 +42,5 @@ export function refusedDatagramText(record: RefusedDatagramRecord): string {
       : reason === 'other key'
         ? '; start all replicas and clients with the same --key'
         : '';
-  return `a datagram from ${address} was refused: ${datagramRefusalWords(record)}${hint}`;
+  return `ignored a message from ${address}: ${datagramRefusalWords(record)}${hint}`;
 }

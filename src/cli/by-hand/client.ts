@@ -45,7 +45,7 @@ async function runPipedClient(open: (listener: ClientListener) => Promise<Standa
   const client = await open({
     onAnswered: ({ result }) => onOutcome({ type: 'answered', text: result }),
     onRefused: (reason) => onOutcome({ type: 'refused', text: reason }),
-    onFailover: (from, to) => printNotice(`replica ${from} does not answer; asking replica ${to}`),
+    onFailover: (from, to) => printNotice(`replica ${from} does not answer; trying replica ${to} instead`),
     onBackgroundAnswer: () => {},
     onDatagramRefused: (record) => printNotice(refusedDatagramText(record)),
   });
@@ -116,7 +116,7 @@ async function waitForOutcome(
     const waited = `${(client.timeoutMs ?? 0) / 1_000} s`;
     printNotice(
       `line ${lineNumber}: no answer within ${waited} from ${replicaAddressesText(client)}; ` +
-        `check that a majority of them are running and were started with --app ${client.app}`,
+        `check that a majority of the replicas are running and were started with --app ${client.app}`,
     );
     return clientExitCodes.notInTime;
   }

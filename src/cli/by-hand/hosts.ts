@@ -38,7 +38,7 @@ export async function printDeployment(
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const { ports, multiHostSettings } = loaded.cluster;
   if (multiHostSettings === null)
-    return exitWithUsageError(`${config}: all replicas run on this host, so there is nothing to deploy`);
+    return exitWithUsageError(`${config}: all replicas run on this host, so start them with "paxos-tui replica"`);
   const hosts = { hosts: multiHostSettings.hosts, ports, configFile: config, keyFile: key, app, version };
   const problem = deploymentProblems[print](hosts);
   if (problem !== null) return exitWithUsageError(`${config}: ${problem}`);
@@ -55,7 +55,7 @@ const deploymentProblems: { readonly [tool in DeploymentTool]: (hosts: Deploymen
     if (odd === undefined && new Set(hosts).size === hosts.length) return null;
     return (
       'every replica needs its own host name without dots, such as r0, because Docker Compose names its ' +
-      `services after the hosts. The file has "${odd ?? hosts[0]}"`
+      `services after the hosts. The config file has "${odd ?? hosts[0]}"`
     );
   },
   kubernetes({ hosts }) {
@@ -64,7 +64,7 @@ const deploymentProblems: { readonly [tool in DeploymentTool]: (hosts: Deploymen
     if (index < 0) return null;
     return (
       'Kubernetes gives each replica a fixed host name, ' +
-      `so the file must have "${name}-${index}.${name}" instead of "${hosts[index]}"`
+      `so the config file must say "${name}-${index}.${name}" instead of "${hosts[index]}"`
     );
   },
 };
@@ -102,7 +102,7 @@ start() {
   ssh "$1" sh -s "$2" << 'END'
 cd paxos-tui-cluster
 if ! command -v paxos-tui > /dev/null; then
-  echo "$(uname -n): paxos-tui is not on the PATH of the ssh session; install it with npm install -g" >&2
+  echo "$(uname -n): paxos-tui is not on the PATH of the ssh session; install it on this host with npm install -g" >&2
   exit 1
 fi
 # Empty the log first, or the loop below could find an old "listens on" line.
@@ -158,7 +158,7 @@ function composeFile({ hosts, configFile, keyFile, app, version }: Deployment): 
     secrets: { key: { file: composePath(keyFile) } },
     volumes: Object.fromEntries(hosts.map((_, id) => [`disk${id}`, {}])),
   };
-  return `# Create paxos-tui-${version}.tgz with npm pack, and put it next to this file.
+  return `# Run "npm pack" in the source folder of paxos-tui, and put paxos-tui-${version}.tgz next to this file.
 ${clientHint(`docker compose exec ${hosts[0]} paxos-tui`, mounted.configFile, mounted.keyFile)}
 ${stringify(file)}`;
 }
@@ -229,7 +229,7 @@ function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }
   ];
   const image = dockerfile(version).trimEnd().replaceAll(/^/gm, '#   ');
   const hint = clientHint(`kubectl exec -it ${name}-0 -- paxos-tui`, mounted.configFile, mounted.keyFile);
-  const opening = `# Run npm pack, then build the image paxos-tui:${version} from this Dockerfile:`;
+  const opening = `# Run "npm pack" in paxos-tui's source. Build the image paxos-tui:${version} from this Dockerfile:`;
   return `${opening}\n${image}\n${hint}\n${documents
     .map((document) => `---\n${stringify(document, { aliasDuplicateObjects: false, lineWidth: 0 })}`)
     .join('')}`;

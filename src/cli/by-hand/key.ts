@@ -12,6 +12,8 @@ export function createKeyFile(file: string): number {
   } catch (error) {
     return exitWithUsageError(`${file} was not created: ${writeErrorReason(error)}`);
   }
-  process.stdout.write(`${file} contains a new key. Copy it to every host, and start the nodes with --key.\n`);
+  process.stdout.write(
+    `Wrote a new secret key to ${file}. Copy this file to every host, and pass it to each node with --key.\n`,
+  );
   return exitCodes.success;
 }

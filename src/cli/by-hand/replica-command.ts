@@ -22,7 +22,7 @@ Choosing an app:
 Files that replica 0 writes:
   logs/learner0.txt  the chat messages
   disks/replica0/    its promises and votes
-  With "--log-dir out/logs", these become out/logs/... and out/disks/...
+  With "--log-dir out/logs", both folders move into out/.
 
 Restarting a replica:
   Run the same command again. The replica reads its promises from its disk.
@@ -46,11 +46,11 @@ Exit codes:
 export function addReplicaCommand(program: Command, setExitCode: (code: number) => void): void {
   program
     .command('replica')
-    .description('run one replica of a log in this terminal')
+    .description('run one replica (a server that keeps a copy of the log) in this terminal')
     .option('--id <n>', 'which replica to run: its line in the config file, counting from 0', parseCount)
-    .option('--config <file>', 'file with a line "host port" for each replica')
-    .option('--key <file>', 'key file of the cluster, if its replicas run on several hosts')
-    .option('--f <n>', 'number of failures to tolerate; the config file must list 2f+1 replicas', parseCount)
+    .option('--config <file>', 'file that lists the replicas, one per line, such as "localhost 10000"')
+    .option('--key <file>', 'file with the secret key; needed if the replicas run on several hosts')
+    .option('--f <n>', 'how many replicas may fail; the config file must list 2f+1 replicas', parseCount)
     .option('--log-dir <folder>', 'folder where the default app, a chat, saves its messages (default: logs)')
     .option('--loss <ratio>', 'fraction of received messages to drop, such as 5%', parseRatio)
     .option('--skip-slot <n>', 'leave a gap in the log, for testing: the first leader skips this slot', parseCount)
@@ -82,7 +82,7 @@ export function addHostsCommands(
 ): void {
   program
     .command('key')
-    .description('create a shared key file for replicas and clients on several hosts')
+    .description('create the secret key that a cluster on several hosts needs')
     .argument('<file>', 'path of the new file')
     .action(async (file: string) => {
       const { createKeyFile } = await import('./key.js');
@@ -90,14 +90,14 @@ export function addHostsCommands(
     });
   program
     .command('hosts')
-    .description('print an ssh script, or a Compose or Kubernetes file, that starts all replicas')
-    .argument('<file>', 'file with a line "host port" for each replica')
+    .description('print an ssh script, Docker Compose file or Kubernetes file that starts all replicas')
+    .argument('<file>', 'file that lists the replicas, one per line, as a host and a port')
     .addOption(
       new Option('--print <tool>', 'the tool that will start the replicas')
         .choices(['ssh', 'compose', 'kubernetes'])
         .makeOptionMandatory(),
     )
-    .option('--key <file>', 'key file of the cluster')
+    .option('--key <file>', 'file with the secret key, as created by "paxos-tui key"')
     .action(async (file: string, options: Omit<HostsOptions, 'app'>) => {
       const { printDeployment } = await import('./hosts.js');
       const { app = 'chat' } = program.opts<RunOptions>();

@@ -51,7 +51,7 @@ export type ReplicaOptions = {
 export async function runReplica(options: ReplicaOptions): Promise<number> {
   const { id, config, f: toleratedFailures = null, app = 'chat', skipSlot = null } = options;
   if (id === undefined)
-    return exitWithUsageError('missing --id: say which replica to run; --id 0 is the first in the config file');
+    return exitWithUsageError('missing --id: say which replica to run; --id 0 is the first replica in the config file');
   if (config === undefined)
     return exitWithUsageError('missing --config: give the file that lists the replicas, such as config.txt');
   const loaded = await loadClusterWithKey(config, { toleratedFailures, app, skipSlot }, options.key);
@@ -70,7 +70,7 @@ export async function runReplica(options: ReplicaOptions): Promise<number> {
   }
   const where =
     folders.diskFolder === null ? 'only in memory, and is lost when the replica exits' : `in ${folders.diskFolder}`;
-  const opening = `replica ${id} of ${last + 1} listens on ${node.listenAddress}; its data is ${where}`;
+  const opening = `replica ${id} (one of ${last + 1}) listens on ${node.listenAddress}; its data is ${where}`;
   printer.startPrinting([opening, historyLineLegend]);
   const forgetLocalApp = recordRunningApp(
     { ports: loaded.cluster.ports, hosts: loaded.cluster.multiHostSettings?.hosts },
@@ -167,7 +167,7 @@ function createDelayedPrinter() {
 /** Explains how a member that has a new disk gets its vote back. */
 const rejoinAdvice = (id: number): string =>
   'To let the replica vote again, remove it from the cluster and add it back. ' +
-  `To do both at once, type "members add ${id} remove ${id}" in a client`;
+  `One command does both: type "members add ${id} remove ${id}" in a client`;
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
@@ -177,12 +177,12 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
       const log = path.join(diskFolder ?? '', 'paxos.log');
       const move = shellQuoted(['mv', log, `${log}.damaged`]);
       return (
-        `${message}. The disk is damaged, and promises may be lost. ` +
+        `${message}. The disk is damaged, so the replica may have forgotten its promises. ` +
         `Run "${move}" and restart the replica. It then has an empty disk and cannot vote. ${rejoinAdvice(id)}`
       );
     }
     case 'other version':
-      return `${message}; use the version of paxos-tui that wrote the disk, or a later one`;
+      return `${message}; use the version of paxos-tui that wrote this data, or a later version`;
     case 'other cluster':
       return `${message}, which was started with a different config file or app; ${elsewhere}`;
     case 'other node':
@@ -273,9 +273,11 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
         waitedFor = '';
         return [membersLine(effect.configuration, input.type === 'boot' || !isVotingMember(effect.configuration))];
       case 'scout':
-        return [`this replica campaigns with ballot ${formatLogBallot(effect.ballot)}`];
+        return [`this replica tries to become the leader, with ballot ${formatLogBallot(effect.ballot)}`];
       case 'adopted':
-        return [`leads with ballot ${formatLogBallot(effect.ballot)}, from slot ${effect.from} on`];
+        return [
+          `this replica now leads with ballot ${formatLogBallot(effect.ballot)}, starting at slot ${effect.from}`,
+        ];
       case 'leader-changed': {
         if (effect.ballot === null) return ['this replica has lost contact with the leader'];
         const leader = nodeOfMemberId(effect.ballot.node);
@@ -289,7 +291,9 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
       case 'applied':
         return appliedLines(effect);
       case 'snapshot':
-        return effect.installed ? [`installed a snapshot of all slots below ${effect.decree}`] : [];
+        return effect.installed
+          ? [`copied another replica's state (a snapshot of all slots below ${effect.decree})`]
+          : [];
       default:
         return [];
     }
@@ -347,8 +351,8 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
   const last = effects.findLast((effect) => effect.type === 'configured');
   if (last === undefined || disk === null || memberOf(last.configuration, self, disk) !== null) return [];
   const isKnown = last.configuration.members.some(({ node }) => node === self);
-  const advice = isKnown ? rejoinAdvice(self) : `To make it a member, type "members add ${self}" in a client`;
-  return [`this replica has a new disk: it learns decisions, but cannot vote yet. ${advice}`];
+  const advice = isKnown ? rejoinAdvice(self) : `To let the replica vote, type "members add ${self}" in a client`;
+  return [`this replica cannot vote yet, because its disk is new; it only learns decisions. ${advice}`];
 }
 
 /**
@@ -358,16 +362,16 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
 function summarizeRecovery(effects: readonly Effect[], lines: readonly string[]): string[] {
   const last = effects.findLast((effect) => effect.type === 'applied' || effect.type === 'snapshot');
   if (last === undefined) return [...lines];
-  const rest = lines.filter((line) => !/^(?:slots? |EXECUTION |installed )/.test(line));
+  const rest = lines.filter((line) => !/^(?:slots? |EXECUTION |copied )/.test(line));
   const end = last.type === 'applied' ? last.decree : ((last.decree - 1) as Slot);
-  return [`back from disk: recovered all slots up to ${end}`, historyLine(end, last.history), ...rest];
+  return [`recovered the log from disk, up to slot ${end}`, historyLine(end, last.history), ...rest];
 }
 
 const leaderLine = (ballot: Ballot): string =>
-  `follows replica ${nodeOfMemberId(ballot.node)}, which leads with ballot ${formatLogBallot(ballot)}`;
+  `the leader is replica ${nodeOfMemberId(ballot.node)}, with ballot ${formatLogBallot(ballot)}`;
 const candidateLine = (ballot: Ballot): string =>
-  `replica ${nodeOfMemberId(ballot.node)} campaigns with ballot ${formatLogBallot(ballot)}, ` +
-  'and this replica sends it a promise';
+  `replica ${nodeOfMemberId(ballot.node)} tries to become the leader, with ballot ${formatLogBallot(ballot)}; ` +
+  'this replica sends it a promise';
 
 const noOpLine = (first: number, last: number): string =>
   first === last ? `slot ${first}: no-op` : `slots ${first} to ${last}: no-op`;

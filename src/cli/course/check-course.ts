@@ -28,13 +28,15 @@ export async function checkCourse(options: CheckCourseOptions, isJson: boolean):
   const { course, proposed, acceptors = { running: 3, max: 3 } } = options;
   if (course === undefined)
     return exitWithUsageError(
-      "--proposed and --acceptors need the learners' files too: list them after --course, as in --course learn1 learn2",
+      '--proposed and --acceptors also need the files that the learners printed, as in --course learn1 learn2',
     );
   if (proposed === undefined)
-    return exitWithUsageError("--course needs the clients' files too: add --proposed prop1 prop2");
+    return exitWithUsageError(
+      '--course also needs the files of values that the clients proposed, as in --proposed prop1 prop2',
+    );
   const duplicate = findDuplicate(course) ?? findDuplicate(proposed);
   if (duplicate !== null)
-    return exitWithUsageError(`${duplicate}: given twice; expected one file for each client or learner`);
+    return exitWithUsageError(`${duplicate}: this file is listed twice; expected one file for each client or learner`);
   const files: ValueFile[] = [];
   for (const name of [...course, ...proposed]) {
     const problem = await unreadableReason(name);
@@ -82,10 +84,10 @@ export function formatCourseChecks(checks: readonly CourseCheck[], causes: reado
   return [
     ...theirs.flatMap((each) => courseCheckLines(each, width)),
     '',
-    'beyond the course:',
+    'extra checks, which the course does not require:',
     ...own.flatMap((each) => courseCheckLines(each, width)),
     '',
-    ...(causes.length === 0 ? [] : ['the likely cause is the format of the files:']),
+    ...(causes.length === 0 ? [] : ['the checks probably failed because of the format of the files:']),
     ...causes.map((cause) => `           ${cause}`),
     ...(causes.length === 0 ? [] : ['']),
     closingText(checks),

@@ -10,8 +10,8 @@ import type { RunOptions } from '../basics/run-options.js';
 const kitHelpText = `
 Writes the scripts acceptor.sh, proposer.sh, learner.sh (also as learn.sh) and
 client.sh, and the program that they start. Run a script as ./ROLE.sh ID CONFIG.
-You can copy the folder to any machine with Node.js. An existing kit is
-overwritten.
+You can copy the folder to any machine with Node.js. If the folder already holds
+these programs, they are overwritten.
 
 Examples:
   paxos-tui course-kit paxos
@@ -26,7 +26,7 @@ export function addCourseCommands(
   program
     .command('course')
     .description(
-      'run one role of the course project (atomic broadcast: all learners print the same values in the same order)',
+      'run one process of the course project: an atomic broadcast, in which all learners print the same sequence',
     )
     .argument('[words...]', 'a role, an id and a config file, such as "acceptor 1 paxos.conf"; options may follow')
     .allowUnknownOption()

@@ -25,7 +25,7 @@ export async function writeCourseKit(folder: string, { courseFolder }: Installat
       await chmod(copy, file.endsWith('.sh') ? 0o755 : 0o644);
     }
   } catch (error) {
-    return exitWithUsageError(`${folder}: cannot write the kit to this folder (${errorReason(error)})`);
+    return exitWithUsageError(`${folder}: cannot write the programs to this folder (${errorReason(error)})`);
   }
   process.stdout.write(
     `wrote all programs to the folder ${folder}. The README.md in that folder explains how to start them\n`,
@@ -48,7 +48,7 @@ async function folderProblem(folder: string): Promise<string | null> {
   }
   const [first] = names;
   if (first === undefined || (await isCourseKit(folder))) return null;
-  return `the folder contains ${first}; choose an empty folder, or an existing kit to overwrite`;
+  return `the folder is not empty (it contains ${first}); choose an empty folder, or one that course-kit wrote earlier`;
 }
 
 async function isCourseKit(folder: string): Promise<boolean> {

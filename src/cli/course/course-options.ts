@@ -59,7 +59,7 @@ const courseFlags = {
   'log-level': {
     environmentVariable: 'PAXOS_LOG',
     placeholder: 'LEVEL',
-    about: 'lowest level that is logged to standard error (default: warning)',
+    about: 'log only events of this level or higher, on standard error (default: warning)',
     expected: `one of ${sentenceLevels.join(', ')}`,
     isValid: (text) => sentenceLevels.some((level) => level === text.toLowerCase()),
   },
@@ -80,21 +80,21 @@ const courseFlags = {
   ttl: {
     environmentVariable: 'PAXOS_TTL',
     placeholder: 'N',
-    about: 'how far multicast travels: 0 is this machine, 1 the local network (default: 0 on loopback, else 1)',
+    about: '0 keeps messages on this machine, 1 lets them reach the local network (default: 0 on loopback, else 1)',
     expected: 'a whole number from 0 to 255',
     isValid: isWholeNumber(0, 255),
   },
   loss: {
     environmentVariable: 'PAXOS_LOSS',
     placeholder: 'RATIO',
-    about: 'share of received datagrams to drop, such as 10%',
-    expected: 'a ratio from 0 to 1 or 0% to 100%',
+    about: 'fraction of received messages to drop, such as 10%',
+    expected: 'a ratio from 0 to 1, or from 0% to 100%',
     isValid: (text) => parseRatioText(text) !== null,
   },
   seed: {
     environmentVariable: 'PAXOS_SEED',
     placeholder: 'NUMBER',
-    about: 'seed for random loss and timers',
+    about: 'seed for the random numbers that decide message loss and timeouts',
     expected: `a whole number from 0 to ${uint32Max}`,
     isValid: isWholeNumber(0, uint32Max),
   },
@@ -108,7 +108,7 @@ const courseFlags = {
   out: {
     environmentVariable: null,
     placeholder: 'FILE',
-    about: 'learner: append the values to this file, instead of standard output',
+    about: 'for learners: append the learned values to this file instead of printing them',
     expected: 'a file',
     isValid: (text) => text !== '',
   },
@@ -125,7 +125,7 @@ export function parseCourseArguments(
   if ([roleWord, ...words].some((word) => word === '--help' || word === '-h')) return { ok: 'help', role };
   if (role === null) {
     const guess = didYouMean(roleWord ?? '', courseRoles);
-    return { ok: false, reason: `expected a role, one of ${courseRoles.join(', ')}, found ${quote(roleWord)}${guess}` };
+    return { ok: false, reason: `expected a role (${courseRoles.join(', ')}), found ${quote(roleWord)}${guess}` };
   }
   const given = new Map<FlagName, string>();
   for (const name of flagNames) {
@@ -168,15 +168,18 @@ function buildCourseOptions(
     const example = `./${role}.sh 1 /path/to/paxos.conf`;
     return {
       ok: false,
-      reason: `expected an id and a file, as in ${example}, found ${quote(plain.join(' ') || null)}`,
+      reason: `expected an id and a config file, as in ${example}, found ${quote(plain.join(' ') || null)}`,
     };
   }
   if (!isWholeNumber(1, idMax)(id))
     return { ok: false, reason: `expected an id from 1 to ${idMax}, found ${quote(id)}` };
   const acceptorsMax = Number(given.get('acceptors') ?? 3);
   if (role === 'acceptor' && Number(id) > acceptorsMax) {
-    const advice = `start every process with --acceptors ${id} or more`;
-    return { ok: false, reason: `there is no acceptor ${id}, since the cluster has only ${acceptorsMax}; ${advice}` };
+    const advice = `for more acceptors, start every process with --acceptors ${id}`;
+    return {
+      ok: false,
+      reason: `there is no acceptor ${id}, since the highest acceptor id is ${acceptorsMax}; ${advice}`,
+    };
   }
   if (role !== 'learner' && given.has('out')) return { ok: false, reason: '--out works only for learners' };
   const ttl = given.get('ttl');
@@ -213,9 +216,9 @@ export function courseHelp(role: CourseRole | null): string {
 }
 
 const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {
-  all: `One process of an atomic broadcast. Roles: ${courseRoles.join(', ')}.`,
-  client: 'Submits each line of standard input as a value. Runs until SIGTERM, even after the input ends.',
-  proposer: 'One proposer leads. The others wait, and take over if the leader fails. Runs until SIGTERM.',
-  acceptor: 'Accepts or rejects proposals. Keeps nothing on disk, so its votes no longer count after a restart.',
+  all: `Runs one process of an atomic broadcast. ROLE is one of: ${courseRoles.join(', ')}.`,
+  client: 'Submits each line of standard input as a value. Runs until you stop it, even after the input ends.',
+  proposer: 'One proposer leads. The others wait, and take over if the leader fails. Runs until you stop it.',
+  acceptor: 'Accepts or rejects proposals. Keeps nothing on disk, so once it restarts, its votes no longer count.',
   learner: 'Prints the learned values, one per line. All learners print them in the same order.',
 };

@@ -131,7 +131,7 @@ export function createValueFeed(options: {
 function inputWarnings([first = '']: readonly string[]): readonly string[] {
   return [
     ...(first.startsWith('\u00ef\u00bb\u00bf')
-      ? ['the input begins with a byte-order mark, which becomes part of the first value']
+      ? ['the input begins with an invisible character (a byte-order mark), which becomes part of the first value']
       : []),
     ...(first.endsWith('\r') ? ['the input has Windows line endings, so each value ends in \\r'] : []),
   ];
@@ -200,8 +200,8 @@ export async function createCourseLog(options: {
 }
 
 const refusalExplanations: { readonly [reason in DatagramRefusalReason]?: string } = {
-  'other cluster': 'their sender was started with a different config file or --run name',
-  'other configuration': 'their sender was started with a different value of --acceptors',
+  'other cluster': 'the sender was started with a different config file or --run name',
+  'other configuration': 'the sender was started with a different value of --acceptors',
 };
 
 /** A request is reported as unanswered after this time. Even a busy machine answers sooner. */
@@ -262,7 +262,7 @@ function createWarningLog(configuration: ClusterLayout, warn: (sentence: string)
     logRecord(record) {
       if (record.kind === 'refused') {
         const why = refusalExplanations[record.reason] ?? datagramRefusalWords(record);
-        once(`ignoring datagrams from another run on this multicast group: ${why}`);
+        once(`ignoring messages from a process that is not part of this run: ${why}`);
       }
       if (record.kind !== 'step') return;
       const text = unanswered(record);

@@ -104,7 +104,7 @@ export function openLearnedValuesFile(path: string, fail: (reason: string) => vo
     if (other !== null) {
       stopWithReason(
         `${path}:${linesLearned + other.line}: ${other.description}, so the file belongs to another run: ` +
-          'choose another file',
+          'choose another file with --out',
       );
       return;
     }

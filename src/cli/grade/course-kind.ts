@@ -27,27 +27,27 @@ const courseTests = {
   run: { about: 'each client submits 100 values', values: 100, planOverrides: {} },
   'run-1000': { about: 'each client submits 1,000 values', values: 1_000, planOverrides: {} },
   loss: {
-    about: '10% of messages are lost; all receivers miss the same ones',
+    about: '10% of messages are lost, the same ones for all receivers',
     values: 100,
     planOverrides: { sharedLossRatio: lossRatio },
   },
   'catch-up': {
-    about: 'one learner starts late: after client 1, before client 2',
+    about: 'one learner starts late and must learn the earlier values',
     values: 100,
     planOverrides: { hasLateLearner: true },
   },
   '2-acceptors': {
-    about: 'two of three acceptors run',
+    about: 'only two of the three acceptors are started',
     values: 100,
     planOverrides: { acceptors: runningOfThreeAcceptors(2) },
   },
   '1-acceptor': {
-    about: 'one of three acceptors runs: learners must not learn anything',
+    about: 'only one of three acceptors is started: nothing may be learned',
     values: 100,
     planOverrides: { acceptors: runningOfThreeAcceptors(1), timeLimitMs: 5_000 },
   },
   'own-loss': {
-    about: '10% of messages are lost; each receiver misses different ones',
+    about: '10% of messages are lost, different ones for each receiver',
     values: 100,
     planOverrides: { rules: [{ ...noFault, lossRatio }] },
   },

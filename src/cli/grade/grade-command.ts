@@ -14,11 +14,11 @@ on an isolated network. Tests:
 
   run            each of two clients submits 100 values
   run-1000       each of two clients submits 1,000 values
-  loss           10% of messages are lost; all receivers miss the same ones
-  catch-up       one learner starts late: after client 1, before client 2
-  2-acceptors    two of three acceptors run
-  1-acceptor     one of three acceptors runs: learners must not learn anything
-  own-loss       10% of messages are lost; each receiver misses different ones
+  loss           10% of messages are lost, the same ones for all receivers
+  catch-up       one learner starts late and must learn the earlier values
+  2-acceptors    only two of the three acceptors are started
+  1-acceptor     only one of three acceptors is started: nothing may be learned
+  own-loss       10% of messages are lost, different ones for each receiver
   acceptor-dies  one acceptor is killed while clients submit values
   leader-dies    the leading proposer is killed while clients submit values
 
@@ -31,9 +31,9 @@ In the table of results:
             machine busy during the test
 
 A submission can also be a single program, which is started once per node (see
-"paxos-tui host --help"). Choose its workload with -w. If you list folders, give
-the program's file name with --bin. The test "calm" runs the program without
-faults. Each other test injects one kind of fault:
+"paxos-tui host --help"). Use -w to choose the workload: the kind of requests
+that clients send. If you list folders, give the program's file name with --bin.
+The test "calm" has no faults. Each other test injects one kind of fault:
 
   delay, loss, partition, pause, kill
 
@@ -68,14 +68,15 @@ export function addGradeCommand(
     .description('test submissions one after the other, and print a table of the results')
     .argument('[submissions...]', 'the folders to grade; with -w, you can list program files instead')
     .addOption(
-      new Option('-w, --workload <name>', 'workload to test with, if each submission is a single program').choices(
-        hostedWorkloads,
-      ),
+      new Option(
+        '-w, --workload <name>',
+        'which requests clients send, if each submission is a single program',
+      ).choices(hostedWorkloads),
     )
     .option('--bin <file>', 'the name of the program in each folder')
     .option('--node-count <n>', 'with -w: number of nodes', parseNodeCount, 5)
     .addOption(createConsistencyOption())
-    .option('--only <tests>', 'run only these tests, separated by commas', (text) => text.split(','))
+    .option('--only <tests>', 'run only these tests, such as loss,catch-up', (text) => text.split(','))
     .option('--csv <file>', 'write the results as CSV to this file')
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--recordings <folder>', 'keep the recordings of failed tests in this folder')

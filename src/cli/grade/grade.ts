@@ -39,7 +39,9 @@ export async function gradeSubmissions(
 ): Promise<number> {
   const { csv, junit, recordings, only } = options;
   if (submissions.length === 0)
-    return exitWithUsageError('nothing to grade: give one or more folders, or programs and their workload (-w)');
+    return exitWithUsageError(
+      'nothing to grade: list the folders of the submissions, or list programs and add -w WORKLOAD',
+    );
   const unknown = only?.find((name) => kind.tests.every((test) => test.name !== name));
   if (unknown !== undefined) {
     return exitWithUsageError(
@@ -128,7 +130,7 @@ async function gradeSubmission({
       if (last === null)
         return {
           name,
-          problem: `the tests took longer than the time limit for one submission, ${options.timeLimit} s`,
+          problem: `the tests did not finish within ${options.timeLimit} s, the time limit for one submission`,
           results,
         };
       const result = { ...last, seconds: (performance.now() - beganMs) / 1_000 };
@@ -271,7 +273,7 @@ function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attem
   const [busy, all] = [busyMs, passedMs].map((ms) => Math.round(ms / 1_000));
   const reason =
     `${attempt.reason}. This failure does not count, ` +
-    `because other software kept this machine busy for ${busy} of ${all} s`;
+    `because other software kept this machine busy for ${busy} s of the test's ${all} s`;
   return { ...attempt, state: 'too busy', reason };
 }
 

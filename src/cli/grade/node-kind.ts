@@ -21,11 +21,14 @@ type NodeTest = { readonly about: string; readonly planOverrides: Partial<Hosted
 const nodeTests = {
   calm: { about: 'no faults', planOverrides: {} },
   delay: {
-    about: 'messages take up to 100 ms, and overtake one another',
+    about: 'messages take up to 100 ms, and may arrive out of order',
     planOverrides: { rules: [{ ...noFault, delayMinMs: 0, delayMaxMs: 100 }] },
   },
   loss: { about: '5% of messages are lost', planOverrides: { rules: [{ ...noFault, lossRatio: 0.05 }] } },
-  partition: { about: 'the network is partitioned again and again', planOverrides: { nemesis: ['partition'] } },
+  partition: {
+    about: 'the network is repeatedly split into groups that cannot reach each other',
+    planOverrides: { nemesis: ['partition'] },
+  },
   pause: { about: 'nodes are paused for a while', planOverrides: { nemesis: ['pause'] } },
   kill: { about: 'nodes are killed, and restart with their files intact', planOverrides: { nemesis: ['kill'] } },
 } as const satisfies { readonly [name: string]: NodeTest };

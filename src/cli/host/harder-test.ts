@@ -48,6 +48,8 @@ export function harderTestLines(
     ...(rules.length > 0 && !hadDelays ? [noDelays] : []),
     `${hadDelays ? '' : 'this run had no faults and no delays. '}For a harder test, run:`,
     `  ${shellQuoted(['paxos-tui', ...kept, ...[...added].flat(), ...words.slice(end)])}`,
-    ...(faults.includes('kill') ? ['a killed node loses its memory, so the program must keep its data on disk'] : []),
+    ...(faults.includes('kill')
+      ? ['that test kills nodes; a killed node loses its memory, so your program must keep its data on disk']
+      : []),
   ];
 }

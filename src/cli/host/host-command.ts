@@ -21,23 +21,23 @@ Writing a program:
   {"src": "c1", "dest": "n1", "body": {"type": "echo", "msg_id": 1, "echo": 2}}
 
   - Flush the output after each line.
-  - Write your log to standard error.
+  - Print debug output on standard error, never on standard output.
   - The first message that arrives is "init". Answer it with "init_ok".
       {"type": "init", "node_id": "n1", "node_ids": [...]}
 
 Services that your program can send requests to:
-  lin-kv   a linearizable key-value store
-  seq-kv   a sequentially consistent key-value store
+  lin-kv   a linearizable key-value store: reads see the latest write
+  seq-kv   a sequentially consistent key-value store: reads may be out of date
   lww-kv   a key-value store in which the last write wins
   lin-tso  a source of increasing timestamps
 
 Faults:
-  Latency and loss affect messages between nodes, but not those of clients.
+  --latency and --loss affect only messages between nodes, not client messages.
   Each node has its own folder. Files there are kept when the node restarts.
 
 Output without a dashboard:
-  Only warnings and the verdict are printed. To see the logs of the nodes, add
-  "--log-level info". A recording always includes these logs.
+  Only warnings and the verdict are printed. To see what the nodes print on
+  standard error, add "--log-level info". A recording always includes it.
 
 Testing a project from the university course on atomic broadcast:
   Give --course a folder that contains one of the following:
@@ -109,7 +109,7 @@ export function addHostCommand(
         program.options.filter((option) => generalOptions.includes(option.attributeName())).map(adaptedOption),
     })
     .argument('[words...]', 'arguments to pass to your program; put "--" before them')
-    .option('--bin <file>', 'the program: a file, or a command in PATH')
+    .option('--bin <file>', 'your program: a file, or a command in PATH')
     .addOption(
       new Option('-w, --workload <name>', 'which requests clients send, and which properties are checked')
         .choices(hostedWorkloads)
@@ -128,7 +128,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--latency-dist <name>',
-        'how delays vary: "uniform" from 0 to twice --latency; "exponential" gives mostly short delays',
+        'how delays vary: "uniform" is between 0 and twice --latency; "exponential" is mostly short, sometimes long',
       )
         .choices(latencyDistributions)
         .default('constant'),
@@ -137,7 +137,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--nemesis <faults>',
-        `faults to inject at random times: ${nemesisNames.join(', ')}, or a comma-separated list`,
+        `faults to inject at random times: one or more of ${nemesisNames.join(', ')}, separated by commas`,
       )
         .argParser(parseNemesis)
         .default([], 'none'),
@@ -167,17 +167,17 @@ export function addHostCommand(
     )
     .option(
       '--max-txn-length <n>',
-      'maximum number of operations in a transaction, in the txn-* workloads',
+      'with -w txn-*: maximum number of operations in a transaction',
       parseCount,
       defaultWorkloadSizes.operationsPerTransactionMax,
     )
     .option(
       '--max-writes-per-key <n>',
-      'number of writes to a key before clients move on to a new key, in the txn-* workloads',
+      'with -w txn-*: number of writes to a key before clients move on to a new key',
       parseCount,
       defaultWorkloadSizes.writesPerKeyMax,
     )
-    .option('--log-stderr', 'with --headless: print the logs of the nodes (like --log-level info)')
+    .option('--log-stderr', 'with --headless: show what the nodes print on standard error (like --log-level info)')
     .option('--log-net-send', 'with --headless: also print all messages (like --log-level debug)')
     .option('--log-net-recv', 'same as --log-net-send')
     .option('--test-count <n>', 'ignored: this command always runs one test')
@@ -195,13 +195,13 @@ export function addHostCommand(
       100,
     )
     .addOption(
-      new Option('--acceptors <n>', 'with --course: how many of the 3 acceptors to start; write 2/5 for 2 of 5')
+      new Option('--acceptors <n>', 'with --course: how many of the 3 acceptors to start; 2/5 starts 2 of 5 acceptors')
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
     )
     .option(
       '--settle <seconds>',
-      'with --course: wait this long before starting the clients, once the other programs are ready',
+      'with --course: once the other programs are ready, wait this long before starting the clients',
       parseSeconds,
       2,
     )
@@ -263,7 +263,7 @@ function parseConsistencyModels(text: string): ConsistencyModel {
   const strongest = consistencyModels.findLast((model) => names.includes(model));
   if (strongest !== undefined && names.every((name) => consistencyModels.some((model) => model === name)))
     return strongest;
-  throw new InvalidArgumentError(`expected ${consistencyModels.join(', ')}, or a comma-separated list`);
+  throw new InvalidArgumentError(`expected one or more of ${consistencyModels.join(', ')}, separated by commas`);
 }
 
 function parseNodeNames(text: string): readonly string[] {
@@ -282,7 +282,7 @@ export const parseNodeCount = wholeNumberParser(1, nodeCountMax);
 
 function parseRate(text: string): number {
   if (/^\d{1,6}(?:\.\d{1,3})?$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('expected requests per second, such as 100');
+  throw new InvalidArgumentError('expected a number of requests per second, such as 100');
 }
 
 function parseConcurrency(text: string): Concurrency {
@@ -301,5 +301,5 @@ function parseNemesis(text: string): readonly NemesisName[] {
   const names = text.split(',').map((name) => name.trim());
   const known = names.flatMap((name) => nemesisNames.find((each) => each === name) ?? []);
   if (known.length === names.length) return known;
-  throw new InvalidArgumentError(`expected ${nemesisNames.join(', ')}, or a comma-separated list`);
+  throw new InvalidArgumentError(`expected one or more of ${nemesisNames.join(', ')}, separated by commas`);
 }

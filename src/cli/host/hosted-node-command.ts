@@ -3,9 +3,10 @@ import type { Command } from 'commander';
 import type { HostedNodeOptions } from './hosted-node.js';
 
 const helpText = `
-Runs one built-in replica as a node for a test tool. The node reads messages
-from standard input and writes messages to standard output, one JSON object per
-line (see "paxos-tui host --help"). Any tool that uses this format can test it.
+Runs one of paxos-tui's own replicas as a node that a test tool can check. The
+node reads messages from standard input and writes messages to standard output,
+one JSON object per line (see "paxos-tui host --help"). Any test tool that uses
+this format will work.
 
 Together, the nodes form a key-value store with read, write and compare-and-set.
 Test tools call this workload lin-kv.
@@ -27,7 +28,7 @@ export function addNodeCommand(program: Command, setExitCode: (code: number) => 
     .command('node')
     .description('run one replica as a program that "paxos-tui host" can test')
     .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
-    .option('--script <file>', 'write a start script for the node and exit; for test tools that pass no arguments')
+    .option('--script <file>', 'only write a script that starts the node, for test tools that cannot pass arguments')
     .addHelpText('after', helpText)
     .action(async (options: HostedNodeOptions) => {
       setExitCode(await (await import('./hosted-node.js')).runHostedNode(options));

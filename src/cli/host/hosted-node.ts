@@ -250,8 +250,8 @@ function writeStartScript(file: string, disk: string | undefined): number {
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(
-      `every run will reuse ${disk}, so values from earlier runs would look like violations. ` +
-        'Use a relative path for --disk, so that "paxos-tui host" can give each run new disks',
+      `every test will reuse ${disk}, so values left by an earlier test can make a correct node fail. ` +
+        'Use a relative path for --disk, so that "paxos-tui host" can give each test empty disks',
     );
   }
   return exitCodes.success;

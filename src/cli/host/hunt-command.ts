@@ -12,22 +12,23 @@ import { createConsistencyOption, parseNodeCount } from './host-command.js';
 import type { HuntCommandOptions } from './hunt.js';
 
 const helpText = `
-The program is started once for each node and exchanges JSON messages, as in
-"paxos-tui host". hunt controls the network: it chooses which message arrives
-next, which is lost, and when a node is killed and restarted. One such sequence
-of steps is called a schedule.
+Your program is started once for each node and exchanges JSON messages, as in
+"paxos-tui host". This command controls the network: it chooses which message
+arrives next, which is lost, and when a node is killed and restarted. One such
+sequence of steps is called a schedule.
 
-A schedule that violates a property is reduced to the fewest steps, printed, and
-saved to a file. Replay it after each change to your program:
+If a schedule violates a property, the schedule is shortened, printed, and saved
+to a file. Replay that file after each change to your program:
 
   paxos-tui hunt --bin ./node -w consensus
   paxos-tui hunt --bin ./node --replay hunt-1.txt
 
-Reducing a schedule takes extra time: up to 60 s, or up to --time-limit if that
-is longer.
+Shortening a schedule takes extra time: up to 60 s, or up to --time-limit if
+that is longer.
 
 Each node runs in its own folder, and its files survive a kill. If your program
-keeps its state only in memory, a kill erases it, so try --faults loss first.
+keeps its state only in memory, a kill erases that state. To test such a program
+without kills, use --faults loss.
 
 Exit codes:
   0 no schedule violated a property     1 a property is violated
@@ -43,7 +44,7 @@ export function addHuntCommand(
     .command('hunt')
     .description('try to break your implementation by reordering and losing messages, and by killing nodes')
     .argument('[words...]', 'arguments to pass to your program; put "--" before them')
-    .requiredOption('--bin <file>', 'the program: a file, or a command in PATH')
+    .requiredOption('--bin <file>', 'your program: a file, or a command in PATH')
     .addOption(
       new Option('-w, --workload <name>', 'which requests clients send, and which properties are checked')
         .choices(hostedWorkloads)
@@ -57,7 +58,7 @@ export function addHuntCommand(
         .argParser(parseFaults)
         .default(huntFaults, huntFaults.join(',')),
     )
-    .option('--out <file>', 'save a failing schedule to this file (default: hunt-SEED.txt)')
+    .option('--out <file>', 'save the steps of a failing run to this file (default: hunt-SEED.txt)')
     .option('--replay <file>', 'repeat the steps saved in this file instead of searching')
     .addHelpText('after', helpText)
     .action(async (programArguments: readonly string[], own: Omit<HuntCommandOptions, 'programArguments'>) => {

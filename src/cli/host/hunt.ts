@@ -90,8 +90,8 @@ async function search(
   }
   if (!habits.isRepeatable) {
     printNotice(
-      'the program is not deterministic (it may use timers or random numbers): ' +
-        'any violation found is real, but may take several attempts to reproduce',
+      'your program is not deterministic (it may use timers or random numbers). ' +
+        'Any violation found is still real, but may take several attempts to reproduce',
     );
   }
   const progress = createProgressLine(process.stderr, () => performance.now(), plainProgressIntervalMs);
@@ -112,7 +112,7 @@ async function search(
     const shrinking = hunt.shrink(failed, () => {
       const { failure, played = [] } = hunt.shortest ?? {};
       const state = `${formatQuantity(played.length, 'step')} (attempt ${++replays})`;
-      progress.show(() => `${failure?.property} is violated; shortening the failing run, now ${state}`);
+      progress.show(() => `${failure?.property} is violated; shortening the failing run, which now has ${state}`);
     });
     const late = delay(Math.min(shorteningLimitS * 1_000, 2 ** 31 - 1), null, { ref: false });
     shrunk = await Promise.race([shrinking, late, firstSignal.then(() => null)]);
@@ -123,7 +123,7 @@ async function search(
   if (shortest !== null) {
     const code = reportFailure(shortest, own, options, seed, scheduleCount);
     const when = signal === null ? `after ${shorteningLimitS} s (raise --time-limit for more time)` : 'early';
-    if (shrunk === null) printNotice(`a shorter failing run may exist: the search for one stopped ${when}\n${tried}`);
+    if (shrunk === null) printNotice(`this failing run may not be the shortest: shortening stopped ${when}\n${tried}`);
     return signal === null ? code : reportInterruption(signal);
   }
   if (signal !== null) {
@@ -152,8 +152,8 @@ function reportFailure(
   const deliveries = shortest.played.filter(({ command: { type } }) => type === 'deliver').length;
   const about = [
     `${shortest.failure.property} is violated: ${shortest.failure.text}.`,
-    `With seed ${seed}, hunt tried ${formatQuantity(scheduleCount, 'schedule')}. In the shortest one that fails, ` +
-      `${formatQuantity(deliveries, 'message')} ${deliveries === 1 ? 'is' : 'are'} delivered.`,
+    `With seed ${seed}, hunt tried ${formatQuantity(scheduleCount, 'schedule')} (orders of messages and faults). ` +
+      `The shortest failing one that it found delivers ${formatQuantity(deliveries, 'message')}.`,
     `Repeat it: ${command}`,
   ];
   const text = scheduleText(about, own, shortest);
@@ -163,7 +163,7 @@ function reportFailure(
   } catch (error) {
     return exitWithUsageError(`--out ${file}: ${writeErrorReason(error)}`);
   }
-  printNotice(`schedule saved to ${file}; to repeat it, run: ${command}`);
+  printNotice(`the failing run is saved in ${file}; to repeat it, run: ${command}`);
   return keepRecording(shortest, options, exitCodes.propertyViolated);
 }
 
@@ -181,7 +181,7 @@ async function repeat(
   if (result.failure !== null) return keepRecording(result, options, exitCodes.propertyViolated);
   const steps = `${left} of ${formatQuantity(schedule.commands.length, 'step')}`;
   const passedOver =
-    left === 0 ? '' : `; ${steps} could not be replayed, which is normal if a fix changed what the program sends`;
+    left === 0 ? '' : `; ${steps} could not be replayed, which is normal if your program now sends different messages`;
   printNotice(`no property was violated this time${passedOver}`);
   return keepRecording(result, options, exitCodes.success);
 }
@@ -190,7 +190,7 @@ async function repeat(
 function keepRecording({ recording }: PlayedSchedule, { record }: RunOptions, code: number): number {
   if (record === undefined) return code;
   const problem = writeRecording(record, recording);
-  if (problem === null) printNotice(`see it step by step: paxos-tui replay ${shellQuoted([record])}`);
+  if (problem === null) printNotice(`to see the run step by step: paxos-tui replay ${shellQuoted([record])}`);
   return exitCodeWithRecording(problem, code);
 }
 
