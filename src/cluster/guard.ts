@@ -49,7 +49,8 @@ export function startOrphanGuard(options: {
     stdio: ['pipe', 'ignore', 'ignore', ...terminal.stdio],
   });
   const { stdin, pid } = child;
-  if (pid === undefined || stdin === null) throw new Error('could not start the cleanup process with /bin/sh');
+  if (pid === undefined || stdin === null)
+    throw new Error('could not run /bin/sh, which paxos-tui needs to clean up after a run');
   let isDone = false;
   const gone = new Promise<void>((resolve) => {
     child.once('exit', () => {

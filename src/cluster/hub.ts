@@ -60,7 +60,9 @@ export class WebSocketHub {
 
   private constructor(private readonly options: HubOptions) {
     this.#server = createServer((_request, response) => {
-      response.writeHead(426, { 'content-type': 'text/plain' }).end('This is a WebSocket server.\n');
+      response
+        .writeHead(426, { 'content-type': 'text/plain' })
+        .end('This is a paxos-tui cluster, not a web page. To watch the cluster, use "paxos-tui attach".\n');
     });
     this.#server.on('upgrade', (request, socket, head) => this.#upgrade(request, socket, head));
   }
@@ -124,7 +126,10 @@ export class WebSocketHub {
       this.#noteOnce(admission.reason, `${admission.reason} was refused`);
       refuseUpgrade(socket, admission.status, `${admission.reason} is refused`);
     } else if (admission.admittedAs === 'viewer' && this.#viewers.size >= viewersMax) {
-      this.#noteOnce('viewers', `refused another viewer: the limit of ${viewersMax} viewers is reached`);
+      this.#noteOnce(
+        'viewers',
+        `another dashboard could not attach: the limit of ${viewersMax} connections is reached`,
+      );
       refuseUpgrade(socket, '503 Service Unavailable', `${viewersMax} viewers are connected already`);
     } else {
       this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
@@ -149,7 +154,7 @@ export class WebSocketHub {
     let hello: HelloFrame | null = null;
     const refuseFrame = (): void => {
       const name = hello === null ? "a node's process" : `the process of node ${hello.node}`;
-      this.#noteOnce(`frame of ${name}`, `${name} sent invalid data to paxos-tui, so it was disconnected`);
+      this.#noteOnce(`frame of ${name}`, `${name} sent invalid data to paxos-tui and was disconnected`);
       socket.removeAllListeners('message');
       socket.terminate();
     };
@@ -179,7 +184,7 @@ export class WebSocketHub {
       unsubscribe();
     });
     const refuseFrame = (): void => {
-      this.#noteOnce('frame of a viewer', 'another dashboard sent invalid data, so it was disconnected');
+      this.#noteOnce('frame of a viewer', 'another dashboard sent invalid data and was disconnected');
       socket.removeAllListeners('message');
       socket.close(1008, 'this frame is invalid');
     };
@@ -190,7 +195,7 @@ export class WebSocketHub {
       else if (rights.mayControl) {
         void this.options.onRequest(frame.request).then((answer) => tell({ type: 'answer', id: frame.id, answer }));
       } else {
-        const reason = 'this dashboard can only watch: it does not have the token needed to control the run';
+        const reason = 'this dashboard can only watch: it has no permission to control the run';
         tell({ type: 'answer', id: frame.id, answer: { ok: false, reason } });
       }
     });
@@ -203,7 +208,7 @@ export class WebSocketHub {
   async #sendBatch(socket: WebSocket, { lines }: RecordBatch): Promise<void> {
     if (socket.bufferedAmount > viewerBufferBytesMax) {
       socket.terminate();
-      this.#noteOnce('slow viewer', 'another dashboard was disconnected because it could not keep up');
+      this.#noteOnce('slow viewer', 'another dashboard read the events too slowly and was disconnected');
       return;
     }
     let left: Promise<void> = Promise.resolve();

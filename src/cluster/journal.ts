@@ -185,9 +185,9 @@ export class Journal {
     const bytes = Buffer.from(`${lines.join('\n')}\n`);
     let reason: string | null = null;
     if (this.#writtenBytes + bytes.length > this.limits.bytes)
-      reason = `it has reached the limit of ${sizeText(this.limits.bytes)}`;
+      reason = `the recording has reached its size limit of ${sizeText(this.limits.bytes)}`;
     else if (this.#writtenRecords + lines.length > this.limits.records)
-      reason = `it has reached the limit of ${this.limits.records} records`;
+      reason = `the recording has reached its limit of ${this.limits.records} records`;
     else {
       try {
         for (let from = 0; from < bytes.length; ) from += writeSync(this.#file, bytes, from);
@@ -201,7 +201,7 @@ export class Journal {
     }
     if (reason === null) return;
     this.#closeFile();
-    this.note('warning', `the recording ends here, since ${reason}; the run goes on`);
+    this.note('warning', `the run goes on but is no longer recorded, because ${reason}`);
   }
 
   /**

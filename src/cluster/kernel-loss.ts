@@ -33,7 +33,7 @@ export function planPacketLoss(preset: Preset): PacketLossPlan {
   if (multicast === undefined) {
     return {
       ok: false,
-      reason: `--netem works only with an atomic broadcast over multicast, and ${preset.name} is not one`,
+      reason: `--netem works only with presets that use multicast, and the preset "${preset.name}" does not`,
     };
   }
   const everywhere = preset.rules.find(isUniformLoss);
@@ -67,5 +67,8 @@ async function runIptables(verb: '-I' | '-D', { address, port, probabilityText }
   );
   if (!failed) return;
   const found = code === 'ENOENT' ? 'iptables was not found' : stderr.trim().split('\n')[0] || shortMessage;
-  throw new Error(`--netem kernel needs root and iptables (${found}); without --netem, the nodes simulate the loss`);
+  throw new Error(
+    `"--netem kernel" needs root rights and the program iptables (${found}). ` +
+      'If you leave out --netem, the nodes simulate the message loss themselves',
+  );
 }

@@ -94,7 +94,7 @@ export const multicastProblem = async ({ configuration }: Preset): Promise<strin
 async function multicastSettingsProblem(multicast: MulticastSettings): Promise<string | null> {
   const answers = await Promise.all(groupNames.map((name) => probeMulticastGroup(multicast.groups[name], multicast)));
   const reason = answers.find((answer) => answer !== null) ?? null;
-  return reason === null ? null : `multicast does not work on the interface ${multicast.interface}: ${reason}`;
+  return reason === null ? null : `multicast does not work on the network interface ${multicast.interface}: ${reason}`;
 }
 
 async function probeMulticastGroup(group: MulticastGroup, multicast: MulticastSettings): Promise<string | null> {
@@ -111,7 +111,7 @@ async function probeMulticastGroup(group: MulticastGroup, multicast: MulticastSe
     const comesBack = await receivesOwnDatagram(sender, receiver, group);
     return comesBack
       ? null
-      : `a test datagram sent to ${place} never arrived; choose another interface with --set interface=ADDRESS`;
+      : `a test message sent to ${place} never arrived. Choose another interface with --set interface=ADDRESS`;
   } catch (error) {
     return probeErrorReason(error as NodeJS.ErrnoException, place);
   } finally {
@@ -153,7 +153,8 @@ function probeErrorReason(error: NodeJS.ErrnoException, place: string): string {
   const { code } = error;
   if (code === 'EADDRNOTAVAIL' || code === 'ENODEV')
     return 'this computer has no active network interface with that address';
-  if (code === 'EADDRINUSE') return `another program has exclusive use of ${place}`;
-  if (code === 'ENETUNREACH' || code === 'EHOSTUNREACH') return `there is no route to the group ${place}`;
-  return `the group ${place} is not available (${errorReason(error)})`;
+  if (code === 'EADDRINUSE') return `another program is using ${place} and does not share it`;
+  if (code === 'ENETUNREACH' || code === 'EHOSTUNREACH')
+    return `this computer has no network route to the multicast address ${place}`;
+  return `the multicast address ${place} cannot be used (${errorReason(error)})`;
 }

@@ -70,9 +70,12 @@ export function planRunFolder(): RunFolder {
   } catch (error) {
     // We use our own message, since the system's can mislead: on a read-only file system, the error is "no such file or
     // directory".
-    throw new Error(`cannot write to the temporary folder ${tmpdir()}: set TMPDIR to a writable folder`, {
-      cause: error,
-    });
+    throw new Error(
+      `cannot write to the temporary folder ${tmpdir()}. Set the environment variable TMPDIR to a writable folder`,
+      {
+        cause: error,
+      },
+    );
   }
   assertOwnedByUser(runtimeFolder);
   const mark = randomBytes(3).toString('hex');
@@ -198,9 +201,14 @@ export function wipeDisk(folder: string): void {
  */
 function assertOwnedByUser(runtimeFolder: string): void {
   const stat = lstatSync(runtimeFolder);
-  if (!stat.isDirectory()) throw new Error(`${runtimeFolder} must be a folder, not a link: remove it and start again`);
+  if (!stat.isDirectory())
+    throw new Error(
+      `${runtimeFolder} is a link or a file, but paxos-tui needs a folder there. Remove it and start again`,
+    );
   if (stat.uid !== userId())
-    throw new Error(`${runtimeFolder} belongs to another user, so paxos-tui cannot keep its runs there`);
+    throw new Error(
+      `the folder ${runtimeFolder} belongs to another user, so paxos-tui cannot keep its temporary files there`,
+    );
   if ((stat.mode & 0o077) !== 0) chmodSync(runtimeFolder, 0o700);
 }
 
@@ -319,7 +327,7 @@ export function startRunFolderGuard(options: {
     onUnexpectedExit: () =>
       journal().note(
         'warning',
-        `the clean-up process has exited unexpectedly. If paxos-tui is killed now, ${leftoverWarning}`,
+        `the process that cleans up after paxos-tui has died. If paxos-tui is killed now, ${leftoverWarning}`,
       ),
   });
   teardown.add(() => guard.dismiss());

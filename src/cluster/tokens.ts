@@ -46,12 +46,12 @@ export function authorizeConnection(request: IncomingMessage, tokens: Tokens, ha
   const parameters = parametersOf(request.url ?? '/');
   const view = parameters.get(viewTokenParameter);
   if (!hasKey && control === undefined && view === null) {
-    return { admittedAs: 'nobody', status: '401 Unauthorized', reason: 'a connection without a token' };
+    return { admittedAs: 'nobody', status: '401 Unauthorized', reason: 'a connection without an access token' };
   }
   const mayControl = hasKey || (control !== undefined && isSameToken(control, tokens.controlToken));
   const mayWatch = view !== null && isSameToken(view, tokens.viewToken);
   if (!mayControl && !mayWatch) {
-    return { admittedAs: 'nobody', status: '403 Forbidden', reason: 'a connection with a wrong token' };
+    return { admittedAs: 'nobody', status: '403 Forbidden', reason: 'a connection with a wrong access token' };
   }
   if (view === null) return { admittedAs: 'worker' };
   return { admittedAs: 'viewer', mayControl, wantsRecords: parameters.get(recordStreamParameter) !== 'none' };

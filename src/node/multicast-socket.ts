@@ -82,32 +82,32 @@ function noteSendFailures(sender: Socket, note: MulticastSocketOptions['note']):
     const code = errorCodeOf(error);
     if (told.has(code)) return;
     told.add(code);
-    note(`a datagram could not be sent and counts as lost: ${errorReasons[code] ?? errorReason(error)}`);
+    note(`a message could not be sent, so it is lost: ${errorReasons[code] ?? errorReason(error)}`);
   });
 }
 
 const noInterfaceText =
-  'this computer has no such network interface, or it is down; choose another one, or bring it up';
-const noRouteText = 'the interface has no route to the multicast group';
+  'the chosen network interface does not exist or is switched off; choose another interface, or switch it on';
+const noRouteText = 'the network interface has no route to the multicast address';
 
 const errorReasons: { readonly [code: string]: string } = {
-  EADDRINUSE: 'another program has exclusive use of this port',
+  EADDRINUSE: 'another program is using this port and does not share it',
   EADDRNOTAVAIL: noInterfaceText,
   ENODEV: noInterfaceText,
-  EACCES: 'no permission to use this port or to send to this group',
-  EPERM: 'the firewall of this machine blocks it',
-  EINVAL: 'this address cannot be joined as a multicast group on this interface',
+  EACCES: 'you have no permission to use this port or to send to this address',
+  EPERM: 'the firewall of this computer blocks the traffic',
+  EINVAL: 'the network interface cannot receive multicast messages for this address',
   ENETUNREACH: noRouteText,
   EHOSTUNREACH: noRouteText,
-  ENETDOWN: 'the interface is down',
-  ENOBUFS: 'the system has no buffer space left',
-  EOPNOTSUPP: 'the interface does not support multicast',
+  ENETDOWN: 'the network interface is switched off',
+  ENOBUFS: 'the network buffers of the operating system are full',
+  EOPNOTSUPP: 'the network interface does not support multicast',
   ENOPROTOOPT: 'this system does not support multicast',
 };
 
 function socketFailure(error: unknown, place: string): WorkerFailure {
   const code = errorCodeOf(error);
-  const sentence = `the multicast group ${place} is not available: ${errorReasons[code] ?? errorReason(error)}`;
+  const sentence = `the multicast address ${place} cannot be used: ${errorReasons[code] ?? errorReason(error)}`;
   return new WorkerFailure(workerExitCodes.noPort, sentence, { cause: error });
 }
 
@@ -115,6 +115,9 @@ const errorCodeOf = (error: unknown): string =>
   error instanceof Error && 'code' in error ? String(error.code) : String(error);
 
 function smallBufferText(bytes: number): string {
-  const granted = `the system grants a receive buffer of only ${Math.floor(bytes / 1024)} KiB`;
-  return `${granted}, so bursts of messages are lost and sent again; on Linux, net.core.rmem_max sets the limit`;
+  const granted = `the operating system buffers only ${Math.floor(bytes / 1024)} KiB of incoming messages`;
+  return (
+    `${granted}. If many arrive at once, some are lost and must be sent again. ` +
+    'On Linux, the setting net.core.rmem_max raises this limit'
+  );
 }

@@ -212,16 +212,17 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
     const last = ports + count - 1;
     return last <= 65_535
       ? null
-      : { path, text: `${count} ports are needed (${ports} to ${last}), but ports end at 65535` };
+      : {
+          path,
+          text: `the cluster needs ${count} ports (${ports} to ${last}), but the highest possible port is 65535`,
+        };
   }
   const replicas = decisionUnitOf(configuration) === 'decree' ? count : count - configuration.clients.length;
   if (ports.length !== count && ports.length !== replicas) {
     // It is enough to list the ports of the replicas. Clients may use any port, since they always send first.
-    const wish =
-      replicas === count
-        ? 'one per process'
-        : `one for each replica and each client, or ${replicas} for just the replicas`;
-    return { path, text: `expected ${count} ports, ${wish}, found ${ports.length}` };
+    const wish = replicas === count ? 'one for each node and each client' : 'one for each replica and each client';
+    const shorter = replicas === count ? '' : ` or ${replicas} (for the replicas only)`;
+    return { path, text: `expected ${count} ports (${wish})${shorter}, found ${ports.length}` };
   }
   const again = ports.findIndex((port, index) => ports.indexOf(port) < index);
   return again < 0 ? null : { path: [...path, again], text: `port ${ports[again]} is listed twice` };
@@ -236,7 +237,7 @@ function problemOfQuirks({ title, quirks }: PresetShape): Problem | null {
   if (untold === undefined) return null;
   return {
     path: ['title'],
-    text: `add "${untold}" to the title, so that nobody runs this broken version of Paxos by accident`,
+    text: `this preset runs a broken version of Paxos, but its title does not say so. Add "${untold}" to the title`,
   };
 }
 
@@ -274,17 +275,23 @@ function nodeReferenceProblems(shape: PresetShape, configuration: ClusterLayout,
     if (id === undefined) return [];
     const label = labelOf(configuration, nodeId(id));
     if (labelsDifferFromIds(configuration)) {
-      return nodes.includes(id) ? [] : [{ path, text: `expected a node of this cluster, found ${label}` }];
+      return nodes.includes(id) ? [] : [{ path, text: `this cluster has no node ${label}` }];
     }
     const written = valueAtPath(data, path);
     const found = typeof written === 'string' ? written : String(id);
-    if (!nodes.includes(id)) return [{ path, text: `expected a node from 0 to ${nodes.length - 1}, found ${found}` }];
+    if (!nodes.includes(id))
+      return [{ path, text: `this cluster has no node ${found}; its node ids are 0 to ${nodes.length - 1}` }];
     if (typeof written !== 'string' || written === label) return [];
     return [{ path, text: `node ${id} is called ${label} in this cluster, not ${found}` }];
   });
   const again = shape.faults.flatMap(({ start }, index): readonly Problem[] =>
     start !== undefined && shape.faults.findIndex((other) => other.start === start) < index
-      ? [{ path: ['faults', index, 'start'], text: 'this node is already started by an earlier entry' }]
+      ? [
+          {
+            path: ['faults', index, 'start'],
+            text: 'an earlier entry in "faults" already starts this node; to start it again, use "restart"',
+          },
+        ]
       : [],
   );
   return [...strangers, ...again];

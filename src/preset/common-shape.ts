@@ -22,7 +22,7 @@ const portShape = wholeNumberShape(1, 65_535);
 
 const bugNameShape = v.picklist(bugNames, ({ input }) => {
   const guess = typeof input === 'string' ? didYouMean(input, bugNames) : '';
-  return `expected the name of a broken version from the gallery, found ${quote(input)}${guess}`;
+  return `expected a broken version of Paxos ("paxos-tui gallery" lists them), found ${quote(input)}${guess}`;
 });
 
 /** The schemas of the keys that describe a preset to the user. They come first in a preset file. */
@@ -38,7 +38,7 @@ export const titleFieldShapes = {
   lesson: v.optional(
     describe(
       wholeNumberShape(1, 999),
-      'A number that sorts the list of presets, lowest first. Presets without this key come last.',
+      'Position in the list of presets: lower numbers come first. Presets without this setting come last.',
     ),
   ),
 };
@@ -48,14 +48,18 @@ export const udpTransportFieldShapes = {
   transport: v.optional(
     describe(
       sectionShape({
-        type: v.optional(describe(oneOfShape(['udp']), 'UDP datagrams that stay on this machine.'), 'udp'),
+        type: v.optional(
+          describe(oneOfShape(['udp']), 'The nodes send UDP messages, which never leave this computer.'),
+          'udp',
+        ),
         ports: v.optional(
           describe(
             v.union(
               [portShape, v.array(portShape, expectedMessage('a list of ports'))],
               expectedMessage('a port number (the first of a range), or a list of ports'),
             ),
-            'The first port of a range, or a list with one port for each node and client. Default: free ports.',
+            'The UDP ports of the nodes and clients. List one port for each, or give only the first port: ' +
+              '10000 means 10000, 10001 and so on. Default: any free ports.',
           ),
         ),
       }),
@@ -72,32 +76,32 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   storage: v.optional(
     describe(
       oneOfShape(['memory', 'disk']),
-      'Where promises and votes are stored. With "memory", a node forgets them when its process ends.',
+      'Where nodes store their promises and votes. With "memory", a node forgets them when it stops or crashes.',
     ),
     'disk',
   ),
   pace: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of the run in the dashboard. "full" is real time; the others slow the run down so that you can follow it.',
+      'Speed of the run in the dashboard. "full" is real time. The other speeds are slower, so that you can follow.',
     ),
     'normal',
   ),
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of the run with --headless, which shows no dashboard. The setting "pace" gives the speed with a ' +
-        'dashboard. Make the two equal if a fault at a fixed time should hit the same step of Paxos in both runs.',
+      'Speed of a run without the dashboard (--headless). The setting "pace" is the speed with the ' +
+        'dashboard. If the two speeds differ, a fault planned for a fixed time may hit a different step of Paxos.',
     ),
     'full',
   ),
   seed: v.optional(
     describe(
       wholeNumberShape(0, 4_294_967_295),
-      'Seed for random faults and timers. Default: a new seed for each run.',
+      'The number from which random faults and random timeouts are generated. Default: a new seed for each run.',
     ),
   ),
-  loss: v.optional(ratioShape('Probability that a message is lost, on every link: 0.2 or 20%.'), 0),
+  loss: v.optional(ratioShape('Probability that a message between any two nodes is lost, such as 0.2 or 20%.'), 0),
   rules: v.optional(
     describe(
       v.array(faultRuleShape(naming), expectedMessage('a list of rules')),
@@ -106,7 +110,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
     [],
   ),
   partition: v.optional(
-    partitionShape(naming, 'From the start of the run, messages between these groups of nodes are lost.'),
+    partitionShape(naming, 'Splits the network from the start of the run: messages between groups are lost.'),
   ),
   crashes: v.optional(
     describe(
@@ -124,7 +128,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   ),
   quirks: v.optional(
     describe(
-      v.array(bugNameShape, expectedMessage('a list of quirks')),
+      v.array(bugNameShape, expectedMessage('a list of names of broken versions of Paxos')),
       'Makes all nodes run a broken version of Paxos. List one or more names from "paxos-tui gallery". ' +
         'Each name must also appear in the "title" of this preset, so that nobody runs a broken version by accident.',
     ),
@@ -140,7 +144,8 @@ export const traceLevelFieldShape = {
   trace: v.optional(
     describe(
       oneOfShape(traceLevels),
-      'What the trace records: every step, only the steps that decisions depend on, or only counters.',
+      'How much of the run is recorded. "steps": every step of every node. "decisions": only protocol events, ' +
+        'such as promises and votes. "counters": only counts, and events such as the start or crash of a node.',
     ),
     'steps',
   ),

@@ -21,21 +21,31 @@ export function presetKindOf(data: unknown): PresetKindResult {
     return multicastKindOf(replicas, ofLog);
   }
   if (ofDecrees !== undefined && replicas !== undefined) {
-    const text = `cannot mix ${replicas} and ${ofDecrees}: each replica is already proposer, acceptor and learner`;
+    const text =
+      `a preset cannot have both "${replicas}" and "${ofDecrees}": ` +
+      'each replica is already proposer, acceptor and learner';
     return { ok: false, problem: { path: ['nodes'], text } };
   }
   if (ofDecrees !== undefined && ofLog !== undefined) {
-    const text = `this setting works only with replicas, not with ${ofDecrees}. Remove it, or use replicas in "nodes"`;
+    const text =
+      `this setting works only with replicas, but this preset has ${ofDecrees}. ` +
+      'Remove the setting, or use "replicas" under "nodes"';
     return { ok: false, problem: { path: [ofLog], text } };
   }
   return { ok: true, kind: replicas !== undefined || ofLog !== undefined ? 'log' : 'decrees' };
 }
 
 function multicastKindOf(replicas: string | undefined, ofLog: string | undefined): PresetKindResult {
-  const wish = 'the multicast transport needs proposers, acceptors and learners';
-  if (replicas !== undefined) return { ok: false, problem: { path: ['nodes'], text: `${wish}, found ${replicas}` } };
+  const wish = 'a preset that uses multicast must have proposers, acceptors and learners';
+  if (replicas !== undefined) return { ok: false, problem: { path: ['nodes'], text: `${wish}, not ${replicas}` } };
   if (ofLog === undefined) return { ok: true, kind: 'broadcast' };
-  return { ok: false, problem: { path: [ofLog], text: 'this setting works only with the udp transport' } };
+  return {
+    ok: false,
+    problem: {
+      path: [ofLog],
+      text: 'this setting works only with replicas, and a preset that uses multicast has no replicas',
+    },
+  };
 }
 
 const objectKeysOf = (value: unknown): readonly string[] =>

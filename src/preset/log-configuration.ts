@@ -44,12 +44,12 @@ function problemOfMembers({ f, nodes: { replicas, joiners }, ...shape }: LogShap
   if (f === undefined && replicas === undefined) {
     return {
       path: ['nodes', 'replicas'],
-      text: 'the number of replicas is missing; give it here, or set f (how many replicas may fail)',
+      text: 'the number of replicas is missing. Set "replicas" under "nodes", or set "f" (how many replicas may fail)',
     };
   }
   if (f !== undefined && replicas !== undefined && replicas !== 2 * f + 1) {
-    const advice = `Set replicas to ${2 * f + 1}. If you want to keep ${replicas}, change or remove f`;
-    const text = `f = ${f} needs ${2 * f + 1} replicas (2f+1), found ${replicas}. ${advice}`;
+    const advice = `Set "replicas" to ${2 * f + 1}, or change or remove the setting "f"`;
+    const text = `"f: ${f}" means ${2 * f + 1} replicas (2f+1), but "replicas" is ${replicas}. ${advice}`;
     return { path: ['nodes', 'replicas'], text };
   }
   const sum = memberCountOf({ f, nodes: { replicas, joiners }, ...shape }) + joiners;
@@ -73,13 +73,15 @@ function problemOfQuorums(shape: LogShape): Problem | null {
     if (quorums[phase] > members) {
       return {
         path: [...path, phase],
-        text: `expected at most ${members} (the number of replicas), found ${quorums[phase]}`,
+        text: `a quorum of ${quorums[phase]} replicas is impossible, because the cluster has only ${members}`,
       };
     }
   }
   const { phase1, phase2 } = quorums;
   if (phase1 + phase2 > members) return null;
-  const text = `the quorums must overlap: expected phase1 + phase2 > ${members}, found ${phase1} + ${phase2}`;
+  const text =
+    `the quorum sizes ${phase1} (phase 1) and ${phase2} (phase 2) are too small. ` +
+    `The quorums must overlap, so the sizes must add up to more than ${members}, the number of replicas`;
   return { path, text };
 }
 
@@ -99,14 +101,20 @@ export function problemOfClients(shape: LogShape): Problem | null {
     const path = ['clients', index];
     const { load } = client;
     if (load !== undefined && !Number.isInteger(Math.round(load.reads * 1e6) / 1e4)) {
-      return { path: [...path, 'load', 'reads'], text: `expected a whole percentage, found ${load.reads}` };
+      return {
+        path: [...path, 'load', 'reads'],
+        text: `expected a whole percentage, such as 25% or 0.25, found ${load.reads}`,
+      };
     }
     const operations = operationCountOf(client);
     if (operations > operationsMax) {
-      return { path: [...path, 'lanes'], text: `expected at most ${operationsMax} operations, found ${operations}` };
+      return {
+        path: [...path, 'lanes'],
+        text: `this client would send ${operations} operations, but the limit is ${operationsMax}`,
+      };
     }
     if (!hasValidSessionEnd(client)) {
-      const reason = 'A client cannot send operations after it ends its session';
+      const reason = 'After this operation, the client can send nothing more';
       const text = `"${endSessionCommand}" may be sent only once, as the last operation of its list. ${reason}`;
       return { path: [...path, 'lanes'], text };
     }

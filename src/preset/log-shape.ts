@@ -58,10 +58,15 @@ const laneShape = v.pipe(
 );
 
 const clientLoadShape = sectionShape({
-  operations: v.optional(describe(wholeNumberShape(1, slotMax), 'Number of operations. Default: no limit.')),
-  outstanding: v.optional(describe(wholeNumberShape(1, 100_000), 'Maximum number of operations in flight.'), 1),
+  operations: v.optional(
+    describe(wholeNumberShape(1, slotMax), 'How many operations the client sends in total. Default: no limit.'),
+  ),
+  outstanding: v.optional(
+    describe(wholeNumberShape(1, 100_000), 'How many operations may be waiting for an answer at the same time.'),
+    1,
+  ),
   bytes: v.optional(describe(wholeNumberShape(1, operationLengthMax), 'Minimum length of an operation, in bytes.'), 16),
-  reads: v.optional(ratioShape('Share of operations that are reads: 0.5 or 50%.'), 0),
+  reads: v.optional(ratioShape('Share of the operations that are reads, such as 0.5 or 50%.'), 0),
 });
 
 const laneKeys = ['keys', 'times', 'pause'] as const;
@@ -69,13 +74,17 @@ const laneKeys = ['keys', 'times', 'pause'] as const;
 const clientShape = v.pipe(
   sectionShape({
     count: v.optional(
-      describe(wholeNumberShape(1, nodesPerRoleMax), 'Number of clients with these settings, one process each.'),
+      describe(
+        wholeNumberShape(1, nodesPerRoleMax),
+        'How many clients have these settings. Each runs in its own process.',
+      ),
       1,
     ),
     lanes: v.optional(
       describe(
-        v.array(laneShape, expectedMessage('lists of operations inside a list, such as [[put A 9, get A], [get B]]')),
-        'The operations that the client sends. With [[put A 9, get A], [get B]], it sends "put A 9" and "get B" ' +
+        v.array(laneShape, expectedMessage('a list of lists of operations, such as [[put A 9, get A], [get B]]')),
+        'The operations that the client sends, as a list of lists. The inner lists run in parallel, each in order. ' +
+          'With [[put A 9, get A], [get B]], the client sends "put A 9" and "get B" ' +
           'at the same time. It sends "get A" once "put A 9" is answered. ' +
           'In an operation, you can write $client for the number of the client, counting from 0.',
       ),
@@ -95,9 +104,16 @@ const clientShape = v.pipe(
       ),
     ),
     pause: v.optional(
-      delayShape(`Pause before each operation: 90ms, or 0ms-200ms for a random pause. ${slowedDownNote}`),
+      delayShape(
+        `Pause before each operation, such as 90ms. A range such as 0ms-200ms gives a random pause. ${slowedDownNote}`,
+      ),
     ),
-    load: v.optional(describe(clientLoadShape, 'Random operations, each sent as soon as an earlier one is answered.')),
+    load: v.optional(
+      describe(
+        clientLoadShape,
+        'Makes the client send random operations. Whenever one is answered, the client sends the next.',
+      ),
+    ),
     after: v.optional(durationShape(`How long the client waits before its first request. ${slowedDownNote}`), '0ms'),
   }),
   v.check(
@@ -114,7 +130,8 @@ const clientShape = v.pipe(
 const quorumSizeShape = (phase: 1 | 2) =>
   describe(
     wholeNumberShape(1, nodesPerRoleMax),
-    `Quorum size of phase ${phase}. The two sizes must add up to more than the number of members.`,
+    `How many replicas form a quorum in phase ${phase}. ` +
+      '"phase1" plus "phase2" must be more than the number of replicas.',
   );
 
 const quorumsPattern = /^([1-9]\d?)\+([1-9]\d?)$/;
@@ -132,12 +149,15 @@ const quorumsTextShape = v.pipe(
 );
 
 const logSettingsShape = sectionShape({
-  app: v.optional(describe(appShape, 'The state machine that executes the log.'), 'kv'),
+  app: v.optional(
+    describe(appShape, 'The application that executes the commands in the log. "kv" is a key-value store.'),
+    'kv',
+  ),
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. A membership change takes effect this many ' +
-        'slots after it is decided. With 10, a change decided in slot 5 takes effect in slot 15.',
+      'How many slots the leader may work on at the same time. This number also delays adding or removing a replica: ' +
+        'with a window of 10, such a change decided in slot 5 takes effect in slot 15.',
     ),
     defaultLogSettings.window,
   ),
@@ -146,7 +166,10 @@ const logSettingsShape = sectionShape({
     defaultLogSettings.batchMax,
   ),
   'snapshot-every': v.optional(
-    describe(wholeNumberShape(1, slotMax), 'Number of slots between snapshots.'),
+    describe(
+      wholeNumberShape(1, slotMax),
+      'How often a replica saves a snapshot (a copy of its state): 1000 means every 1000 slots.',
+    ),
     defaultLogSettings.snapshotEvery,
   ),
   quorums: v.optional(
@@ -155,16 +178,19 @@ const logSettingsShape = sectionShape({
         [quorumsTextShape, sectionShape({ phase1: quorumSizeShape(1), phase2: quorumSizeShape(2) })],
         quorumsMessage,
       ),
-      'Quorum sizes: 4+2 means 4 replicas in phase 1 and 2 in phase 2. Default: majorities.',
+      'Quorum sizes. "4+2" means that phase 1 needs 4 replicas, and phase 2 needs 2 replicas. Default: a majority.',
     ),
   ),
   'skip-slot': v.optional(
-    describe(wholeNumberShape(0, slotMax), 'The first leader leaves this slot empty, to show how the gap is filled.'),
+    describe(
+      wholeNumberShape(0, slotMax),
+      'A slot that the first leader skips on purpose, so that you can watch how a gap in the log is filled.',
+    ),
   ),
   'log-dir': v.optional(
     describe(
       singleLineShape('a folder'),
-      'Folder in which each replica writes the chat messages that it has learned: learner0.txt, learner1.txt, ...',
+      'Folder for chat logs. Replica 0 writes the messages that it has learned to learner0.txt, and so on.',
     ),
   ),
 });
@@ -183,19 +209,19 @@ export const logShape = sectionShape({
         replicas: v.optional(
           describe(
             wholeNumberShape(1, replicasMax),
-            'Number of replicas that are members from the start. They get the lowest ids. The next ids go to ' +
+            'Number of replicas that are in the cluster from the start. They get the lowest ids. The next ids go to ' +
               'replicas that join later, and then to the clients.',
           ),
         ),
         joiners: v.optional(
           describe(
             wholeNumberShape(0, replicasMax),
-            'Number of replicas that join later. They vote once a membership change has added them.',
+            'Number of replicas that can join later. Such a replica votes only after a "members add" command adds it.',
           ),
           0,
         ),
       }),
-      'Replicas, one process each. Each is proposer, acceptor and learner.',
+      'How many replicas there are. Each replica runs in its own process, and is proposer, acceptor and learner.',
     ),
     {},
   ),
@@ -220,7 +246,7 @@ export const logShape = sectionShape({
         outcome: v.optional(
           describe(
             oneOfShape(['answered']),
-            'Each operation is answered, and all running replicas have executed the same slots.',
+            '"answered" means that every operation is answered, and all running replicas have executed the same slots.',
           ),
           'answered',
         ),

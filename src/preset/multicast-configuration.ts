@@ -68,7 +68,9 @@ export function problemOfMulticast(shape: MulticastShape): Problem | null {
   const { acceptors } = shape.nodes;
   const most = acceptorsMaxOf(shape);
   if (acceptors > most) {
-    const text = `the preset has ${acceptors} acceptors, so this maximum must be at least ${acceptors}, not ${most}`;
+    const text =
+      `the preset has ${acceptors} acceptors, but this setting allows only ${most}. ` +
+      `Set it to ${acceptors} or more`;
     return { path: ['broadcast', 'acceptors-max'], text };
   }
   return null;

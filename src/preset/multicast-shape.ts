@@ -35,7 +35,7 @@ const valueCountShape = wholeNumberShape(0, valuesMax);
 
 const clientShape = sectionShape({
   count: v.optional(
-    describe(wholeNumberShape(1, idInGroupMax), 'Number of clients with these settings, one process each.'),
+    describe(wholeNumberShape(1, idInGroupMax), 'How many clients have these settings. Each runs in its own process.'),
     1,
   ),
   values: v.optional(
@@ -61,7 +61,7 @@ const isMulticastAddress = (text: string): boolean => {
 };
 
 const groupAddressShape = (about: string) => {
-  const message = expectedMessage('a group and a port, such as 239.0.0.1 5000');
+  const message = expectedMessage('a multicast address and a port, such as "239.0.0.1 5000"');
   return v.pipe(
     v.string(message),
     v.description(about),
@@ -70,32 +70,41 @@ const groupAddressShape = (about: string) => {
       const [address = '', port = ''] = text.split(/\s+/);
       return { address, port: Number(port) };
     }),
-    v.check(({ address }) => isMulticastAddress(address), 'expected a group from 224.0.0.0 to 239.255.255.255'),
+    v.check(
+      ({ address }) => isMulticastAddress(address),
+      'expected a multicast address from 224.0.0.0 to 239.255.255.255',
+    ),
     v.check(({ port }) => port >= 1 && port <= 65_535, 'expected a port from 1 to 65535'),
   );
 };
 
 const groupAddressesShape = sectionShape({
-  clients: groupAddressShape('Multicast group and port of the clients, such as 239.0.0.1 5000.'),
-  proposers: groupAddressShape('Multicast group and port of the proposers.'),
-  acceptors: groupAddressShape('Multicast group and port of the acceptors.'),
-  learners: groupAddressShape('Multicast group and port of the learners.'),
+  clients: groupAddressShape('Multicast address and port on which the clients listen, such as "239.0.0.1 5000".'),
+  proposers: groupAddressShape('Multicast address and port on which the proposers listen.'),
+  acceptors: groupAddressShape('Multicast address and port on which the acceptors listen.'),
+  learners: groupAddressShape('Multicast address and port on which the learners listen.'),
 } satisfies { readonly [Name in GroupName]: unknown });
 
 const transportShape = sectionShape({
-  type: describe(oneOfShape(['multicast']), 'IP multicast, with one group for each role.'),
+  type: describe(
+    oneOfShape(['multicast']),
+    'The nodes use IP multicast: a message is sent to all nodes of one role, such as all acceptors.',
+  ),
   interface: v.optional(
     describe(
       v.pipe(
-        v.string(expectedMessage('the IPv4 address of an interface')),
-        v.regex(addressPattern, expectedMessage('the IPv4 address of an interface')),
+        v.string(expectedMessage('the IPv4 address of a network interface, such as 127.0.0.1')),
+        v.regex(addressPattern, expectedMessage('the IPv4 address of a network interface, such as 127.0.0.1')),
       ),
-      'IPv4 address of the network interface.',
+      'IPv4 address of the network interface that the nodes use for multicast.',
     ),
     '127.0.0.1',
   ),
   ttl: v.optional(
-    describe(wholeNumberShape(0, 255), 'Time to live of datagrams. With 0 they stay on this machine.'),
+    describe(
+      wholeNumberShape(0, 255),
+      'Time to live: how many network hops a message may travel. With 0, messages stay on this computer.',
+    ),
     0,
   ),
   groups: v.optional(
@@ -119,8 +128,8 @@ const broadcastSettingsShape = sectionShape({
   'acceptors-max': v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'Number of acceptors in the full cluster. You may start fewer, but not more. ' +
-        'With 5, a quorum is always 3 acceptors, however many you start.',
+      'Quorums are majorities of this number of acceptors. You may start fewer acceptors, but not more. ' +
+        'If this number is 5, a quorum is always 3 acceptors, however many you start.',
     ),
   ),
 });
@@ -161,7 +170,13 @@ export const multicastShape = sectionShape({
     ),
     [{}],
   ),
-  broadcast: v.optional(describe(broadcastSettingsShape, 'Settings of the atomic broadcast.'), {}),
+  broadcast: v.optional(
+    describe(
+      broadcastSettingsShape,
+      'Settings of the atomic broadcast, which gives all learners the same values in the same order.',
+    ),
+    {},
+  ),
   transport: describe(transportShape, 'How nodes send messages.'),
   ...runSettingFieldShapes(labelledNodeNaming),
   ...traceLevelFieldShape,
@@ -171,7 +186,8 @@ export const multicastShape = sectionShape({
         outcome: v.optional(
           describe(
             oneOfShape(['learned', 'undecided']),
-            '"learned" means that all running learners print every submitted value, in the same order.',
+            '"learned" means that all running learners print every submitted value, in the same order. ' +
+              '"undecided" means that no value is chosen within the time limit.',
           ),
           'learned',
         ),

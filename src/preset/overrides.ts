@@ -14,7 +14,11 @@ type Override = { readonly text: string; readonly path: DataPath; readonly value
 export function applyOverrides(source: UncheckedPreset, texts: readonly string[]): UncheckedPresetResult {
   const kind = presetKindOf(source.data);
   if (texts.some((text) => text.startsWith('app=')) && kind.ok && kind.kind !== 'log')
-    return { ok: false, reason: 'app: only a replicated log runs an app; use a preset such as "replicas"' };
+    return {
+      ok: false,
+      reason:
+        'this preset has no replicas, so it cannot run an app. Use a preset with replicas, as in "paxos-tui replicas"',
+    };
   const overrides: Override[] = [];
   let data: unknown = structuredClone(source.data);
   for (const text of texts) {
@@ -41,11 +45,13 @@ function parseOverride(text: string): Override | string {
   const key = text.slice(0, Math.max(equals, 0)).trim();
   if (equals < 1 || key === '') return 'expected key=value, such as loss=20%';
   const path = parsePath(key);
-  if (path === null) return 'expected a valid key before "=", such as loss, nodes.acceptors or clients.0.value';
+  if (path === null)
+    return 'expected the name of a setting before "=", such as "loss", "nodes.acceptors" or "clients.0.value"';
   const written = text.slice(equals + 1).trim();
   if (path.at(-1) === 'value') return { text, path, value: written === 'null' ? null : written };
   const document = parsePlainYaml(written);
-  if (document === null || document.errors.length > 0) return 'the value after "=" is not valid YAML';
+  if (document === null || document.errors.length > 0)
+    return 'the value after "=" is not valid YAML; check its brackets and quotation marks';
   return { text, path, value: document.toJS() };
 }
 
@@ -65,7 +71,7 @@ function listGapReason(data: unknown, path: DataPath): string | null {
   for (const [index, part] of path.entries()) {
     const length = Array.isArray(current) ? current.length : 0;
     if (typeof part === 'number' && part > length) {
-      return `${formatPath(path.slice(0, index + 1))}: expected an index from 0 to ${length}, found ${part}`;
+      return `${formatPath(path.slice(0, index + 1))}: this index is too high; the next free index is ${length}`;
     }
     current = typeof current === 'object' && current !== null ? Reflect.get(current, part) : undefined;
   }

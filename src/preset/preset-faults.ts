@@ -71,7 +71,10 @@ function partitionListShape({ nodeShape, partitionExample }: NodeNaming, about: 
     v.array(v.array(nodeShape('A node of this group.'), expectedMessage('a list of nodes')), message),
     v.description(about),
     v.minLength(2, message),
-    v.check((lists) => new Set(lists.flat()).size === lists.flat().length, 'a node can be in only one group'),
+    v.check(
+      (lists) => new Set(lists.flat()).size === lists.flat().length,
+      'a node is listed twice; list each node only once, in one group',
+    ),
   );
 }
 
@@ -85,7 +88,7 @@ const messageTypeShape = (protocol: Protocol, about: string) => {
   return v.pipe(
     v.picklist(known, ({ input }) => {
       const guess = typeof input === 'string' ? didYouMean(input, names) : '';
-      return `expected a message type, found ${quote(input)}${guess || ` (known: ${names.join(', ')})`}`;
+      return `expected a message type, found ${quote(input)}${guess || `. The types are: ${names.join(', ')}`}`;
     }),
     v.description(about),
     v.transform((name) => parseMessageType(name, protocol) ?? currentMessageType(name)),
@@ -93,41 +96,46 @@ const messageTypeShape = (protocol: Protocol, about: string) => {
 };
 
 const lossBurstShape = sectionShape({
-  enter: ratioShape('Probability that the next message starts a burst of losses: 0.05 or 5%.'),
-  leave: ratioShape('Probability that the next message ends a burst of losses.'),
+  enter: ratioShape('Probability, for each message, that a burst of losses begins, such as 0.05 or 5%.'),
+  leave: ratioShape('Probability, for each message during a burst of losses, that the burst ends.'),
   loss: v.optional(ratioShape('Probability that a message is lost during a burst.'), 1),
 });
 
 export const faultRuleShape = ({ nodeShape, protocol }: NodeNaming) =>
   sectionShape({
-    from: v.optional(nodeShape('Applies only to messages from this node.')),
-    to: v.optional(nodeShape('Applies only to messages to this node.')),
+    from: v.optional(nodeShape('The rule applies only to messages from this node.')),
+    to: v.optional(nodeShape('The rule applies only to messages to this node.')),
     types: v.optional(
       describe(
         v.array(
-          messageTypeShape(protocol, 'A message type, as shown on the screen.'),
+          messageTypeShape(protocol, 'A message type, such as "prepare" or "accept".'),
           expectedMessage('a list of message types'),
         ),
-        'Only messages of these types.',
+        'The rule applies only to messages of these types.',
       ),
     ),
-    loss: v.optional(ratioShape('Probability that a message is lost: 0.2 or 20%.'), 0),
-    duplicate: v.optional(ratioShape('Probability that a message arrives twice: 0.2 or 20%.'), 0),
+    loss: v.optional(ratioShape('Probability that a message is lost, such as 0.2 or 20%.'), 0),
+    duplicate: v.optional(ratioShape('Probability that a message arrives twice, such as 0.2 or 20%.'), 0),
     delay: v.optional(
-      delayShape(`Delay of each message: 90ms, or 80ms-120ms for a random delay. ${slowedDownNote}`),
+      delayShape(
+        `Delay of each message, such as 90ms. A range such as 80ms-120ms gives a random delay. ${slowedDownNote}`,
+      ),
       '0ms',
     ),
-    reorder: v.optional(ratioShape('Probability that a message is overtaken by later messages on the same link.'), 0),
+    reorder: v.optional(
+      ratioShape('Probability that a message is overtaken by later messages between the same two nodes.'),
+      0,
+    ),
     burst: v.optional(
       describe(
         lossBurstShape,
-        'Messages are lost in bursts. Each link enters and leaves a burst at random (the Gilbert-Elliott model).',
+        'Loses messages in bursts (periods of heavy loss). On each link, bursts begin and end at random.',
       ),
     ),
     hold: v.optional(
       describe(
         v.boolean(expectedMessage('true or false')),
-        'Messages wait at the receiver until a user delivers them.',
+        'If true, messages are held back: a node gets a message only when you deliver it in the dashboard.',
       ),
       false,
     ),
@@ -153,9 +161,9 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     node: nodeShape('The node that crashes.'),
     point: describe(
       oneOfShape(crashPoints),
-      'When the node crashes. "before-persist": it has received a message, but not yet written to its disk. ' +
-        '"torn-persist": in the middle of that write. "after-persist": after that write, but before it replies. ' +
-        '"before-send": just before it sends a message. ' +
+      'The moment of the crash. "before-persist": the node has received a message, but not yet written to its disk. ' +
+        '"torn-persist": in the middle of that write. "after-persist": after that write, but before the reply. ' +
+        '"before-send": just before the node sends a message. ' +
         'In all four cases, choose the type of message with a line such as "on: accept".',
     ),
     on: messageTypeShape(
@@ -166,7 +174,7 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     nth: v.optional(
       describe(
         wholeNumberShape(1, 1_000_000),
-        'With 1, the first message of the given type triggers the crash; with 2, the second, and so on.',
+        'Which message of the given type triggers the crash: 1 means the first, 2 the second, and so on.',
       ),
       1,
     ),
@@ -198,7 +206,7 @@ export type NodeNaming = {
 export const numericNodeNaming = (protocol: Protocol): NodeNaming => ({
   protocol,
   nodeShape: (about) => {
-    const message = expectedMessage(`a node: a whole number from 0 to ${nodeIdMax}, or its label such as a2`);
+    const message = expectedMessage(`a node's name (such as a2) or a node's id (0 to ${nodeIdMax})`);
     const label = v.pipe(
       v.string(message),
       v.regex(/^[palrcn]\d{1,3}$/, message),
@@ -258,32 +266,39 @@ const trueShape = (text: string) => describe(v.literal(true, expectedMessage('tr
 const faultFieldShapes = (naming: NodeNaming) => ({
   at: durationShape(`Time of the fault, measured from the moment when all nodes are ready. ${slowedDownNote}`),
   start: v.optional(naming.nodeShape('Starts this node at the time given by "at". Until then, the node is down.')),
-  stop: v.optional(naming.nodeShape('Stops this node gracefully.')),
+  stop: v.optional(naming.nodeShape('Shuts this node down cleanly, unlike "kill".')),
   kill: v.optional(naming.nodeShape('Kills this node (SIGKILL).')),
   restart: v.optional(naming.nodeShape('Restarts this node.')),
   wipe: v.optional(
     describe(
       v.boolean(expectedMessage('true or false')),
-      'If true, the node named by "restart" comes back with an empty disk. An acceptor then no longer votes.',
+      'If true, the node named by "restart" comes back with an empty disk. ' +
+        'An acceptor has then forgotten its promises, so it no longer votes.',
     ),
   ),
   pause: v.optional(naming.nodeShape('Pauses this node (SIGSTOP).')),
   resume: v.optional(naming.nodeShape('Resumes this node (SIGCONT).')),
   loss: v.optional(
     ratioShape(
-      'Probability that a message is lost, on all links or only on the links of `node`. Use 0 to end the loss.',
+      'From this time on, messages are lost with this probability. Use 0 to end the loss. ' +
+        'To affect only the messages of one node, add the setting "node".',
     ),
   ),
-  node: v.optional(naming.nodeShape('With "loss": only messages to and from this node are affected.')),
-  partition: v.optional(partitionShape(naming, 'Messages between these groups of nodes are lost.')),
+  node: v.optional(naming.nodeShape('Limits "loss" to the messages to and from this node.')),
+  partition: v.optional(partitionShape(naming, 'Splits the network: messages between groups are lost.')),
   heal: v.optional(trueShape('Ends the partition.')),
   cut: v.optional(
-    linkShape(naming, 'All messages from one node to another are lost. The opposite direction is not affected.'),
+    linkShape(
+      naming,
+      'Cuts a link: all messages from one node to another are lost. The opposite direction is not affected.',
+    ),
   ),
   mend: v.optional(linkShape(naming, 'Repairs a cut link.')),
   crash: v.optional(crashShape(naming)),
   lie: v.optional(
-    naming.nodeShape('The disk of this node reports writes as durable, but loses them when the process ends.'),
+    naming.nodeShape(
+      'The disk of this node starts to lie: it reports writes as saved, but loses them when the node stops or crashes.',
+    ),
   ),
   honest: v.optional(
     naming.nodeShape(
@@ -332,7 +347,7 @@ export const plannedFaultShape = (naming: NodeNaming) =>
     sectionShape(faultFieldShapes(naming)),
     v.check(
       (fault) => nodeActionNames.filter((name) => fault[name] !== undefined).length === 1,
-      `a fault needs exactly one action: ${nodeActionNames.join(', ')}`,
+      `each entry in "faults" needs exactly one of these actions: ${nodeActionNames.join(', ')}`,
     ),
     v.check(
       (fault) => fault.wipe === undefined || fault.restart !== undefined,

@@ -26,7 +26,7 @@ function parseDuration(text: string): number | null {
 }
 
 /** A sentence to append to the help text of every duration that slow motion stretches. */
-export const slowedDownNote = 'If the run is slowed down (see the key "pace"), this time is stretched too.';
+export const slowedDownNote = 'If the setting "pace" slows the run down, this time gets longer too.';
 
 /** The shape of a duration, such as `500ms`, `2s`, `1.5s` or `1m`. The result is in milliseconds. */
 export function durationShape(about: string) {
@@ -57,7 +57,7 @@ export function delayShape(about: string) {
     }),
     v.check(
       (range) => range !== null,
-      'expected a delay of at most an hour; in a range such as 80ms-120ms, the shorter time comes first',
+      'this delay is longer than an hour, or its range is backwards. Write the shorter time first, as in 80ms-120ms',
     ),
     v.transform((range) => range ?? { minMs: 0, maxMs: 0 }),
   );
@@ -70,7 +70,7 @@ const ratioPattern = /^(?:(?:100(?:\.0+)?|\d{1,2}(?:\.\d+)?)%|0(?:\.\d+)?|1(?:\.
  * is refused.
  */
 export function ratioShape(about: string) {
-  const message = expectedMessage('a ratio such as 0.2 or 20%');
+  const message = expectedMessage('a number from 0 to 1 (such as 0.2) or a percentage (such as 20%)');
   return v.pipe(
     v.union(
       [
@@ -97,7 +97,7 @@ export function singleLineShape(what: string) {
   return v.pipe(
     v.string((issue) =>
       typeof issue.input === 'number'
-        ? `expected ${what}, found the number ${issue.input}; put it in quotes to make it a text`
+        ? `expected ${what}, found the number ${issue.input}. To use the number as text, put it in quotes`
         : message(issue),
     ),
     v.trim(),
@@ -109,7 +109,7 @@ export function singleLineShape(what: string) {
 
 /** The shape of a client's value. A number is kept as text, exactly as the user wrote it. */
 export function clientValueShape() {
-  const message = expectedMessage('a value of 1 to 1000 characters, or null to type the value during the run');
+  const message = expectedMessage('a value of 1 to 1000 characters, or null (then you type the value during the run)');
   return v.nullable(
     v.pipe(
       v.union([v.string(message), v.number(message), v.boolean(message)], message),
@@ -133,7 +133,7 @@ export const describe = <Schema extends v.GenericSchema>(schema: Schema, text: s
 export function sectionShape<const Entries extends v.ObjectEntries>(entries: Entries) {
   const names = Object.keys(entries);
   return v.strictObject(entries, (issue) => {
-    const mapping = `expected a mapping with ${names.join(', ')}, found `;
+    const mapping = `expected "key: value" pairs (the keys are ${names.join(', ')}), found `;
     const last = issue.path?.at(-1);
     if (Array.isArray(last?.input)) return mapping + quote(last.input);
     const key = String(last?.key ?? '');

@@ -21,11 +21,14 @@ import {
 const nodeCountShape = (role: string) =>
   describe(
     wholeNumberShape(1, nodesPerRoleMax),
-    `Number of ${role}. Ids are given out in this order: proposers, acceptors, learners, clients.`,
+    `Number of ${role}. Node ids count from 0: first the proposers, then the acceptors, learners and clients.`,
   );
 
 const clientShape = sectionShape({
-  value: describe(clientValueShape(), 'The value that this client proposes. If null, it proposes what you type.'),
+  value: describe(
+    clientValueShape(),
+    'The value that this client proposes. If the value is null, the client proposes what you type.',
+  ),
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
@@ -34,7 +37,10 @@ const clientShape = sectionShape({
     ),
     0,
   ),
-  after: v.optional(durationShape(`Delay between the start of the cluster and the request. ${slowedDownNote}`), '0ms'),
+  after: v.optional(
+    durationShape(`How long the client waits after the cluster starts, before it sends its value. ${slowedDownNote}`),
+    '0ms',
+  ),
 });
 
 export const singleDecreeShape = sectionShape({
@@ -52,7 +58,7 @@ export const singleDecreeShape = sectionShape({
       v.array(clientShape, expectedMessage('a list of clients')),
       v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
     ),
-    'Clients, one process each. Their ids come after those of the nodes.',
+    'The clients. Each runs in its own process. Their ids come after the ids of the learners.',
   ),
   ...udpTransportFieldShapes,
   ...runSettingFieldShapes(numericNodeNaming('decrees')),
@@ -62,7 +68,8 @@ export const singleDecreeShape = sectionShape({
         outcome: v.optional(
           describe(
             oneOfShape(['decided', 'undecided']),
-            '"decided" means that every running learner and client knows the value.',
+            '"decided" means that every running learner and client knows the chosen value. ' +
+              '"undecided" means that no value is chosen within the time limit.',
           ),
           'decided',
         ),

@@ -45,7 +45,11 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
   const lineCounter = new LineCounter();
   const lineAt = (offset: number) => lineCounter.linePos(offset).line;
   const document = parsePlainYaml(text, lineCounter);
-  if (document === null) return { ok: false, reason: `${file}: nested more than ${nestingMax} levels deep` };
+  if (document === null)
+    return {
+      ok: false,
+      reason: `${file}: the lists and settings in this file are nested more than ${nestingMax} levels deep`,
+    };
   const refuse = (offset: number, what: string): UncheckedPresetResult => ({
     ok: false,
     reason: `${file}:${lineAt(offset)}: ${what}`,
@@ -75,7 +79,11 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
       'this text has a \\u code that is only half of a character. Type the character instead of its code',
     );
   const [alias] = aliases;
-  if (alias !== undefined) return refuse(offsetOf(alias), `YAML aliases are not supported, found *${alias.source}`);
+  if (alias !== undefined)
+    return refuse(
+      offsetOf(alias),
+      `*${alias.source} is a YAML alias, which presets cannot use. Write the value itself, or put the text in quotes`,
+    );
 
   if (document.contents === null) return { ok: false, reason: `${file}: is empty` };
   keepClientValuesAsText(document.contents);
@@ -149,9 +157,9 @@ function offsetOf(node: unknown): number {
 
 /** Returns a hint about characters that are often copied from a web page by accident, or null. */
 function pastedTextHint(line: string): string | null {
-  if (line.startsWith('```')) return 'the line is a Markdown code fence, not part of the preset; remove it';
+  if (line.startsWith('```')) return 'the line that begins with ``` is not part of the preset; remove that line';
   return line.includes('\u00a0')
-    ? 'the line has a no-break space, probably from a web page; replace it with a normal space'
+    ? 'this line has a no-break space, which only looks like a normal space. Retype the spaces in this line'
     : null;
 }
 

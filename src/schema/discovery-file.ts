@@ -81,9 +81,12 @@ export function prepareDiscoveryFolder(): void {
   for (const each of [dirname(folder), folder]) {
     mkdirSync(each, { recursive: true, mode: 0o700 });
     const stat = lstatSync(each);
-    if (!stat.isDirectory()) throw new Error(`${each} must be a folder and not a link: remove it and start again`);
+    if (!stat.isDirectory())
+      throw new Error(`${each} is a link or a file, but paxos-tui needs a folder there. Remove it and start again`);
     if (stat.uid !== userId())
-      throw new Error(`${each} belongs to another user, so the dashboard cannot store its address there`);
+      throw new Error(
+        `the folder ${each} belongs to another user, so the dashboard cannot leave its address there for the nodes`,
+      );
     if ((stat.mode & 0o077) !== 0) chmodSync(each, 0o700);
   }
 }
@@ -110,7 +113,7 @@ export function readDiscoveryFile(file: DiscoveryFile): DiscoveryRecord | string
     const meeting: unknown = JSON.parse(readFileSync(path, 'utf8'));
     return isDiscoveryRecord(meeting)
       ? meeting
-      : `${path} does not contain a dashboard's address; remove it and run "attach" again`;
+      : `${path} should contain a dashboard's address, but does not. Remove this file and run "paxos-tui attach" again`;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     return code === 'ENOENT' ? null : `${path} cannot be read: ${errorReason(error)}`;
@@ -120,11 +123,15 @@ export function readDiscoveryFile(file: DiscoveryFile): DiscoveryRecord | string
 function permissionProblem(path: string, isFolder: boolean): string | null {
   const stat = lstatSync(path);
   const kind = isFolder ? 'folder' : 'file';
-  if (isFolder ? !stat.isDirectory() : !stat.isFile()) return `${path} must be a ${kind} and not a link; remove it`;
-  if (stat.uid !== userId()) return `${path} belongs to another user, so it is ignored`;
+  if (isFolder ? !stat.isDirectory() : !stat.isFile())
+    return `${path} is ignored, because it is not an ordinary ${kind} (it may be a link). Remove it`;
+  if (stat.uid !== userId()) return `${path} is ignored, because it belongs to another user`;
   if ((stat.mode & 0o077) === 0) return null;
   const mode = (stat.mode & 0o777).toString(8);
-  return `${path} is accessible to other users (mode ${mode}), so it is ignored; remove it and run "attach" again`;
+  return (
+    `${path} is ignored, because other users have access to it (permissions ${mode}). ` +
+    'Remove it and run "paxos-tui attach" again'
+  );
 }
 
 function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {

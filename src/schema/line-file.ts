@@ -79,7 +79,7 @@ export function writeErrorReason(error: unknown): string {
   if (code === 'EEXIST') return 'the file already exists; choose another name';
   if (code === 'EACCES') return 'you have no write permission';
   if (code === 'ENOSPC') return 'the disk is full';
-  if (code === 'EDQUOT') return 'the disk quota is exceeded';
-  if (code === 'EFBIG') return 'the file size limit is reached (ulimit -f)';
+  if (code === 'EDQUOT') return 'you have used up your disk quota';
+  if (code === 'EFBIG') return 'the file has reached the size limit set by "ulimit -f"';
   return errorReason(error);
 }

@@ -13,7 +13,7 @@ export function loadUserModule(file: string): unknown {
   if (!existsSync(path)) throw new Error('there is no such file');
   if (/\.[cm]?ts$/.test(path) && !('typescript' in process.features && process.features.typescript))
     throw new Error(
-      `Node ${process.versions.node} cannot run TypeScript; use Node 22.18 or later, or compile the file`,
+      `Node.js ${process.versions.node} cannot run TypeScript. Use Node.js 22.18 or later, or compile to JavaScript`,
     );
   try {
     const exported: unknown = createRequire(path)(path);

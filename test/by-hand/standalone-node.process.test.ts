@@ -151,7 +151,7 @@ test('a restart keeps the disk id and increments the incarnation; another cluste
   expect([first.node.incarnation, second.node.incarnation]).toEqual([1, 2]);
   expect(second.node.diskId).toBe(first.node.diskId);
   await expect(startOne(port, { node: nodeId(0), diskFolder: folder, logSettings: log('bank') })).rejects.toThrow(
-    'the disk belongs to another cluster',
+    'this disk file belongs to another cluster',
   );
 });
 

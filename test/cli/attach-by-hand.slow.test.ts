@@ -198,8 +198,8 @@ describe('discovery files that other users could have read or created are not tr
     const one = replica(0);
     await one.waitFor(/^waiting for replicas 1 and 2$/m);
     expect(one.stderr()).toBe(
-      `paxos-tui: ${path.join(meetings, file)} is accessible to other users (mode 644), so it is ignored; ` +
-        'remove it and run "attach" again\n',
+      `paxos-tui: ${path.join(meetings, file)} is ignored, because other users have access to it ` +
+        '(permissions 644). Remove it and run "paxos-tui attach" again\n',
     );
     expect(watcher.stdout()).not.toMatch(/"found"/);
   });
@@ -210,8 +210,8 @@ describe('discovery files that other users could have read or created are not tr
     const watcher = attach('--json');
     expect(await watcher.exit).toMatchObject({ code: 2 });
     expect(watcher.stderr()).toBe(
-      `paxos-tui: cannot attach to this cluster: ${meetings} must be a folder ` +
-        `and not a link: remove it and start again\n`,
+      `paxos-tui: cannot attach to this cluster: ${meetings} is a link or a file, ` +
+        `but paxos-tui needs a folder there. Remove it and start again\n`,
     );
   });
 });

@@ -21,12 +21,15 @@ const badScenario = file('bad.txt', '# A slip.\ncluster friends=Amy,Ben\n\ndeliv
 const emptyScenario = file('empty.txt', '# Nothing.\n');
 
 test.each<readonly [words: string, sentence: string]>([
-  ['rnu2 --headless', 'there is no preset named rnu2; did you mean run2?'],
+  ['rnu2 --headless', 'there is no preset named "rnu2"; did you mean run2?'],
   ['./none.yaml --headless', './none.yaml: there is no such file'],
   ['--headless', 'give a preset, such as run2; run "paxos-tui presets" for a list'],
   ['run2 --headles', "unknown option '--headles'; did you mean --headless?"],
   ['run2 run3 --headless', 'too many arguments: expected 1, found 2; see --help'],
-  ['run2 --headless --set loss=20', '--set loss=20: loss: expected a ratio such as 0.2 or 20%, found 20'],
+  [
+    'run2 --headless --set loss=20',
+    '--set loss=20: loss: expected a number from 0 to 1 (such as 0.2) or a percentage (such as 20%), found 20',
+  ],
   ['run2 --headless --set los=20%', '--set los=20%: los: unknown key; did you mean loss?'],
   ['run2 --headless --set acceptors=5', '--set acceptors=5: acceptors: unknown key; did you mean nodes.acceptors?'],
   ['run2 --headless --set', '--set <key=value>: the value is missing; see --help'],
@@ -55,10 +58,10 @@ test.each<readonly [words: string, sentence: string]>([
   ['replay none.ndjson --headless', 'none.ndjson: there is no such file'],
   ['chekc none.ndjson', 'there is no command chekc; did you mean check?'],
   ['replay none.ndjson', 'none.ndjson: there is no such file'],
-  ['src', 'src: is a folder, not a preset'],
+  ['src', 'src: this is a folder, not a preset'],
   ['replay src', 'src: is a folder, not a recording'],
   ['scenario src', 'src: is a folder, not a scenario'],
-  ['attach nowhere', '"nowhere" is not an address: expected ws://127.0.0.1:PORT/?view=TOKEN'],
+  ['attach nowhere', '"nowhere" is not an address. A cluster\'s address looks like ws://127.0.0.1:PORT/?view=TOKEN'],
   ['sim run2 --seeds 9..1', '--seeds 9..1: expected a range such as 1..10000; see --help'],
   ['sim run2 --seeds 1..9 --seed 3', 'give --seed or --seeds, not both'],
   ['sim run2 --seeds 1..9 --record x', '--record needs one seed: use --seed instead of --seeds'],
@@ -73,7 +76,7 @@ test.each<readonly [words: string, sentence: string]>([
   ['sim run2 --merge x', '--merge takes only report files; leave out the preset run2'],
   ['sim --merge ./none', './none: cannot be read (no such file or directory)'],
   ['sim --merge package.json', 'package.json: this is not a report written by "sim --seeds A..B --report FILE"'],
-  ['sim rnu2', 'there is no preset named rnu2; did you mean run2?'],
+  ['sim rnu2', 'there is no preset named "rnu2"; did you mean run2?'],
   ['sim', 'give a preset, such as run2; run "paxos-tui presets" for a list'],
   ['explore --acceptors 0', '--acceptors 0: expected a whole number from 1 to 7; see --help'],
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or any; see --help'],
@@ -136,8 +139,8 @@ test.each<readonly [words: string, sentence: string]>([
   [`replica --id 3 --config ${replicas}`, `--id 3: ${replicas} lists only replicas 0 to 2`],
   [
     `replica --id 0 --config ${replicas} --f 2`,
-    `${replicas}:3: expected 5 lines, one per replica (2f+1 with f = 2), found 3 lines; ` +
-      'add or remove lines, or use f = 1',
+    `${replicas}:3: the file lists 3 replicas, but a cluster that survives 2 failures (f = 2) ` +
+      'has 2f+1 = 5 replicas. Add replicas, or use f = 1',
   ],
   [
     `replica --replica_id 0 --config_path ${replicas} --msg_loss 101`,

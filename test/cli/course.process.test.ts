@@ -143,8 +143,8 @@ describe('a program that cannot start prints one sentence and exits with code 2'
       'learner',
       '1',
       ['--interface', '192.0.2.1'],
-      'learner 1: the multicast group GROUP on the interface 192.0.2.1 is not available: ' +
-        'this computer has no such network interface, or it is down; choose another one, or bring it up',
+      'learner 1: the multicast address GROUP on the interface 192.0.2.1 cannot be used: ' +
+        'the chosen network interface does not exist or is switched off; choose another interface, or switch it on',
     ],
   ] as const)('%s %s %j', async (role, id, words, sentence) => {
     const program = course.start(role, Number(id), ...words);

@@ -10,8 +10,8 @@ import { mainPath, run, start } from './program.js';
 const blocks = 16;
 
 test.each([
-  ['a simulation', 'sim run2', /^paxos-tui: (.*kept\.ndjson) was only partly saved: the file size limit is reached/m],
-  ['a live run', 'run2 --headless', /^paxos-tui: the recording is incomplete: the file size limit is reached/m],
+  ['a simulation', 'sim run2', /^paxos-tui: (.*kept\.ndjson) was only partly saved: the file has reached the size/m],
+  ['a live run', 'run2 --headless', /^paxos-tui: the recording is incomplete: the file has reached the size/m],
 ])('%s keeps the complete records and exits with code 2 if the disk is full', async (_, words, sentence) => {
   const command = `'${process.execPath}' '${mainPath}' ${words} --record kept.ndjson`;
   const shell = `ulimit -f ${blocks}; cd "$TMPDIR"; pwd; exec ${command}`;

@@ -113,7 +113,7 @@ describe('a preset with a quirk', () => {
     const silent = file('silent.yaml', preset('Plain Paxos', 'skips-prepare'));
     const { code, stderr } = await runHere(silent, '--headless');
     expect(code).toBe(2);
-    expect(stderr).toContain('title: add "skips-prepare" to the title, so that nobody runs this broken version');
+    expect(stderr).toContain('title: this preset runs a broken version of Paxos, but its title does not say so');
   });
 
   test('is refused for a quirk that is not in the gallery, and the closest name is suggested', async () => {

@@ -52,7 +52,7 @@ describe('a replica that cannot start is refused in one sentence', () => {
     expect(await strange.exit).toMatchObject({ code: 2 });
     expect(strange.stderr()).toMatch(
       new RegExp(
-        '^paxos-tui: .*the disk belongs to another cluster \\([0-9a-f]{16}\\), ' +
+        '^paxos-tui: .*this disk file belongs to another cluster \\(cluster id [0-9a-f]{16}\\), ' +
           'which was started with a different config file .*\\n$',
       ),
     );

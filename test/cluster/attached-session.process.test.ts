@@ -32,7 +32,7 @@ describe('an attached session', () => {
     await attached.request({ type: 'kill', node: nodeId(1) });
     await Promise.all([own, first, second].map((seen) => seen.until(processEvent(1, 'exited'))));
     await cluster.close();
-    expect(await attached.ended).toBe('the cluster has ended, or the program that ran it has exited');
+    expect(await attached.ended).toBe('the cluster has ended, or its paxos-tui process has exited');
     expect(own.records.at(-1)).toMatchObject({ kind: 'end' });
     expect(first.records).toEqual(own.records);
     expect(second.records).toEqual(own.records);
@@ -62,9 +62,12 @@ describe('an attached session', () => {
 
 describe('an address that cannot be attached to', () => {
   test.each([
-    ['run2', '"run2" is not an address: expected ws://127.0.0.1:PORT/?view=TOKEN'],
-    ['http://127.0.0.1:80/', 'the address must begin with ws://, got "http://127.0.0.1:80/"'],
-    ['ws://127.0.0.1:1/?view=x', 'no cluster listens at 127.0.0.1:1'],
+    ['run2', '"run2" is not an address. A cluster\'s address looks like ws://127.0.0.1:PORT/?view=TOKEN'],
+    ['http://127.0.0.1:80/', 'the address must begin with ws://, but you gave "http://127.0.0.1:80/"'],
+    [
+      'ws://127.0.0.1:1/?view=x',
+      'no cluster listens at 127.0.0.1:1; check the address, and that the cluster is still running',
+    ],
   ])('%s', async (url, reason) => {
     expect(await attachSession(url)).toEqual({ ok: false, reason });
   });
@@ -74,7 +77,10 @@ describe('an address that cannot be attached to', () => {
     const { port } = server.address() as AddressInfo;
     const attached = await attachSession(`ws://127.0.0.1:${port}/?view=x`);
     server.close();
-    expect(attached).toEqual({ ok: false, reason: `127.0.0.1:${port} is not a cluster (it answered with status 404)` });
+    expect(attached).toEqual({
+      ok: false,
+      reason: `the program at 127.0.0.1:${port} is not a paxos-tui cluster (it answered with HTTP status 404)`,
+    });
   });
 });
 
@@ -110,7 +116,7 @@ describe('a cluster that does not answer yet', () => {
     const attaching = attachSession(url);
     await connected;
     vi.advanceTimersByTime(60_000);
-    expect(await attaching).toMatchObject({ ok: false, reason: expect.stringContaining('does not respond') });
+    expect(await attaching).toMatchObject({ ok: false, reason: expect.stringContaining('does not answer like') });
     sockets.close();
   });
 });

@@ -80,7 +80,7 @@ test('a missing interface is refused in one sentence, before anything is started
   const preset = await presetNamed('multicast', 'interface=192.0.2.1');
   const started = await tryStart(realWorker, preset);
   const reason =
-    'multicast does not work on the interface 192.0.2.1: ' +
+    'multicast does not work on the network interface 192.0.2.1: ' +
     'this computer has no active network interface with that address';
   expect(started).toEqual({ ok: false, reason });
 });
@@ -93,6 +93,6 @@ test('only loss on all links is moved to the kernel; other faults stay in the no
   expect(planPacketLoss(await presetNamed('multicast'))).toMatchObject({ ok: true, dropRules: [] });
   expect(planPacketLoss(await presetNamed('run'))).toEqual({
     ok: false,
-    reason: '--netem works only with an atomic broadcast over multicast, and run is not one',
+    reason: '--netem works only with presets that use multicast, and the preset "run" does not',
   });
 });

@@ -69,8 +69,8 @@ describe('authentication', () => {
     await statusOf(hub.workerUrl, { authorization: 'Bearer wrong' });
     const notes = (await recordsOf(hub.viewUrl, 2)).filter((record) => record.kind === 'note');
     expect(notes.map(({ text }) => text)).toEqual([
-      'a connection without a token was refused',
-      'a connection with a wrong token was refused',
+      'a connection without an access token was refused',
+      'a connection with a wrong access token was refused',
     ]);
   });
 
@@ -216,7 +216,7 @@ describe('records sent to viewers', () => {
       journal.note('info', megabyte);
       await new Promise((resolve) => setImmediate(resolve));
     }
-    const told = await untilNote(hub.viewUrl, /could not keep up/);
+    const told = await untilNote(hub.viewUrl, /read the events too slowly/);
     expect(told).toBe(true);
     deaf.resume();
     await gone;

@@ -151,7 +151,9 @@ test('a torn write is cut off at the restart, and the acceptor promises again', 
   const end = await seen.until(processEvent(2, 'exited', 2));
   expect(end).toMatchObject({
     event: {
-      stderrTail: expect.stringMatching(/removed an incomplete write \(the last \d+ bytes, from offset \d+\)$/),
+      stderrTail: expect.stringMatching(
+        /the last write was incomplete and has been removed \(\d+ bytes at offset \d+\)$/,
+      ),
     },
   });
   expect(verdictOf(seen).state).toBe('holds');

@@ -76,13 +76,15 @@ test('a temporary folder that cannot be written is refused, with advice', () => 
   const file = join(temporary, 'file');
   writeFileSync(file, '');
   vi.stubEnv('TMPDIR', file);
-  expect(planRunFolder).toThrow(`cannot write to the temporary folder ${file}: set TMPDIR to a writable folder`);
+  expect(planRunFolder).toThrow(
+    `cannot write to the temporary folder ${file}. Set the environment variable TMPDIR to a writable folder`,
+  );
 });
 
 test('a runtime folder that is a link is refused', () => {
   mkdirSync(join(temporary, 'elsewhere'));
   symlinkSync(join(temporary, 'elsewhere'), runtimeFolderPath());
-  expect(() => planRunFolder()).toThrow(/must be a folder, not a link/);
+  expect(() => planRunFolder()).toThrow(/is a link or a file, but paxos-tui needs a folder/);
 });
 
 /** Creates the folder of a run that was killed with no cleanup. Its lock file exists, but no process holds it. */

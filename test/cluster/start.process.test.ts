@@ -61,7 +61,10 @@ describe('the beginning of a run', () => {
     'a worker that never sends a hello does not block the start for ever',
     async () => {
       const { cluster } = await start('never-says-hello');
-      expect(await cluster.ready).toEqual({ ok: false, reason: 'no node started: none was ready after 15 seconds' });
+      expect(await cluster.ready).toEqual({
+        ok: false,
+        reason: 'no node started: paxos-tui gave up after waiting 15 seconds',
+      });
     },
   );
 

@@ -36,7 +36,7 @@ describe('the end of a worker', () => {
     const { seen } = await startReady('bad-frames');
     const note = await seen.untilSome((record) => record.kind === 'note');
     expect(note).toMatchObject({
-      text: 'the process of node 0 sent invalid data to paxos-tui, so it was disconnected',
+      text: 'the process of node 0 sent invalid data to paxos-tui and was disconnected',
     });
     expect(await seen.until(processEvent(0, 'exited'))).toMatchObject({ event: { expected: false } });
   });

@@ -47,7 +47,9 @@ test('a state machine that reads the clock is caught by its results or by its st
 });
 
 test('a single-decree preset refuses an app', () => {
-  expect(() => simulate({ preset: 'run2', app: counter })).toThrow('app: only a replicated log runs an app');
+  expect(() => simulate({ preset: 'run2', app: counter })).toThrow(
+    'this preset has no replicas, so it cannot run an app',
+  );
 });
 
 test.each([

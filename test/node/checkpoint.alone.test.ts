@@ -150,7 +150,7 @@ test('a truncated checkpoint is refused as damage, since it was complete before 
       writeFileSync(path, whole.subarray(0, length));
       writeFileSync(join(folder, 'paxos.mark'), marked);
       expect(open).toThrow(
-        /offset 32: the data of write number 0 is damaged or missing\. A crash cannot be the cause, because the write (?:was a snapshot|had already finished)/,
+        /offset 32: the data of write number 0 is damaged or missing\. A crash cannot be the cause, because (?:this write saved a snapshot|the write had already finished)/,
       );
     }
   }

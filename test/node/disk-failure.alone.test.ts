@@ -179,6 +179,6 @@ test('a file system that cannot sync folders causes a note, but the disk works',
   storage.append([{ type: 'checkpoint', records: [{ type: 'log-round', round: 3 }] }], durable);
   expect(durable).toHaveBeenCalledOnce();
   expect(openDisk({ ...options, folder, fail }).recoveredRecords).toEqual([{ type: 'log-round', round: 3 }]);
-  const note = `${folder}: this file system cannot sync folders, so new files may be lost in a power failure`;
+  const note = `${folder}: new files here may be lost in a power failure, because this file system cannot sync folders`;
   expect(notes).toEqual([note, note]);
 });

@@ -123,9 +123,9 @@ describe('a disk', () => {
   test('of another cluster or another node is refused', () => {
     open();
     expect(() => open({ cluster: '00000000000000c2' })).toThrow(
-      `${file}: the disk belongs to another cluster (00000000000000c1)`,
+      `${file}: this disk file belongs to another cluster (cluster id 00000000000000c1)`,
     );
-    expect(() => open({ node: nodeId(2) })).toThrow(`${file}: the disk belongs to node 1`);
+    expect(() => open({ node: nodeId(2) })).toThrow(`${file}: this disk file belongs to node 1`);
   });
 });
 
@@ -140,7 +140,7 @@ describe('a torn write', () => {
       writeFileSync(mark, marked);
       const { storage, notes } = open();
       expect(storage.recoveredRecords).toEqual(allThree.slice(0, 3));
-      expect(notes).toEqual([expect.stringContaining(`the last ${length - second} bytes, from offset ${second}`)]);
+      expect(notes).toEqual([expect.stringContaining(`(${length - second} bytes at offset ${second}`)]);
       expect(readFileSync(file).length).toBe(second);
       await append(storage, [promised(9)]);
       expect(open().storage.recoveredRecords).toEqual([...allThree.slice(0, 3), promised(9)]);
@@ -186,14 +186,14 @@ describe('damage before the last batch', () => {
     writeFileSync(file, Buffer.concat([whole.subarray(0, first), whole.subarray(second)]));
     const missing =
       `offset ${first}: the data of write number 1 ${damagedText}` +
-      `an intact write comes after it (number 2, at offset ${first})`;
+      `a later write is undamaged (write number 2, at offset ${first})`;
     expect(() => open()).toThrow(`${file}: ${missing}`);
     rmSync(file);
     open();
     writeFileSync(file, Buffer.concat([readFileSync(file), whole.subarray(identity, first)]));
     const foreign =
       `offset ${identity}: the data of write number 0 ${damagedText}` +
-      `an intact write comes after it (number 0, at offset ${identity})`;
+      `a later write is undamaged (write number 0, at offset ${identity})`;
     expect(() => open()).toThrow(`${file}: ${foreign}`);
   });
 
@@ -208,7 +208,7 @@ describe('damage before the last batch', () => {
 
   test('is refused if the file is not a paxos-tui disk', () => {
     writeFileSync(file, 'shopping list');
-    expect(() => open()).toThrow(`${file}: offset 0: it is not a paxos-tui disk file`);
+    expect(() => open()).toThrow(`${file}: offset 0: this file is not a paxos-tui disk file`);
   });
 });
 
@@ -239,9 +239,9 @@ describe('a batch that was reported as durable counts as damaged, not torn', () 
     truncateSync(file, 32);
     expect(() => open()).toThrow(`the data of write number 0 ${durable}`);
     truncateSync(file, 31);
-    expect(() => open()).toThrow(`${file}: offset 0: its header is incomplete`);
+    expect(() => open()).toThrow(`${file}: offset 0: the file header is incomplete`);
     truncateSync(file, 0);
-    expect(() => open()).toThrow(`${file}: offset 0: its header is incomplete`);
+    expect(() => open()).toThrow(`${file}: offset 0: the file header is incomplete`);
   });
 
   test.each([
@@ -276,7 +276,7 @@ describe('data from another version is refused with that reason', () => {
     writeFileSync(file, bytes);
     expect(refusalOf(() => open())).toMatchObject({
       diskRefusal: 'other version',
-      message: `${file}: offset 0: the disk has format 2, but this program reads format 1`,
+      message: `${file}: offset 0: this disk file has format version 2, but this paxos-tui reads only version 1`,
     });
   });
 
@@ -288,12 +288,12 @@ describe('data from another version is refused with that reason', () => {
     writeFileSync(file, bytes);
     expect(refusalOf(() => open())).toMatchObject({
       diskRefusal: 'other version',
-      message: `${file}: offset 32: this version does not know record type 200`,
+      message: `${file}: offset 32: the file has a record of type 200, which this paxos-tui cannot read`,
     });
   });
 });
 
 test('a folder that cannot be opened is reported in one sentence', () => {
   writeFileSync(join(folder, 'taken'), '');
-  expect(() => open({ folder: join(folder, 'taken') })).toThrow(/^the disk .*taken.* cannot be opened: /);
+  expect(() => open({ folder: join(folder, 'taken') })).toThrow(/^the disk file .*taken.* cannot be opened: /);
 });

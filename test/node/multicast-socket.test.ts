@@ -85,8 +85,8 @@ const refused = (group: MulticastGroup, of: string) =>
 test('a missing interface is reported in one sentence', async () => {
   const { port } = await freeGroup();
   expect(await refused({ address: '239.255.77.1', port }, '192.0.2.1')).toBe(
-    `the multicast group 239.255.77.1:${port} on the interface 192.0.2.1 is not available: ` +
-      'this computer has no such network interface, or it is down; choose another one, or bring it up',
+    `the multicast address 239.255.77.1:${port} on the interface 192.0.2.1 cannot be used: ` +
+      'the chosen network interface does not exist or is switched off; choose another interface, or switch it on',
   );
 });
 
@@ -96,7 +96,7 @@ test('a port that another socket has bound exclusively is reported in one senten
   await once(taken, 'listening');
   open.push(taken);
   expect(await refused({ address, port }, '127.0.0.1')).toBe(
-    `the multicast group ${address}:${port} on the interface 127.0.0.1 is not available: ` +
-      'another program has exclusive use of this port',
+    `the multicast address ${address}:${port} on the interface 127.0.0.1 cannot be used: ` +
+      'another program is using this port and does not share it',
   );
 });

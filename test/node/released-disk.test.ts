@@ -84,7 +84,7 @@ test('a torn write at the end of the disk is still removed', () => {
   truncateSync(file, readFileSync(file).length - 1);
   const notes: string[] = [];
   expect(historyOf(open(notes))).toMatchObject({ decree: 11 });
-  expect(notes).toEqual([expect.stringContaining('removed an incomplete write')]);
+  expect(notes).toEqual([expect.stringContaining('the last write was incomplete')]);
 });
 
 test('a cluster that was started by hand keeps the cluster id that its disks contain', () => {

@@ -87,7 +87,7 @@ describe('a worker with a disk', () => {
     expect(visit.records[0]).toMatchObject({ input: { recovered: [{ type: 'promised' }, { type: 'accepted' }] } });
     visit.say({ type: 'stop' });
     expect((await worker.exit).lastWords).toMatch(
-      /removed an incomplete write \(the last \d+ bytes, from offset \d+\)\n$/,
+      /the last write was incomplete and has been removed \(\d+ bytes at offset \d+\)\n$/,
     );
   });
 
@@ -102,14 +102,18 @@ describe('a worker with a disk', () => {
     expect(exit.lastWords).toBe(
       `${file}: offset 32: the data of write number 0 is damaged or missing. A crash cannot be the cause, because ` +
         'the damage is not at the end of the file. ' +
-        'The node may have lost promises, so it must not use this disk. ' +
+        'The node may have forgotten promises that it made, so it must not use this disk. ' +
         'To restart the node with an empty disk, type ":wipe a1" in the dashboard\n',
     );
   });
 
   test.each([
-    ['node', { node: nodeId(2) }, 'the disk belongs to node 1'],
-    ['cluster', { cluster: '00000000000000c2' }, 'the disk belongs to another cluster (00000000000000c1)'],
+    ['node', { node: nodeId(2) }, 'this disk file belongs to node 1'],
+    [
+      'cluster',
+      { cluster: '00000000000000c2' },
+      'this disk file belongs to another cluster (cluster id 00000000000000c1)',
+    ],
   ])('refuses the disk of another %s', async (_what, options, reason) => {
     await usedDisk();
     const worker = await startWorker({ hubUrl: stand.hub.url, diskFolder: folder, incarnation: 2, ...options });

@@ -23,7 +23,7 @@ describe('a worker that loses its control link', () => {
     expect(await worker.exit).toEqual({
       code: 5,
       signal: null,
-      lastWords: 'the connection to the supervisor was lost\n',
+      lastWords: 'this node lost its connection to the paxos-tui process that started it\n',
     });
   });
 
@@ -122,7 +122,8 @@ describe('a worker that cannot start', () => {
 
   test('reports that it received no options', async () => {
     const worker = await startRawWorker('');
-    const lastWords = 'this script is started by paxos-tui, not by hand (it got no options on standard input)\n';
+    const lastWords =
+      'this script got no options on standard input. Only paxos-tui should start it; run paxos-tui instead\n';
     expect(await worker.exit).toEqual({ code: 2, signal: null, lastWords });
   });
 });

@@ -69,31 +69,35 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'two lines too many for f',
     `${config}localhost 21003\nlocalhost 21004\n`,
     1,
-    ':5: expected 3 lines, one per replica (2f+1 with f = 1), found 5 lines; add or remove lines, or use f = 2',
+    ':5: the file lists 5 replicas, but a cluster that survives 1 failure (f = 1) has 2f+1 = 3 replicas. ' +
+      'Remove replicas, or use f = 2',
   ],
   [
     'too few lines',
     config,
     2,
-    ':3: expected 5 lines, one per replica (2f+1 with f = 2), found 3 lines; add or remove lines, or use f = 1',
+    ':3: the file lists 3 replicas, but a cluster that survives 2 failures (f = 2) has 2f+1 = 5 replicas. ' +
+      'Add replicas, or use f = 1',
   ],
   [
     'an even number of lines',
     `${config}localhost 21003`,
     1,
-    ':4: expected 3 lines, one per replica (2f+1 with f = 1), found 4 lines',
+    ':4: the file lists 4 replicas, but a cluster that survives 1 failure (f = 1) has 2f+1 = 3 replicas. ' +
+      'Remove replicas',
   ],
   [
     'an even number of lines, without f',
     `${config}localhost 21003`,
     null,
-    ':4: expected an odd number of lines (2f+1 replicas survive f failures), found 4 lines; add or remove a replica',
+    ':4: the file lists 4 replicas, but the number must be odd (2f+1 replicas survive f failures). ' +
+      'Add or remove a replica',
   ],
   [
     'a port twice',
     config.replace('21002', '21000'),
     1,
-    ':3: port 21000 is already taken by line 1; choose another port',
+    ':3: port 21000 is already used in line 1; choose another port',
   ],
   ['a port out of range', config.replace('21001', '99999'), 1, ':2: expected a port from 1 to 65535, found "99999"'],
   [
@@ -106,9 +110,14 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'ids from 1',
     '1 localhost 21000\n2 localhost 21001\n3 localhost 21002',
     1,
-    ':3: expected ids from 0 to 2, found 3; you can also leave out the ids',
+    ':3: expected a replica id from 0 to 2, found 3. Correct this id, or remove the ids from all lines',
   ],
-  ['an id twice', '0 localhost 21000\n1 localhost 21001\n1 localhost 21002', 1, ':3: id 1 is already taken by line 2'],
+  [
+    'an id twice',
+    '0 localhost 21000\n1 localhost 21001\n1 localhost 21002',
+    1,
+    ':3: id 1 is already used in line 2; choose another id',
+  ],
   [
     'an id in only one line',
     config.replace('localhost 21001', '1 localhost 21001'),
@@ -130,13 +139,13 @@ describe('a mistake is reported in one sentence with its line number', () => {
     expect(await preset(text)).toEqual({
       ok: false,
       reason:
-        'config.txt:2: expected localhost or 127.0.0.1, since all processes run on this machine, found "example.org"',
+        'config.txt:2: all nodes run on this computer, so the host must be localhost or 127.0.0.1, not "example.org"',
     });
     expect(await byHand(text, 1)).toEqual({
       ok: false,
       reason:
         'config.txt:2: replicas on other hosts need a shared secret key: create one with "paxos-tui key FILE" ' +
-        'and add --key FILE. Without a key, the host must be localhost or 127.0.0.1, found "example.org"',
+        'and add --key FILE. Without a key, the host must be localhost or 127.0.0.1, not "example.org"',
     });
     const withKey = (hosts: string) =>
       written(hosts, (file) =>
@@ -145,15 +154,19 @@ describe('a mistake is reported in one sentence with its line number', () => {
     expect(await withKey(text)).toEqual({
       ok: false,
       reason:
-        'config.txt:2: the file mixes local and remote addresses. ' +
-        'Replace localhost in line 1 with an address that all hosts can reach',
+        'config.txt:2: the file mixes local and network addresses, and other computers cannot reach ' +
+        'localhost in line 1. Replace that address with one that all the computers can reach',
     });
     for (const [host, reason] of [
       [
         '127.0.1.1',
-        'the file mixes local and remote addresses. Replace 127.0.1.1 with an address that all hosts can reach',
+        'the file mixes local and network addresses, and other computers cannot reach 127.0.1.1. ' +
+          'Replace that address with one that all the computers can reach',
       ],
-      ['0.0.0.0', 'expected the address by which other hosts reach this replica, found 0.0.0.0'],
+      [
+        '0.0.0.0',
+        "other computers cannot reach a replica at 0.0.0.0. Write the real address of the replica's computer",
+      ],
     ]) {
       const strange = `example.net 1\n${host} 1\nexample.org 1\n`;
       expect(await withKey(strange)).toEqual({ ok: false, reason: `config.txt:2: ${reason}` });

@@ -122,13 +122,17 @@ test.each([
         [1, 2],
       ],
     },
-    'a node can be in only one group',
+    'a node is listed twice; list each node only once, in one group',
   ],
-  ['an unknown node in a group', { partition: [[0], [9]] }, 'partition[1][0]: expected a node from 0 to 6, found 9'],
+  [
+    'an unknown node in a group',
+    { partition: [[0], [9]] },
+    'partition[1][0]: this cluster has no node 9; its node ids are 0 to 6',
+  ],
   [
     'a burst without "leave"',
     { rules: [{ burst: { enter: '5%' } }] },
-    'rules[0].burst.leave is missing; expected a ratio',
+    'rules[0].burst.leave is missing; expected a number from 0 to 1',
   ],
   ['a cut without "to"', { faults: [{ at: '1s', cut: { from: 0 } }] }, 'faults[0].cut.to is missing'],
   [
@@ -136,7 +140,7 @@ test.each([
     { faults: [{ at: '1s', cut: '0 1 -> 3' }] },
     'faults[0].cut: expected a text such as 0 -> 3',
   ],
-  ['a cut to an unknown node, as a text', { faults: [{ at: '1s', cut: '0 -> 8' }] }, 'expected a node from 0'],
+  ['a cut to an unknown node, as a text', { faults: [{ at: '1s', cut: '0 -> 8' }] }, 'this cluster has no node'],
   [
     'an unknown crash point',
     { faults: [{ at: '1s', crash: 'a2 soon prepare' }] },
@@ -145,18 +149,18 @@ test.each([
   [
     'a cut to an unknown node',
     { faults: [{ at: '1s', cut: { from: 0, to: 8 } }] },
-    'faults[0].cut.to: expected a node from 0',
+    'faults[0].cut.to: this cluster has no node',
   ],
   [
     'a lying disk on an unknown node',
     { faults: [{ at: '1s', lie: 7 }] },
-    'faults[0].lie: expected a node from 0 to 6, found 7',
+    'faults[0].lie: this cluster has no node 7; its node ids are 0 to 6',
   ],
   ['heal: false', { faults: [{ at: '1s', heal: false }] }, 'faults[0].heal: expected true, found false'],
   [
     'a fault with two actions',
     { faults: [{ at: '1s', heal: true, lie: 2 }] },
-    'faults[0]: a fault needs exactly one action: start, stop',
+    'faults[0]: each entry in "faults" needs exactly one of these actions: start, stop',
   ],
 ])('%s is refused in one sentence', (_name, faults, reason) => {
   const result = check(faults);

@@ -35,47 +35,47 @@ const conf = ['clients', 'proposers', 'acceptors', 'learners']
   .map((role, at) => `${role} 239.0.0.1 ${5000 + at}\n`)
   .join('');
 const libPaxosWords =
-  'paxos.conf:2: "replica 0 127.0.0.1 8800" is a LibPaxos setting, which paxos-tui cannot read. ' +
-  'Instead of this file, use a config.txt with one line per replica, such as "localhost 8800"';
+  'paxos.conf:2: "replica 0 127.0.0.1 8800" is a setting for another program (LibPaxos). ' +
+  'paxos-tui cannot read this file. Write a config.txt instead, with one line per replica, such as "localhost 8800"';
 
 describe('a file that is loaded as a preset', () => {
   test.each([
-    ['run.ndjson', recording, 'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"'],
+    [
+      'run.ndjson',
+      recording,
+      'run.ndjson: this file is the recording of a run. Open it with "paxos-tui replay run.ndjson"',
+    ],
     [
       'a long one.json',
       recording.padEnd(1024 * 1024 + 1, ' '),
-      /^a long one.json: this is a recording; open it with "paxos-tui replay '.*a long one.json'"$/,
+      /^a long one.json: this file is the recording of a run. Open it with "paxos-tui replay '.*a long one.json'"$/,
     ],
-    ['mine.txt', scenario, /^mine.txt: this is a scenario; run "paxos-tui scenario mine.txt", or step through it/],
+    [
+      'mine.txt',
+      scenario,
+      /^mine.txt: this file is a scenario \(a list of steps\). Run it with "paxos-tui scenario mine.txt", or step/,
+    ],
     ['paxos.conf', libPaxos, libPaxosWords],
     [
       'run.sh',
       harness,
-      /^run.sh: this course script needs a folder with the programs .*\n.*, run "paxos-tui course-kit paxos"/,
+      /^run.sh: run this script with bash, .* needs a folder .*\n.*, run "paxos-tui course-kit paxos"/,
     ],
-    [
-      'client.sh',
-      '#!/bin/sh\nexec ./client $1 $2\n',
-      /^client.sh: this script starts one client of an atomic broadcast/,
-    ],
+    ['client.sh', '#!/bin/sh\nexec ./client $1 $2\n', /^client.sh: this script starts one client, not a whole cluster/],
     [
       'driver.py',
       'import argparse\n',
-      /^driver.py: this is a program, not a description of a cluster; .* "paxos-tui config.txt"$/,
+      /^driver.py: this file is a program, not a description of a cluster. .* "paxos-tui config.txt"$/,
     ],
-    ['condriver.py', '#!/usr/bin/env python3\n', /^condriver.py: this is a program, .* "paxos-tui run.sh"$/],
-    [
-      'mine.py',
-      'print(1)\n',
-      /^mine.py: this is a program, not a description of a cluster; .* with "paxos-tui host --bin .*mine.py -w echo"$/,
-    ],
-    ['paxos.ipynb', '{"cells": []}', /^paxos.ipynb: notebooks are not supported; .* "paxos-tui play"$/],
-    ['paxos.conf', '# mine\nacceptor.1=localhost\n', /^paxos.conf:2: ".+" is a setting for another system\. /],
-    ['paxos.conf', 'acceptor 0 00:24:81:b4:1c:49\n', /^paxos.conf:1: ".+" is a setting for another system/],
+    ['condriver.py', '#!/usr/bin/env python3\n', /^condriver.py: this file is a program, .* "paxos-tui run.sh"$/],
+    ['mine.py', 'print(1)\n', /^mine.py: this file is a program, .* with "paxos-tui host --bin .*mine.py -w echo"$/],
+    ['paxos.ipynb', '{"cells": []}', /^paxos.ipynb: paxos-tui cannot open Jupyter notebooks. .* "paxos-tui play"$/],
+    ['paxos.conf', '# mine\nacceptor.1=localhost\n', /^paxos.conf:2: ".+" is a setting for another Paxos program\. /],
+    ['paxos.conf', 'acceptor 0 00:24:81:b4:1c:49\n', /^paxos.conf:1: ".+" is a setting for another Paxos program/],
     [
       'paxos.conf',
       'port1 = "127.0.0.1@5001"\n',
-      /^paxos.conf: expected a preset in YAML, or a run.sh, .*, found "port1 =/,
+      /^paxos.conf: paxos-tui does not recognise this file, which begins with "port1 =.*Give a preset in YAML/,
     ],
     ['mine', 'title: [\n', /^mine:2: this is not valid YAML: /],
     ['paxos.conf', conf, 'taken'],
@@ -91,12 +91,14 @@ test('the error for a folder names the file in it that describes a cluster', asy
     const result = await preset(own);
     return result.ok ? 'taken' : result.reason.replaceAll(own, 'own');
   };
-  expect(await said()).toBe('own: is a folder, not a preset');
+  expect(await said()).toBe('own: this is a folder, not a preset');
   await writeFile(path.join(own, 'hosts.txt'), '');
   await writeFile(path.join(own, 'run.sh'), '');
-  expect(await said()).toBe('own: is a folder; to start the cluster in it, run: paxos-tui own/run.sh');
+  expect(await said()).toBe('own: this is a folder. To start the cluster in it, run: paxos-tui own/run.sh');
   for (const role of ['acceptor', 'proposer', 'learner', 'client']) await writeFile(path.join(own, `${role}.sh`), '');
-  expect(await said()).toBe('own: is a folder of course programs; run them with "paxos-tui host --course own"');
+  expect(await said()).toBe(
+    'own: this folder has scripts that start nodes, such as acceptor.sh. Run them with "paxos-tui host --course own"',
+  );
   await rm(own, { recursive: true });
 });
 
@@ -108,21 +110,26 @@ describe('a file that is given to nodes that are started by hand', () => {
       'paxos.conf',
       conf,
       config,
-      /^paxos.conf: this file lists multicast groups; to start an acceptor, run: paxos-tui course acceptor 1 /,
+      /^paxos.conf: .* it lists multicast addresses. To start an acceptor, run: paxos-tui course acceptor 1 /,
     ],
     [
       'config.txt',
       replicas,
       groups,
-      /^config.txt: this file lists the replicas of a log; to start a replica, run: paxos-tui replica --id 0 --config /,
+      /^config.txt: .* it lists the replicas of a log. To start a replica, run: paxos-tui replica --id 0 --config /,
     ],
     [
       'hosts.txt',
       'proposers 1\n',
       config,
-      /^hosts.txt: this file lists the nodes of a whole cluster; .*: paxos-tui hosts.txt$/,
+      /^hosts.txt: this command cannot use this file, because it lists the nodes of .*: paxos-tui hosts.txt$/,
     ],
-    ['run.ndjson', recording, config, 'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"'],
+    [
+      'run.ndjson',
+      recording,
+      config,
+      'run.ndjson: this file is the recording of a run. Open it with "paxos-tui replay run.ndjson"',
+    ],
     ['paxos.conf', libPaxos, config, libPaxosWords],
     ['paxos.conf', libPaxos, groups, libPaxosWords],
   ])('%s, case %#', async (name, text, read, reason) => {
@@ -139,7 +146,7 @@ expect: { outcome: decided, within: 10s }
 `;
 
   test('are refused in values that the run uses', async () => {
-    const reason = 'expected UTF-8, found "Zoë" in a legacy encoding: save the file as UTF-8';
+    const reason = 'the text "Zoë" is not encoded as UTF-8 and may be misread. Save the file as UTF-8';
     expect(await told('mine.yaml', Buffer.from(mine('Zoë'), 'latin1'), preset)).toBe(
       `mine.yaml:4: clients[0].value: ${reason}`,
     );

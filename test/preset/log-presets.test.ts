@@ -101,23 +101,26 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'nodes of both kinds',
     { nodes: { replicas: 3, acceptors: 3 } },
-    'nodes: cannot mix replicas and acceptors: each replica is already proposer, acceptor and learner',
+    'nodes: a preset cannot have both "replicas" and "acceptors": ' +
+      'each replica is already proposer, acceptor and learner',
   ],
   [
     'a log without replicas',
     { nodes: { proposers: 1, acceptors: 3, learners: 1 }, log: {} },
-    'log: this setting works only with replicas, not with proposers. Remove it, or use replicas in "nodes"',
+    'log: this setting works only with replicas, but this preset has proposers. ' +
+      'Remove the setting, or use "replicas" under "nodes"',
   ],
   [
     'no number of replicas',
     { log: {} },
-    'nodes.replicas: the number of replicas is missing; give it here, or set f (how many replicas may fail)',
+    'nodes.replicas: the number of replicas is missing. ' +
+      'Set "replicas" under "nodes", or set "f" (how many replicas may fail)',
   ],
   [
     'an f that does not fit',
     { f: 2, nodes: { replicas: 3 } },
-    'nodes.replicas: f = 2 needs 5 replicas (2f+1), found 3. ' +
-      'Set replicas to 5. If you want to keep 3, change or remove f',
+    'nodes.replicas: "f: 2" means 5 replicas (2f+1), but "replicas" is 3. ' +
+      'Set "replicas" to 5, or change or remove the setting "f"',
   ],
   [
     'too many replicas and joining nodes in total',
@@ -127,7 +130,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'quorums that need not overlap',
     { f: 2, log: { quorums: { phase1: 3, phase2: 2 } } },
-    'log.quorums: the quorums must overlap: expected phase1 + phase2 > 5, found 3 + 2',
+    'log.quorums: the quorum sizes 3 (phase 1) and 2 (phase 2) are too small. ' +
+      'The quorums must overlap, so the sizes must add up to more than 5, the number of replicas',
   ],
   [
     'malformed quorums',
@@ -138,7 +142,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a quorum larger than the cluster',
     { f: 1, log: { quorums: { phase1: 4, phase2: 1 } } },
-    'log.quorums.phase1: expected at most 3 (the number of replicas), found 4',
+    'log.quorums.phase1: a quorum of 4 replicas is impossible, because the cluster has only 3',
   ],
   ['an unknown app', { f: 1, log: { app: 'kvs' } }, 'log.app: expected one of kv, chat, bank, register, found "kvs"'],
   ['a misspelt option', { f: 1, log: { skip: 3 } }, 'log.skip: unknown key (known: app, window, batch, '],
@@ -177,18 +181,18 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     'operations after the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
     'clients[0].lanes: "end-session" may be sent only once, as the last operation of its list. ' +
-      'A client cannot send operations after it ends its session',
+      'After this operation, the client can send nothing more',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
     'clients[0].lanes: "end-session" may be sent only once, as the last operation of its list. ' +
-      'A client cannot send operations after it ends its session',
+      'After this operation, the client can send nothing more',
   ],
   [
     'too many operations',
     { f: 1, clients: [{ lanes: [['a', 'b']], times: 5001 }] },
-    'clients[0].lanes: expected at most 10000 operations, found 10002',
+    'clients[0].lanes: this client would send 10002 operations, but the limit is 10000',
   ],
   [
     'too many clients',
@@ -198,7 +202,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'half a percent',
     { f: 1, clients: [{ load: { reads: 0.005 } }] },
-    'clients[0].load.reads: expected a whole percentage, found 0.005',
+    'clients[0].load.reads: expected a whole percentage, such as 25% or 0.25, found 0.005',
   ],
   ['a client with a value', { f: 1, clients: [{ value: '55' }] }, 'clients[0].value: unknown key'],
   [
@@ -209,12 +213,13 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a fault of an unknown node',
     { f: 1, clients: [{}], faults: [{ at: '1s', kill: 4 }] },
-    'faults[0].kill: expected a node from 0 to 3',
+    'faults[0].kill: this cluster has no node 4; its node ids are 0 to 3',
   ],
   [
     'too few ports',
     { f: 1, clients: [{}, {}], transport: { ports: [1, 2, 3, 4] } },
-    'transport.ports: expected 5 ports, one for each replica and each client, or 3 for just the replicas, found 4',
+    'transport.ports: expected 5 ports (one for each replica and each client) ' +
+      'or 3 (for the replicas only), found 4',
   ],
 ];
 

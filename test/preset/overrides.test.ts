@@ -53,7 +53,7 @@ describe('an override changes one option of the preset', () => {
   });
 });
 
-const ratio = 'expected a ratio such as 0.2 or 20%';
+const ratio = 'expected a number from 0 to 1 (such as 0.2) or a percentage (such as 20%)';
 
 const refusals: readonly [override: string, reason: string][] = [
   ['loss=2', `--set loss=2: loss: ${ratio}, found 2`],
@@ -64,7 +64,10 @@ const refusals: readonly [override: string, reason: string][] = [
   ['los=20%', '--set los=20%: los: unknown key; did you mean loss?'],
   ['nodes.acceptor=5', '--set nodes.acceptor=5: nodes.acceptor: unknown key; did you mean acceptors?'],
   ['nodes.acceptors=0', '--set nodes.acceptors=0: nodes.acceptors: expected a whole number from 1 to 64, found 0'],
-  ['nodes=5', '--set nodes=5: nodes: expected a mapping with proposers, acceptors, learners, found 5'],
+  [
+    'nodes=5',
+    '--set nodes=5: nodes: expected "key: value" pairs (the keys are proposers, acceptors, learners), found 5',
+  ],
   ['pace=quick', '--set pace=quick: pace: expected one of slow, normal, fast, full, found "quick"'],
   ['storage=dsk', '--set storage=dsk: storage: expected one of memory, disk, found "dsk"'],
   ['seed=-1', '--set seed=-1: seed: expected a whole number from 0 to 4294967295, found -1'],
@@ -73,17 +76,22 @@ const refusals: readonly [override: string, reason: string][] = [
   ['expect.within=61m', '--set expect.within=61m: expect.within: expected a duration of at most an hour, found "61m"'],
   ['loss', '--set loss: expected key=value, such as loss=20%'],
   ['=3', '--set =3: expected key=value, such as loss=20%'],
-  ['a b=2', '--set a b=2: expected a valid key before "=", such as loss, nodes.acceptors or clients.0.value'],
+  [
+    'a b=2',
+    '--set a b=2: expected the name of a setting before "=", ' +
+      'such as "loss", "nodes.acceptors" or "clients.0.value"',
+  ],
   [
     '__proto__.x=1',
-    '--set __proto__.x=1: expected a valid key before "=", such as loss, nodes.acceptors or clients.0.value',
+    '--set __proto__.x=1: expected the name of a setting before "=", ' +
+      'such as "loss", "nodes.acceptors" or "clients.0.value"',
   ],
-  ['rules=[{', '--set rules=[{: the value after "=" is not valid YAML'],
-  ['clients[3].value=x', '--set clients[3].value=x: clients[3]: expected an index from 0 to 2, found 3'],
+  ['rules=[{', '--set rules=[{: the value after "=" is not valid YAML; check its brackets and quotation marks'],
+  ['clients[3].value=x', '--set clients[3].value=x: clients[3]: this index is too high; the next free index is 2'],
   [
     'faults=[{at: 1s}]',
     expect.stringMatching(
-      /^--set faults=\[\{at: 1s\}\]: faults\[0\]: a fault needs exactly one action: start, .*, honest$/,
+      /^--set faults=\[\{at: 1s\}\]: faults\[0\]: each entry .* exactly one of these actions: start, .*, honest$/,
     ),
   ],
   [
@@ -92,7 +100,7 @@ const refusals: readonly [override: string, reason: string][] = [
   ],
   [
     'faults=[{at: 1s, kill: 9}]',
-    '--set faults=[{at: 1s, kill: 9}]: faults[0].kill: expected a node from 0 to 7, found 9',
+    '--set faults=[{at: 1s, kill: 9}]: faults[0].kill: this cluster has no node 9; its node ids are 0 to 7',
   ],
   [
     'faults=[{at: soon, kill: 1}]',
@@ -105,16 +113,17 @@ const refusals: readonly [override: string, reason: string][] = [
   ],
   [
     'rules=[{delay: 20ms-10ms}]',
-    '--set rules=[{delay: 20ms-10ms}]: rules[0].delay: expected a delay of at most an hour; ' +
-      'in a range such as 80ms-120ms, the shorter time comes first',
+    '--set rules=[{delay: 20ms-10ms}]: rules[0].delay: this delay is longer than an hour, or its range is ' +
+      'backwards. Write the shorter time first, as in 80ms-120ms',
   ],
   [
     'transport.ports=65530',
-    '--set transport.ports=65530: transport.ports: 8 ports are needed (65530 to 65537), but ports end at 65535',
+    '--set transport.ports=65530: transport.ports: the cluster needs 8 ports (65530 to 65537), ' +
+      'but the highest possible port is 65535',
   ],
   [
     'transport.ports=[1, 2]',
-    '--set transport.ports=[1, 2]: transport.ports: expected 8 ports, one per process, found 2',
+    '--set transport.ports=[1, 2]: transport.ports: expected 8 ports (one for each node and each client), found 2',
   ],
   [
     'transport.ports=[1,2,3,4,5,6,7,1]',

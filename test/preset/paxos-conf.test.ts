@@ -35,7 +35,7 @@ describe('a file of the course is read', () => {
         ignoredLines: [
           {
             lineNumber: 1,
-            reason: '"client" is not a known key, so the line is ignored; did you mean clients?',
+            reason: 'this line is ignored, because "client" is not a known setting; did you mean clients?',
           },
         ],
       },
@@ -61,8 +61,8 @@ describe('a file of the course is read', () => {
       {
         ...plain,
         ignoredLines: [
-          { lineNumber: 1, reason: '"quorum" is not a known key, so the line is ignored' },
-          { lineNumber: 6, reason: '"time" is not a known key, so the line is ignored' },
+          { lineNumber: 1, reason: 'this line is ignored, because "quorum" is not a known setting' },
+          { lineNumber: 6, reason: 'this line is ignored, because "time" is not a known setting' },
         ],
       },
     ],
@@ -79,21 +79,25 @@ const line = (lineNumber: number, change: (line: string) => string): string =>
 
 describe('an invalid file is refused with the line number', () => {
   test.each([
-    ['', null, 'expected a line such as "clients 239.0.0.1 5000", found none'],
-    [line(3, () => ''), null, 'expected a line such as "acceptors 239.0.0.1 7000", found none'],
+    ['', null, 'the multicast address of the clients is missing. Add a line such as "clients 239.0.0.1 5000"'],
+    [
+      line(3, () => ''),
+      null,
+      'the multicast address of the acceptors is missing. Add a line such as "acceptors 239.0.0.1 7000"',
+    ],
     [
       line(3, (text) => text.replace('acceptors', 'aceptors')),
       null,
-      'expected a line such as "acceptors 239.0.0.1 7000", found none; line 3: "aceptors" is not a known key, ' +
-        'so the line is ignored; did you mean acceptors?',
+      'the multicast address of the acceptors is missing. Add a line such as "acceptors 239.0.0.1 7000". ' +
+        'Also check line 3: this line is ignored, because "aceptors" is not a known setting; did you mean acceptors?',
     ],
     [
       conf.replace(/clients.*\n/, '').replaceAll(/ +239/g, '=239'),
       null,
-      'the line for clients is missing (an older edition of the course ' + 'had none): add "clients 239.0.0.1 8001"',
+      'the multicast address of the clients is missing. Add the line "clients 239.0.0.1 8001"',
     ],
-    [`${conf}clients 239.0.0.1 5001`, 5, 'clients is already set in line 1'],
-    [`timeout 1\ntimeout 2\n${conf}`, 2, 'timeout is already set in line 1'],
+    [`${conf}clients 239.0.0.1 5001`, 5, '"clients" is already set in line 1; remove one of the two lines'],
+    [`timeout 1\ntimeout 2\n${conf}`, 2, '"timeout" is already set in line 1; remove one of the two lines'],
     [
       line(2, () => 'proposers 10.0.0.1 6000'),
       2,
@@ -121,15 +125,19 @@ describe('an invalid file is refused with the line number', () => {
       4,
       'expected a line such as "learners 239.0.0.1 8000", found "learners 239.0.0.1 8000 3"',
     ],
-    [line(4, () => 'learners 239.0.0.1 5000'), 4, 'learners and clients have the same group and port'],
+    [
+      line(4, () => 'learners 239.0.0.1 5000'),
+      4,
+      'the learners and the clients have the same address and port; change one of the ports',
+    ],
     [`${conf}timeout soon`, 5, 'expected a number of seconds, such as 0.1, found "soon"'],
     [`${conf}timeout -1`, 5, 'expected a number of seconds, such as 0.1, found "-1"'],
     [
       `${conf}interface 239.0.0.1`,
       5,
-      'expected the IPv4 address of an interface, such as 127.0.0.1, found "239.0.0.1"',
+      'expected the IPv4 address of a network interface, such as 127.0.0.1, found "239.0.0.1"',
     ],
-    [`${conf}interface eth0`, 5, 'expected the IPv4 address of an interface, such as 127.0.0.1, found "eth0"'],
+    [`${conf}interface eth0`, 5, 'expected the IPv4 address of a network interface, such as 127.0.0.1, found "eth0"'],
   ])('%j', (text, lineNumber, reason) => {
     expect(readPaxosConf(text)).toEqual({ ok: false, mistakes: [{ lineNumber, reason }] });
   });

@@ -133,7 +133,8 @@ describe('a run script is started as the same cluster', () => {
     expect(result).toMatchObject({ preset: { storage: 'memory', rules: [{ lossRatio: 0.2 }] } });
     expect(await load('run.sh', script, 'loss=20')).toEqual({
       ok: false,
-      reason: '--set loss=20: loss: expected a ratio such as 0.2 or 20%, found 20',
+      reason:
+        '--set loss=20: loss: expected a number from 0 to 1 (such as 0.2) or a percentage (such as 20%), found 20',
     });
   });
 
@@ -141,7 +142,9 @@ describe('a run script is started as the same cluster', () => {
     const result = await load('run.sh', `touch ${folder}/ran\n${script}`);
     expect(result).toEqual({
       ok: false,
-      reason: `run.sh:1: this line is not supported in a run script: touch ${folder}/ran`.slice(0, 200),
+      reason:
+        `run.sh:1: paxos-tui understands only simple shell commands, and cannot read this line: ` +
+        `touch ${folder}/ran`,
     });
     expect(await readdir(folder)).toEqual([]);
   });
@@ -157,7 +160,7 @@ test('each unsupported line is reported once', async () => {
   expect(await load('run.sh', text)).toEqual({ ok: false, reason });
 });
 
-const strange = 'this line is not supported in a run script:';
+const strange = 'paxos-tui understands only simple shell commands, and cannot read this line:';
 const scriptRefusals: readonly [what: string, from: string, to: string, reason: string][] = [
   ['another command', 'pkill -f python', 'rm -rf /tmp/x', `:3: ${strange} rm -rf /tmp/x`],
   ['a substitution', '210 0', '$(id) 0', `:16: ${strange} python3 clidriver.py 3 $(id) 0 &`],
@@ -175,13 +178,13 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'a variable that doubles in length many times',
     'python3 clidriver.py 3 210 0',
     `a=xxxxxxxxxx\n${'a=$a$a\n'.repeat(40)}python3 clidriver.py 3 $a 0`,
-    ':26: expected words of at most 10000 characters, found a longer one',
+    ':26: a word in this line is longer than the limit of 10000 characters',
   ],
   [
     'a no-break space',
     '3 210',
     '3\u00a0210',
-    ':16: the line has a no-break space, probably from a web page; replace it with a normal space',
+    ':16: this line has a no-break space, which only looks like a normal space. Retype the spaces in this line',
   ],
   ['a client without a value', '210 0', '', `:16: ${strange} python3 clidriver.py 3  &`],
   ['an id that is no number', '3 210', 'x 210', `:16: ${strange} python3 clidriver.py x 210 0 &`],
@@ -190,15 +193,20 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'an id that is not there',
     'clidriver.py 3',
     'clidriver.py 4',
-    ':16: expected an id from 0 to 3, as in hosts.txt, found 4',
+    ':16: this line starts process 4, but hosts.txt lists only processes 0 to 3',
   ],
   [
     'a client that is not started',
     'python3 clidriver.py 3 210 0 &\n',
     '',
-    ':11: client 3 is in hosts.txt but is never started',
+    ':11: client 3 is listed in hosts.txt, but the script never starts it',
   ],
-  ['a node that is not started', 'python3 condriver.py 1 &\n', '', ':9: node 1 is in hosts.txt but is never started'],
+  [
+    'a node that is not started',
+    'python3 condriver.py 1 &\n',
+    '',
+    ':9: node 1 is listed in hosts.txt, but the script never starts it',
+  ],
   [
     'a client as a node',
     'clidriver.py 3 210 0',
@@ -215,8 +223,8 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'a bad line of hosts',
     'localhost 10001 con',
     'localhost con',
-    ':9: expected a line such as "localhost 10000 con" for a node or "localhost 10003 cli" for a client, ' +
-      'found "localhost con"',
+    ':9: expected a host, a port, and then "con" for a consensus node or "cli" for a client, ' +
+      'found "localhost con". A valid line is "localhost 10000 con"',
   ],
   [
     'counts that do not add up',
@@ -228,7 +236,7 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'a hosts.txt that is overwritten halfway',
     'LEARNERS 1" >>',
     'LEARNERS 1" >',
-    ':8: expected a line such as "PROPOSERS 3", found "localhost 10000 con"',
+    ':8: expected the number of proposers, as in "PROPOSERS 3", found "localhost 10000 con"',
   ],
 ];
 
@@ -241,7 +249,8 @@ describe('an invalid run script is refused with the line number', () => {
 
   test('no hosts at all', async () => {
     const reason =
-      'run.sh: no line of the script writes hosts.txt; expected lines such as: echo "PROPOSERS 1" > hosts.txt';
+      'run.sh: the script does not write hosts.txt, the file that lists the nodes. ' +
+      'Add lines such as: echo "PROPOSERS 1" > hosts.txt';
     expect(await load('run.sh', launches)).toEqual({ ok: false, reason });
     expect(await load('run.sh', '')).toEqual({ ok: false, reason: 'run.sh: is empty' });
   });
@@ -274,9 +283,9 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'another machine',
     'localhost 10001',
     '10.0.0.7 10001',
-    ':5: expected localhost or 127.0.0.1, since all processes run on this machine, found "10.0.0.7"',
+    ':5: all nodes run on this computer, so the host must be localhost or 127.0.0.1, not "10.0.0.7"',
   ],
-  ['a port twice', '10002', '10000', ':6: port 10000 is already taken by line 4; choose another port'],
+  ['a port twice', '10002', '10000', ':6: port 10000 is already used in line 4; choose another port'],
   ['a port too high', '10002', '70000', ':6: expected a port from 1 to 65535, found "70000"'],
   ['port 0', '10002', '0', ':6: expected a port from 1 to 65535, found "0"'],
   ['a port that is no number', '10002', '1e4', ':6: expected a port from 1 to 65535, found "1e4"'],
@@ -284,14 +293,14 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'another kind',
     '10003 cli',
     '10003 srv',
-    ':7: expected a line such as "localhost 10000 con" for a node or "localhost 10003 cli" for a client, ' +
-      'found "localhost 10003 srv"',
+    ':7: expected a host, a port, and then "con" for a consensus node or "cli" for a client, ' +
+      'found "localhost 10003 srv". A valid line is "localhost 10000 con"',
   ],
   [
     'a node after a client',
     '10000 con',
     '10000 cli',
-    ':5: node lines (ending in "con") must come before client lines (ending in "cli")',
+    ':5: this node is listed after a client. List all nodes (lines ending in "con") before the clients ("cli")',
   ],
   [
     'one node too few',
@@ -310,15 +319,20 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'a count twice',
     'ACCEPTORS 1',
     'PROPOSERS 1',
-    ':2: PROPOSERS appears a second time. Replace this line with one such as "ACCEPTORS 3"',
+    ':2: there is already a PROPOSERS line. Replace this second one with a line such as "ACCEPTORS 3"',
   ],
   [
     'a count that is no number',
     'LEARNERS 1',
     'LEARNERS one',
-    ':3: expected a line such as "LEARNERS 3", found "LEARNERS one"',
+    ':3: expected the number of learners, as in "LEARNERS 3", found "LEARNERS one"',
   ],
-  ['a negative count', 'LEARNERS 1', 'LEARNERS -1', ':3: expected a line such as "LEARNERS 3", found "LEARNERS -1"'],
+  [
+    'a negative count',
+    'LEARNERS 1',
+    'LEARNERS -1',
+    ':3: expected the number of learners, as in "LEARNERS 3", found "LEARNERS -1"',
+  ],
 ];
 
 describe('an invalid hosts file is refused with the line number', () => {
@@ -331,10 +345,10 @@ describe('an invalid hosts file is refused with the line number', () => {
   test('several mistakes are reported at once', async () => {
     const text = hosts.replace('ACCEPTORS 1', 'ACCEPTORS one').replace('10001', 'port').replace('cli', 'client');
     const lines = [
-      'hosts.txt:2: expected a line such as "ACCEPTORS 3", found "ACCEPTORS one"',
+      'hosts.txt:2: expected the number of acceptors, as in "ACCEPTORS 3", found "ACCEPTORS one"',
       'hosts.txt:5: expected a port from 1 to 65535, found "port"',
-      'hosts.txt:7: expected a line such as "localhost 10000 con" for a node or "localhost 10003 cli" for a client, ' +
-        'found "localhost 10003 client"',
+      'hosts.txt:7: expected a host, a port, and then "con" for a consensus node or "cli" for a client, ' +
+        'found "localhost 10003 client". A valid line is "localhost 10000 con"',
     ];
     expect(await load('hosts.txt', text)).toEqual({ ok: false, reason: lines.join('\n') });
   });

@@ -95,14 +95,19 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     '10: transport.colour: unknown key (known: type, ports)',
   ],
   ['a missing key', /title.*\n/, '', '1: title is missing; expected a title on one line, at most 200 characters'],
-  ['a missing section', /nodes.*\n/, '', '1: nodes is missing; expected a mapping with proposers, acceptors, learners'],
+  [
+    'a missing section',
+    /nodes.*\n/,
+    '',
+    '1: nodes is missing; expected "key: value" pairs (the keys are proposers, acceptors, learners)',
+  ],
   ['a missing inner key', ', learners: 1', '', '3: nodes.learners is missing; expected a whole number from 1 to 64'],
   [
     'a client without a value',
     'value: 55, ',
     '',
     '5: clients[0].value is missing; expected a value of 1 to 1000 characters, ' +
-      'or null to type the value during the run',
+      'or null (then you type the value during the run)',
   ],
   [
     'a fractional number of acceptors',
@@ -126,7 +131,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'a node that is not there',
     'restart: 2',
     'restart: 7',
-    '13: faults[0].restart: expected a node from 0 to 6, found 7',
+    '13: faults[0].restart: this cluster has no node 7; its node ids are 0 to 6',
   ],
   [
     'a label with the wrong role',
@@ -138,13 +143,13 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'a label of a node that is not there',
     'restart: 2',
     'restart: a7',
-    '13: faults[0].restart: expected a node from 0 to 6, found a7',
+    '13: faults[0].restart: this cluster has no node a7; its node ids are 0 to 6',
   ],
   [
     'neither a number nor a label',
     'restart: 2',
     'restart: Amy',
-    '13: faults[0].restart: expected a node: a whole number from 0 to 255, or its label such as a2, found "Amy"',
+    `13: faults[0].restart: expected a node's name (such as a2) or a node's id (0 to 255), found "Amy"`,
   ],
   [
     'a key whose name is nearly right',
@@ -164,7 +169,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'a list for a mapping',
     /nodes: .*/,
     'nodes: [1, 3, 1]',
-    '3: nodes: expected a mapping with proposers, acceptors, learners, found a list of 3 items',
+    '3: nodes: expected "key: value" pairs (the keys are proposers, acceptors, learners), found a list of 3 items',
   ],
   [
     'a mapping for a list',
@@ -173,9 +178,19 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     '11: faults: expected a list of faults, found a mapping (key: value)',
   ],
   ['a duplicate key', 'teaches:', 'title:', '2: duplicate key "title"'],
-  ['nesting that is too deep', 'Something', '['.repeat(1_000), ' nested more than 40 levels deep'],
+  [
+    'nesting that is too deep',
+    'Something',
+    '['.repeat(1_000),
+    ' the lists and settings in this file are nested more than 40 levels deep',
+  ],
   ['a tag', 'Something', '!code x', '2: this is not valid YAML: Unresolved tag: !code'],
-  ['an alias', 'Something', '&a x\nlesson: *a', '3: YAML aliases are not supported, found *a'],
+  [
+    'an alias',
+    'Something',
+    '&a x\nlesson: *a',
+    '3: *a is a YAML alias, which presets cannot use. Write the value itself, or put the text in quotes',
+  ],
   [
     'a lone surrogate',
     'Something',
@@ -187,14 +202,14 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'a no-break space',
     'title: Mine',
     'title:\u00a0Mine',
-    '1: this is not valid YAML: the line has a no-break space, probably from a web page; ' +
-      'replace it with a normal space',
+    '1: this is not valid YAML: this line has a no-break space, which only looks like a normal space. ' +
+      'Retype the spaces in this line',
   ],
   [
     'a Markdown code fence',
     'title: Mine',
     '```yaml\ntitle: Mine',
-    '1: this is not valid YAML: the line is a Markdown code fence, not part of the preset; remove it',
+    '1: this is not valid YAML: the line that begins with ``` is not part of the preset; remove that line',
   ],
   [
     'a brace that stays open',
@@ -206,9 +221,14 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'ports beyond 65535',
     '21000',
     '65530',
-    '10: transport.ports: 7 ports are needed (65530 to 65536), but ports end at 65535',
+    '10: transport.ports: the cluster needs 7 ports (65530 to 65536), ' + 'but the highest possible port is 65535',
   ],
-  ['a list of too few ports', '21000', '[1, 2]', '10: transport.ports: expected 7 ports, one per process, found 2'],
+  [
+    'a list of too few ports',
+    '21000',
+    '[1, 2]',
+    '10: transport.ports: expected 7 ports (one for each node and each client), found 2',
+  ],
   ['a port twice', '21000', '[1, 2, 3, 4, 5, 6, 2]', '10: transport.ports[6]: port 2 is listed twice'],
 ];
 
@@ -236,8 +256,9 @@ describe('a mistake is refused in one sentence with file, line, path, expectatio
     expect(await load(ofSense)).toEqual({
       ok: false,
       reason: [
-        'mine.yaml:10: transport.ports: 7 ports are needed (65530 to 65536), but ports end at 65535',
-        'mine.yaml:13: faults[0].restart: expected a node from 0 to 6, found 9',
+        'mine.yaml:10: transport.ports: the cluster needs 7 ports (65530 to 65536), ' +
+          'but the highest possible port is 65535',
+        'mine.yaml:13: faults[0].restart: this cluster has no node 9; its node ids are 0 to 6',
       ].join('\n'),
     });
   });
@@ -250,21 +271,24 @@ describe('a mistake is refused in one sentence with file, line, path, expectatio
     expect(await load('# later\n')).toEqual({ ok: false, reason: 'mine.yaml: is empty' });
     expect(await load('- 1')).toEqual({
       ok: false,
-      reason: `mine.yaml:1: expected a mapping with ${top}, found a list of 1 item`,
+      reason: `mine.yaml:1: expected "key: value" pairs (the keys are ${top}), found a list of 1 item`,
     });
     expect(await load('a\0b')).toEqual({ ok: false, reason: 'mine.yaml: expected a text file, found binary data' });
     const long = new Uint8Array(1024 * 1024 + 1);
-    expect(await load(long)).toEqual({ ok: false, reason: 'mine.yaml: expected at most 1 MiB, found 1048577 bytes' });
+    expect(await load(long)).toEqual({
+      ok: false,
+      reason: 'mine.yaml: this file is too large (1048577 bytes); the limit is 1 MiB',
+    });
   });
 });
 
 describe('a name that is neither preset nor file', () => {
   test.each([
-    ['rnu2', 'there is no preset named rnu2; did you mean run2?'],
-    ['nonsense', 'there is no preset named nonsense; run "paxos-tui presets" for a list'],
+    ['rnu2', 'there is no preset named "rnu2"; did you mean run2?'],
+    ['nonsense', 'there is no preset named "nonsense"; run "paxos-tui presets" for a list'],
     ['./mine.yaml', './mine.yaml: there is no such file'],
     ['mine.yaml', 'mine.yaml: there is no such file'],
-    ['presets', 'presets: is a folder; to start the cluster in it, run: paxos-tui presets/bank.yaml'],
+    ['presets', 'presets: this is a folder. To start the cluster in it, run: paxos-tui presets/bank.yaml'],
     ['/dev/null', '/dev/null: is not a file'],
     ['../no-presets-here', '../no-presets-here: there is no such file'],
   ])('%s', async (name, reason) => {

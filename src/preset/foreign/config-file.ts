@@ -99,20 +99,24 @@ function replicaLineMistake(
   }
   if (!isLocalReplica(replica) && remoteHostAdvice !== null) {
     // If several lines name a remote host, only the first of them is reported.
-    return before.every(isLocalReplica) ? `${remoteHostAdvice}, found "${host}"` : null;
+    return before.every(isLocalReplica) ? `${remoteHostAdvice}, not "${host}"` : null;
   }
-  if (host === '0.0.0.0') return 'expected the address by which other hosts reach this replica, found 0.0.0.0';
+  if (host === '0.0.0.0')
+    return "other computers cannot reach a replica at 0.0.0.0. Write the real address of the replica's computer";
   if (first !== undefined && isLoopback(first) !== isLoopback(replica)) {
     const local = isLoopback(replica) ? host : `${first.host} in line ${first.lineNumber}`;
-    return `the file mixes local and remote addresses. Replace ${local} with an address that all hosts can reach`;
+    return (
+      `the file mixes local and network addresses, and other computers cannot reach ${local}. ` +
+      'Replace that address with one that all the computers can reach'
+    );
   }
   if (!/^\d{1,5}$/.test(port) || Number(port) < 1 || Number(port) > 65_535) {
     return `expected a port from 1 to 65535, found "${port}"`;
   }
   const twin = before.find((other) => other.host === host && Number(other.port) === Number(port));
-  if (twin !== undefined) return `port ${port} is already taken by line ${twin.lineNumber}; choose another port`;
+  if (twin !== undefined) return `port ${port} is already used in line ${twin.lineNumber}; choose another port`;
   const namesake = before.find((other) => id !== null && Number(other.id) === Number(id));
-  return namesake === undefined ? null : `id ${id} is already taken by line ${namesake.lineNumber}`;
+  return namesake === undefined ? null : `id ${id} is already used in line ${namesake.lineNumber}; choose another id`;
 }
 
 /** Checks the number of lines, and that the replica ids are in range. Returns the first mistake, or null. */
@@ -121,17 +125,23 @@ function checkReplicaIds(lines: readonly ReplicaLine[], f: number | null): Mista
   if (reason !== null) return { lineNumber: lines.at(-1)?.lineNumber ?? null, reason };
   const stranger = lines.find(({ id }) => id !== null && Number(id) >= lines.length);
   if (stranger === undefined) return null;
-  const wish = `expected ids from 0 to ${lines.length - 1}`;
-  return { lineNumber: stranger.lineNumber, reason: `${wish}, found ${stranger.id}; you can also leave out the ids` };
+  const wish = `expected a replica id from 0 to ${lines.length - 1}`;
+  return {
+    lineNumber: stranger.lineNumber,
+    reason: `${wish}, found ${stranger.id}. Correct this id, or remove the ids from all lines`,
+  };
 }
 
 function replicaCountMistake(count: number, f: number | null): string | null {
-  const found = `found ${formatQuantity(count, 'line')}`;
+  const found = `the file lists ${formatQuantity(count, 'replica')}`;
   if (f !== null && count !== 2 * f + 1) {
-    const fitting = count % 2 === 1 ? `; add or remove lines, or use f = ${(count - 1) / 2}` : '';
-    return `expected ${formatQuantity(2 * f + 1, 'line')}, one per replica (2f+1 with f = ${f}), ${found}${fitting}`;
+    const fitting = count % 2 === 1 ? `, or use f = ${(count - 1) / 2}` : '';
+    const needed =
+      `a cluster that survives ${formatQuantity(f, 'failure')} (f = ${f}) ` +
+      `has 2f+1 = ${formatQuantity(2 * f + 1, 'replica')}`;
+    return `${found}, but ${needed}. ${count < 2 * f + 1 ? 'Add' : 'Remove'} replicas${fitting}`;
   }
   if (count % 2 === 0)
-    return `expected an odd number of lines (2f+1 replicas survive f failures), ${found}; add or remove a replica`;
-  return count <= replicasMax ? null : `expected at most ${replicasMax} lines, ${found}`;
+    return `${found}, but the number must be odd (2f+1 replicas survive f failures). Add or remove a replica`;
+  return count <= replicasMax ? null : `${found}, but at most ${replicasMax} are allowed`;
 }

@@ -35,12 +35,12 @@ export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, t
   if (kind === null || kind === wanted) return null;
   const name = shellQuoted([file]);
   const what = {
-    config: `this file lists the replicas of a log; to start a replica, run: paxos-tui replica --id 0 --config ${name}`,
-    groups: `this file lists multicast groups; to start an acceptor, run: paxos-tui course acceptor 1 ${name}`,
-    hosts: `this file lists the nodes of a whole cluster; to start them all, run: paxos-tui ${name}`,
-    'run script': `this is a run script; to start its cluster, run: paxos-tui ${name}`,
+    config: `it lists the replicas of a log. To start a replica, run: paxos-tui replica --id 0 --config ${name}`,
+    groups: `it lists multicast addresses. To start an acceptor, run: paxos-tui course acceptor 1 ${name}`,
+    hosts: `it lists the nodes of a whole cluster. To start them all, run: paxos-tui ${name}`,
+    'run script': `it is a shell script that starts a cluster. To start that cluster, run: paxos-tui ${name}`,
   };
-  return `${file}: ${what[kind]}`;
+  return `${file}: this command cannot use this file, because ${what[kind]}`;
 }
 
 function fileKindByContent(text: string): Exclude<FileKind, 'yaml'> | null {
@@ -62,10 +62,10 @@ function unsupportedFileReason(file: string, text: string): string | null {
   const name = shellQuoted([file]);
   const first = text.trimStart();
   if (/^\{[^\n]*"kind"\s*:\s*"run"/.test(first))
-    return `${file}: this is a recording; open it with "paxos-tui replay ${name}"`;
+    return `${file}: this file is the recording of a run. Open it with "paxos-tui replay ${name}"`;
   if (/^(?:[ \t]*(?:#.*)?\n)*cluster\s/.test(text)) {
     return (
-      `${file}: this is a scenario; run "paxos-tui scenario ${name}", ` +
+      `${file}: this file is a scenario (a list of steps). Run it with "paxos-tui scenario ${name}", ` +
       `or step through it with "paxos-tui play ${name}"`
     );
   }
@@ -73,19 +73,19 @@ function unsupportedFileReason(file: string, text: string): string | null {
   if (replica !== null) {
     const place = fileAndLine(file, text.slice(0, replica.index).split('\n').length);
     const instead = configFileAdvice(`localhost ${replica[1]}`);
-    return `${place}: "${replica[0].trim()}" is a LibPaxos setting, which paxos-tui cannot read. ${instead}`;
+    return `${place}: "${replica[0].trim()}" is a setting for another program (LibPaxos). ${instead}`;
   }
   const setting = otherPaxosConfigPattern.exec(text);
   if (setting !== null && !isPaxosConf(text)) {
     const place = fileAndLine(file, text.slice(0, setting.index).split('\n').length);
     const instead = configFileAdvice('localhost 10000');
-    return `${place}: "${setting[0].trim()}" is a setting for another system. ${instead}`;
+    return `${place}: "${setting[0].trim()}" is a setting for another Paxos program. ${instead}`;
   }
   return unsupportedProgramReason(file, text) ?? unsupportedCourseScriptReason(file, text);
 }
 
 const configFileAdvice = (exampleLine: string): string =>
-  `Instead of this file, use a config.txt with one line per replica, such as "${exampleLine}"`;
+  `paxos-tui cannot read this file. Write a config.txt instead, with one line per replica, such as "${exampleLine}"`;
 
 /**
  * Matches a node's line in the configuration files of other Paxos implementations, such as `acceptor.1=localhost` or
@@ -96,20 +96,20 @@ const otherPaxosConfigPattern = /^[ \t]*(?:acceptor|proposer|replica)(?:\.\d+[ \
 /** Returns advice on what to do instead if the file is Python code or a notebook. Returns null for other files. */
 function unsupportedProgramReason(file: string, text: string): string | null {
   if (/\.ipynb$/i.test(file))
-    return `${file}: notebooks are not supported; for a similar playground, run "paxos-tui play"`;
+    return `${file}: paxos-tui cannot open Jupyter notebooks. To try out Paxos step by step, run "paxos-tui play"`;
   if (!/\.py$/i.test(file) && !/^#!.*\bpython/.test(text)) return null;
   const name = /[^\\/]*$/.exec(file)?.[0] ?? '';
   const advice = {
-    'condriver.py': 'give the shell script that starts this program, as in "paxos-tui run.sh"',
-    'clidriver.py': 'give the shell script that starts this program, as in "paxos-tui run.sh"',
-    'driver.py': 'pass the file that lists the replicas instead, as in "paxos-tui config.txt"',
-    'manual_replica.py': 'to start a replica, run "paxos-tui replica --id 0 --config config.txt"',
-    'manual_client.py': 'to start a client, run "paxos-tui client --config config.txt"',
+    'condriver.py': 'Give paxos-tui the shell script that starts this program, as in "paxos-tui run.sh"',
+    'clidriver.py': 'Give paxos-tui the shell script that starts this program, as in "paxos-tui run.sh"',
+    'driver.py': 'Give paxos-tui the file that lists the replicas, as in "paxos-tui config.txt"',
+    'manual_replica.py': 'To start a replica, run "paxos-tui replica --id 0 --config config.txt"',
+    'manual_client.py': 'To start a client, run "paxos-tui client --config config.txt"',
   }[name];
   const other =
-    'if it reads and prints messages as lines of JSON, ' +
+    'If the program reads and prints messages as lines of JSON, ' +
     `test it with "paxos-tui host --bin ${shellQuoted([file])} -w echo"`;
-  return `${file}: this is a program, not a description of a cluster; ${advice ?? other}`;
+  return `${file}: this file is a program, not a description of a cluster. ${advice ?? other}`;
 }
 
 /**
@@ -120,11 +120,14 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
   if (!/\.sh$/i.test(file) || /\b(?:con|cli)driver\.py\b/.test(text)) return null;
   const role = /(?:^|[\\/])(acceptor|proposer|learner|learn|client)\.sh$/.exec(file)?.[1];
   if (role !== undefined) {
-    return `${file}: this script starts one ${role} of an atomic broadcast; run "./${role}.sh 1 /path/to/paxos.conf"`;
+    return (
+      `${file}: this script starts one ${role}, not a whole cluster. ` +
+      `Run the script directly, as in "./${role}.sh 1 /path/to/paxos.conf"`
+    );
   }
   if (!/(?:^|[\s/])(?:acceptor|learner)\.sh\s+\S/m.test(text)) return null;
   return [
-    `${file}: this course script needs a folder with the programs that it starts`,
+    `${file}: run this script with bash, not with paxos-tui. The script needs a folder with the programs to start`,
     'to create that folder, run "paxos-tui course-kit paxos"',
     `then run "bash ${shellQuoted([file])} paxos 100", where 100 is the number of values for each client`,
     'to start the same nodes without the script, run "paxos-tui multicast"',

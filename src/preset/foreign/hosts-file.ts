@@ -41,12 +41,15 @@ export function parseHostsFile(lines: readonly HostsLine[]): HostsFileResult {
     if (next === undefined || (mistakes.length > 0 && parseRoleName(words) === null)) {
       addMistake(addProcess(processes, words, lineNumber));
     } else if (parseRoleName(words) === null) {
-      addMistake(`expected a line such as "${next} 3", found "${words.join(' ')}"`);
+      addMistake(`expected the number of ${next.toLowerCase()}, as in "${next} 3", found "${words.join(' ')}"`);
     } else addMistake(addRoleCount(counts, next, words));
   }
   const missing = roleNames.find((name) => !counts.has(name));
   if (mistakes.length === 0 && missing !== undefined) {
-    mistakes.push({ lineNumber: null, reason: `expected a line such as "${missing} 1"` });
+    mistakes.push({
+      lineNumber: null,
+      reason: `the number of ${missing.toLowerCase()} is missing. Add a line such as "${missing} 1"`,
+    });
   }
   if (mistakes.length > 0) return { ok: false, mistakes };
   const [proposers = 0, acceptors = 0, learners = 0] = roleNames.map((name) => counts.get(name));
@@ -64,7 +67,7 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   if (late !== undefined) {
     return {
       lineNumber: late.lineNumber,
-      reason: 'node lines (ending in "con") must come before client lines (ending in "cli")',
+      reason: 'this node is listed after a client. List all nodes (lines ending in "con") before the clients ("cli")',
     };
   }
   const nodes = processes.filter(({ isClient }) => !isClient).length;
@@ -87,10 +90,11 @@ const parseRoleName = ([word = '']: readonly string[]): RoleName | null =>
 function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: readonly string[]): string | null {
   const role = parseRoleName(words) ?? next;
   const [, count = '', ...rest] = words;
-  if (counts.has(role)) return `${role} appears a second time. Replace this line with one such as "${next} 3"`;
+  if (counts.has(role))
+    return `there is already a ${role} line. Replace this second one with a line such as "${next} 3"`;
   counts.set(role, Number(count));
   if (!/^\d{1,4}$/.test(count) || rest.length > 0) {
-    return `expected a line such as "${role} 3", found "${words.join(' ')}"`;
+    return `expected the number of ${role.toLowerCase()}, as in "${role} 3", found "${words.join(' ')}"`;
   }
   return Number(count) < 1 ? `the number of ${role} must be at least 1, found ${count}` : null;
 }
@@ -98,16 +102,16 @@ function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: read
 function addProcess(processes: HostsProcess[], words: readonly string[], lineNumber: number): string | null {
   const [host = '', port = '', kind = '', ...rest] = words;
   if (words.length < 3 || rest.length > 0 || !['con', 'cli'].includes(kind.toLowerCase())) {
-    const examples = '"localhost 10000 con" for a node or "localhost 10003 cli" for a client';
-    return `expected a line such as ${examples}, found "${words.join(' ')}"`;
+    const expected = 'a host, a port, and then "con" for a consensus node or "cli" for a client';
+    return `expected ${expected}, found "${words.join(' ')}". A valid line is "localhost 10000 con"`;
   }
   if (!localHosts.includes(host))
-    return `expected localhost or 127.0.0.1, since all processes run on this machine, found "${host}"`;
+    return `all nodes run on this computer, so the host must be localhost or 127.0.0.1, not "${host}"`;
   if (!/^\d{1,5}$/.test(port) || Number(port) < 1 || Number(port) > 65_535) {
     return `expected a port from 1 to 65535, found "${port}"`;
   }
   const twin = processes.find((other) => other.port === Number(port));
-  if (twin !== undefined) return `port ${port} is already taken by line ${twin.lineNumber}; choose another port`;
+  if (twin !== undefined) return `port ${port} is already used in line ${twin.lineNumber}; choose another port`;
   const isClient = kind.toLowerCase() === 'cli';
   processes.push({ port: Number(port), isClient, lineNumber });
   return null;

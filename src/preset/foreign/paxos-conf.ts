@@ -56,13 +56,15 @@ export function readPaxosConf(text: string): PaxosConfResult {
     const key =
       confKeys.find((known) => known === word) ?? (loose !== undefined && !exact.has(loose) ? loose : undefined);
     if (key === undefined) {
-      const reason = `${quote(word)} is not a known key, so the line is ignored${didYouMean(word, confKeys)}`;
+      const reason = `this line is ignored, because ${quote(word)} is not a known setting${didYouMean(word, confKeys)}`;
       passedOver.push({ lineNumber, reason });
       continue;
     }
     const first = lines.get(key);
     const mistake =
-      first === undefined ? confLineMistake(key, line) : `${key} is already set in line ${first.lineNumber}`;
+      first === undefined
+        ? confLineMistake(key, line)
+        : `"${key}" is already set in line ${first.lineNumber}; remove one of the two lines`;
     if (mistake !== null) mistakes.push({ lineNumber, reason: mistake });
     if (first === undefined) lines.set(key, line);
   }
@@ -87,7 +89,11 @@ function buildPaxosConf(lines: ReadonlyMap<ConfKey, ConfLine>, ignoredLines: rea
     }
     const group = groupOfLine(line);
     const twin = [...groups].find(([, other]) => other.address === group.address && other.port === group.port);
-    if (twin !== undefined) return invalidLine(line, `${name} and ${twin[0]} have the same group and port`);
+    if (twin !== undefined)
+      return invalidLine(
+        line,
+        `the ${name} and the ${twin[0]} have the same address and port; change one of the ports`,
+      );
     groups.set(name, group);
   }
   const timeout = lines.get('timeout')?.words[1];
@@ -110,11 +116,11 @@ function missingRoleReason(
   if (name === 'clients' && group !== undefined && others.length === groupNames.length - 1) {
     const free = (Math.max(...others.map(({ port }) => port)) % 65_535) + 1;
     const example = `clients ${group.address} ${free}`;
-    return `the line for clients is missing (an older edition of the course had none): add "${example}"`;
+    return `the multicast address of the clients is missing. Add the line "${example}"`;
   }
   const [strange] = passedOver;
-  const instead = strange === undefined ? '' : `; line ${strange.lineNumber}: ${strange.reason}`;
-  return `expected a line such as "${exampleLines[name]}", found none${instead}`;
+  const instead = strange === undefined ? '' : `. Also check line ${strange.lineNumber}: ${strange.reason}`;
+  return `the multicast address of the ${name} is missing. Add a line such as "${exampleLines[name]}"${instead}`;
 }
 
 const exampleLines: { readonly [name in ConfKey]: string } = {
@@ -138,7 +144,9 @@ function confLineMistake(key: ConfKey, { words }: ConfLine): string | null {
   }
   if (key === 'interface') {
     const isAddress = isIpv4(value) && !isMulticastAddress(value) && value !== '0.0.0.0';
-    return isAddress ? null : `expected the IPv4 address of an interface, such as 127.0.0.1, found ${quote(value)}`;
+    return isAddress
+      ? null
+      : `expected the IPv4 address of a network interface, such as 127.0.0.1, found ${quote(value)}`;
   }
   if (!isMulticastAddress(value)) {
     return `expected an IPv4 multicast address, from 224.0.0.0 to 239.255.255.255, found ${quote(value)}`;

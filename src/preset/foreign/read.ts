@@ -13,7 +13,9 @@ export function readRunScriptFile(text: string, file: string): UncheckedPresetRe
   if (!result.ok) return invalidFile(file, result.mistakes);
   const { hostsLines, processLaunches } = result.script;
   if (hostsLines.length === 0) {
-    const reason = 'no line of the script writes hosts.txt; expected lines such as: echo "PROPOSERS 1" > hosts.txt';
+    const reason =
+      'the script does not write hosts.txt, the file that lists the nodes. ' +
+      'Add lines such as: echo "PROPOSERS 1" > hosts.txt';
     return invalidFile(file, [{ lineNumber: null, reason }]);
   }
   const read = parseHostsFile(hostsLines);
@@ -51,7 +53,7 @@ export function readHostsFile(text: string, file: string): UncheckedPresetResult
   );
 }
 
-const localHostsOnlyMessage = 'expected localhost or 127.0.0.1, since all processes run on this machine';
+const localHostsOnlyMessage = 'all nodes run on this computer, so the host must be localhost or 127.0.0.1';
 
 /**
  * Converts config.txt to a preset with replicas of the chat app, and one client that waits for the user's input.
@@ -83,8 +85,8 @@ export function readPaxosConfFile(text: string, file: string): UncheckedPresetRe
   const { groups, interface: address } = read.conf;
   const written = (name: GroupName): string => `${groups[name].address} ${groups[name].port}`;
   const data: MulticastInput = {
-    title: 'An atomic broadcast set up by a paxos.conf',
-    teaches: 'All learners print the submitted values in the same order. The network addresses come from a paxos.conf.',
+    title: 'An atomic broadcast set up by your paxos.conf',
+    teaches: 'All learners print the submitted values in the same order. The addresses come from your paxos.conf.',
     nodes: { proposers: 2, acceptors: 3, learners: 2 },
     values: 100,
     clients: [{ count: 2 }],

@@ -41,7 +41,12 @@ export function mistakesOfLaunches(launches: readonly ProcessLaunch[], { process
   const misfits = launches.flatMap(({ id, lineNumber, client }): readonly Mistake[] => {
     const process = processes[id];
     if (process === undefined) {
-      return [{ lineNumber, reason: `expected an id from 0 to ${processes.length - 1}, as in hosts.txt, found ${id}` }];
+      return [
+        {
+          lineNumber,
+          reason: `this line starts process ${id}, but hosts.txt lists only processes 0 to ${processes.length - 1}`,
+        },
+      ];
     }
     if (process.isClient === (client !== null)) return [];
     const [driver, kind] = process.isClient ? ['clidriver.py', 'cli'] : ['condriver.py', 'con'];
@@ -52,7 +57,12 @@ export function mistakesOfLaunches(launches: readonly ProcessLaunch[], { process
   return processes.flatMap(({ isClient, lineNumber }, id) =>
     launches.some((launch) => launch.id === id)
       ? []
-      : [{ lineNumber, reason: `${isClient ? 'client' : 'node'} ${id} is in hosts.txt but is never started` }],
+      : [
+          {
+            lineNumber,
+            reason: `${isClient ? 'client' : 'node'} ${id} is listed in hosts.txt, but the script never starts it`,
+          },
+        ],
   );
 }
 
@@ -163,12 +173,15 @@ class ScriptInterpreter {
     if (text.includes('\u00a0')) {
       this.#addMistake(
         lineNumber,
-        'the line has a no-break space, probably from a web page; replace it with a normal space',
+        'this line has a no-break space, which only looks like a normal space. Retype the spaces in this line',
       );
       return;
     }
     const found = text.length > 60 ? `${text.slice(0, 56)}...` : text;
-    this.#addMistake(lineNumber, `this line is not supported in a run script: ${found}`);
+    this.#addMistake(
+      lineNumber,
+      `paxos-tui understands only simple shell commands, and cannot read this line: ${found}`,
+    );
   }
 
   /** Records a mistake in a line of the script. Each line is reported only once, even if it is in a loop. */
@@ -196,7 +209,10 @@ class ScriptInterpreter {
       this.runStatements(body);
     }
     if (this.#commandCount > commandsMax)
-      this.#addMistake(heading.line.lineNumber, `expected at most ${commandsMax} commands`);
+      this.#addMistake(
+        heading.line.lineNumber,
+        `with this loop, the script runs more than the limit of ${commandsMax} commands`,
+      );
   }
 
   #runStep({ command, line }: CommandStep): void {
@@ -204,7 +220,7 @@ class ScriptInterpreter {
     if (command.precedingOperator === '||') return; // Assume that commands succeed, so the one after `||` never runs.
     const words = command.words.map((word) => expandWord(word, this.#variables));
     if (words.some((word) => word.length > wordLengthMax)) {
-      this.#addMistake(line.lineNumber, `expected words of at most ${wordLengthMax} characters, found a longer one`);
+      this.#addMistake(line.lineNumber, `a word in this line is longer than the limit of ${wordLengthMax} characters`);
       this.#hasExited = true;
       return;
     }
