@@ -31,6 +31,14 @@ test('the table shows the tokens of the ring election, and then the retries of c
   expect(await textAt('run2', 3_000)).toMatch(/c11 +retry \ds asks 55/);
 });
 
+test.each([72, 80, 100, 132])('at %i columns, the request of a client is not shown as accepted', async (columns) => {
+  const rows = (await textAt('run3', 20_000, [], columns)).split('\n');
+  const titles = rows.find((row) => row.includes('promised accepted')) ?? '';
+  const client = rows.find((row) => row.includes('c5   client')) ?? '';
+  expect(client.indexOf('wants 55 to be chosen')).toBe(titles.indexOf('ballot'));
+  expect(client.slice(titles.indexOf('decided'))).toMatch(/^\d/);
+});
+
 test('small cells label their numbers', async () => {
   const text = await textAt('multicast', 1_000);
   expect(text).toMatch(/1 check pending[\s\S]*c1 .* 0\/80 acked[\s\S]*l1 +up +0 learned/);

@@ -64,7 +64,8 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
             ))}
           {line.map((node) => {
             const isWhole = hasOwnLine(node, nodeTable);
-            const wholeColumns = node.client === null ? rowColumns : protocol.clientColumns(width);
+            const isClient = node.roles.includes('client') && !prefersWholeRow(node);
+            const wholeColumns = isClient ? protocol.clientColumns(width) : rowColumns;
             return (
               <NodeRow
                 key={node.node}

@@ -28,17 +28,14 @@ import { logScreen } from './log.js';
 import type { FaultExample } from '../state/faults-in-force.js';
 
 // biome-ignore format: keeps the columns of this table aligned.
-const columns = columnsByScreen(
+const columnsAround = (middle: Parameters<typeof columnsByScreen>[1]) => columnsByScreen(
   [  40,   72,   80,   100,   132], [
   [[  5,    5,    5,     5,     5], nameColumn],
   [[  0,   10,   10,    10,    10], textColumn('role', roleText, assignedRoleLook)],
   [[ 15,   15,   16,     0,     0], stateColumn(stateAndFaultText)],
   [[  0,    0,    0,    16,    16], stateColumn(stateText)],
   [[  0,    0,    0,     0,     8], pidColumn],
-  [[  7,    7,    7,     7,     7], ballotColumn],
-  [[  0,    0,    0,     0,    12], textColumn(...decreeCells.phase)],
-  [[  9,    9,    9,     9,     9], promisedBallotColumn],
-  [[ 12,   12,   14,    14,    14], textColumn(...decreeCells.accepted, acceptedProposalLook)],
+  ...middle,
   [['8+', '8+', '8+',   11,    11], textColumn(...decreeCells.decided, () => looks.good)],
   [[  0,    0,    0,     0,     5], numberColumn('in', (node) => `${node.receivedMessages}`)],
   [[  0,    0,    0,     0,     6], numberColumn('out', (node) => `${node.sentMessages}`)],
@@ -46,12 +43,23 @@ const columns = columnsByScreen(
   [[  0,    0,    0, '12+', '12+'], faultsColumn],
 ]);
 
+// biome-ignore format: keeps the columns of this table aligned.
+const columns = columnsAround([
+  [[  7,    7,    7,     7,     7], ballotColumn],
+  [[  0,    0,    0,     0,    12], textColumn(...decreeCells.phase)],
+  [[  9,    9,    9,     9,     9], promisedBallotColumn],
+  [[ 12,   12,   14,    14,    14], textColumn(...decreeCells.accepted)],
+]);
+
+/** A client's request is a sentence across the four columns above, so that it is not read as an accepted value. */
+const clientColumns = columnsAround([[[28, 28, 30, 30, 42], textColumn('request', requestText, () => looks.dim)]]);
+
 export const decreesScreen: ProtocolScreen = {
   decisionUnit: 'decree',
   isHosted: false,
   openDecree: ({ cluster }) => cluster.decree,
   columns,
-  clientColumns: columns,
+  clientColumns,
   stateText,
   cellText: nodeTables.decrees.shortText,
   nodeRows,
@@ -87,12 +95,9 @@ function assignedRoleLook({ hasAssignedRole }: NodeView) {
   return hasAssignedRole ? looks.plain : looks.dim;
 }
 
-/**
- * The style of the "accepted" cell: dim if the node has accepted nothing. A client never accepts, so its cell is always
- * dim, and shows the client's requested value instead, as in "asks 55".
- */
-function acceptedProposalLook({ acceptedProposal }: NodeView) {
-  return acceptedProposal === null ? looks.dim : looks.plain;
+function requestText(node: NodeView, { cluster }: RunFacts): string {
+  const value = cluster.preset?.clients.find((client) => client.node === node.node)?.value ?? null;
+  return value === null ? '' : `wants ${value} to be chosen`;
 }
 
 /** The node's roles, such as "acceptor". The text ends in "?" while the node itself has not learned its roles. */
