@@ -107,9 +107,9 @@ export function showVerdict(at: Verdict, final: Verdict | null, story: RunStory)
   pill.textContent = verdictTexts[verdict.state];
   const isLater = final !== null && final.violationCount > 0 && verdict.violationCount === 0;
   elementById('judged').textContent = [
-    'Checked up to this event.',
+    'The safety checks cover the run up to this event.',
     ...verdict.unknown.map((reason) => `Unknown: ${reason}.`),
-    ...(isLater ? ['A later event violates one of these properties.'] : []),
+    ...(isLater ? ['Later in this run, one of these properties is violated.'] : []),
     ...(verdict.stuck === null ? [] : [`Not decided yet: ${verdict.stuck}.`]),
   ].join(' ');
   const sentences = propertySentencesOf(verdict.checked);

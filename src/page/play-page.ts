@@ -26,8 +26,8 @@ export class PlayPage {
     document.title = `${title} – paxos-tui`;
     elementById('title').textContent = 'Play Paxos by hand';
     elementById('teaches').textContent =
-      'The nodes are friends who choose a film, and you deliver every message between them. ' +
-      `A quorum is ${quorumSize} of the ${acceptorCount}.`;
+      'The nodes are friends who use Paxos to choose a film. You are the network, and deliver every message. A ' +
+      `quorum is any ${quorumSize} of the ${acceptorCount} acceptors.`;
     const film = create('input', { id: 'film', type: 'text', value: 'Oppenheimer', 'aria-label': 'film' });
     elementById('actions').replaceChildren(
       create('b', { id: 'friend' }),
@@ -43,7 +43,11 @@ export class PlayPage {
     const undo = (): unknown => this.#playground.undo();
     startPage(
       [
-        ['Enter', 'play the next step of the scenario, or deliver the selected message', () => this.#continue()],
+        [
+          'Enter',
+          'play the next step of the scenario; if there is no next step, deliver the selected message',
+          () => this.#continue(),
+        ],
         [' ', 'play the next step of the scenario', () => this.#play(this.#state.scenarioProgress?.nextCommand)],
         ['u', 'undo the last move', () => this.#act(undo)],
         ['U', 'redo the last undone move', () => this.#act(() => this.#playground.redo())],
@@ -53,15 +57,23 @@ export class PlayPage {
         ['2', 'duplicate the selected message', () => this.#play(this.#chosenMessage?.duplicateCommand)],
         [
           'a',
-          'deliver all messages of this type to this receiver',
+          'deliver all messages that have the same type and receiver as the selected message',
           () => this.#play(this.#chosenMessage?.deliverSameTypeCommand),
         ],
-        ['D', 'drop all messages of this type', () => this.#play(this.#chosenMessage?.dropSameTypeCommand)],
-        ['p', 'make the selected friend propose a film', () => elementById('film').focus()],
-        ['n', 'make the selected friend start a new ballot', () => this.#playFriend('ballot')],
-        ['X', 'crash the selected friend', () => this.#playFriend('crash')],
-        ['r', 'restart the selected friend, who remembers only what is on disk', () => this.#playFriend('restart')],
-        ['y', 'show why this film was chosen', () => elementById('why').toggleAttribute('open')],
+        [
+          'D',
+          'drop all messages that have the same type as the selected message',
+          () => this.#play(this.#chosenMessage?.dropSameTypeCommand),
+        ],
+        ['p', 'make the selected node propose a value (a film title)', () => elementById('film').focus()],
+        ['n', 'make the selected node start a new ballot', () => this.#playFriend('ballot')],
+        ['X', 'crash the selected node', () => this.#playFriend('crash')],
+        ['r', 'restart the selected node; it remembers only what is on its disk', () => this.#playFriend('restart')],
+        [
+          'y',
+          'show the promises and votes that led to the chosen value',
+          () => elementById('why').toggleAttribute('open'),
+        ],
       ],
       ({ command, friend, row, act }) => {
         if (act === 'propose') this.#propose();

@@ -81,15 +81,23 @@ export class RunPage {
       [', ArrowLeft ArrowUp k', 'one event back', () => this.go(this.#row - 1)],
       ['}', 'jump to the next leader change, decision or fault', () => this.#goToMilestone(1)],
       ['{', 'jump to the previous leader change, decision or fault', () => this.#goToMilestone(-1)],
-      ['g Home', 'to the first event', () => this.go(0)],
-      ['G End', 'to the last event', () => this.go(this.#story.rows.length - 1)],
-      ['m', 'replay from here, or pause', () => this.#replay()],
-      ['h', 'hide what comes next, so that an audience can guess it', () => this.#hideFuture()],
-      ['y', 'show why this value was decided', () => this.#toggleCertificate()],
-      ['v', 'show the violated property and its evidence', () => this.#goToViolation()],
-      ['X', 'what if the selected node is killed at this event?', () => this.#change('kill')],
-      ['r', 'what if the selected node restarts at this event?', () => this.#change('restart')],
-      ['l', 'what if the selected node is cut off (or reconnected) at this event?', () => this.#cutOffOrHeal()],
+      ['g Home', 'go to the first event', () => this.go(0)],
+      ['G End', 'go to the last event', () => this.go(this.#story.rows.length - 1)],
+      ['m', 'replay the run from this event, or pause the replay', () => this.#replay()],
+      ['h', 'hide the later events, so that an audience can guess what happens next', () => this.#hideFuture()],
+      ['y', 'show the promises and votes that decided the value', () => this.#toggleCertificate()],
+      [
+        'v',
+        'show which safety property was violated, and the events that prove the violation',
+        () => this.#goToViolation(),
+      ],
+      ['X', 'try a what-if run: kill the selected node at this event', () => this.#change('kill')],
+      ['r', 'try a what-if run: restart the selected node at this event', () => this.#change('restart')],
+      [
+        'l',
+        'try a what-if run: cut the selected node off from the network at this event, or reconnect the node',
+        () => this.#cutOffOrHeal(),
+      ],
       ['V', 'switch between the recorded run and your what-if run', () => this.#switchBranch()],
     ];
   }
@@ -112,7 +120,7 @@ export class RunPage {
     if (message === undefined || !('ballot' in message)) return '';
     const ballot = diagramNames.ballotText(message.ballot);
     const [round, ...proposer] = ballot.split('.');
-    return `Ballot ${ballot} means round ${round} of ${proposer.join('.')}; the highest ballot wins.`;
+    return `Ballot ${ballot} is round ${round} of proposer ${proposer.join('.')}. A higher ballot beats a lower one.`;
   }
 
   /**
@@ -239,7 +247,7 @@ export class RunPage {
     );
     this.#branch = { story, changes, firstRow };
     this.#show(story, firstRow);
-    notice.textContent = 'From here on, this page simulates the run with your change.';
+    notice.textContent = 'From this event on, you see a simulation of what happens after your change.';
   }
 
   /**

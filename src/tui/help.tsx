@@ -84,36 +84,42 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '● ►',
     text:
-      'in the diagram, the dot marks the node that acts. The arrow is a message that arrived, and "3►" stands for ' +
-      '3 such messages',
+      'in the diagram, the dot marks the node that acts. The arrow is a message that arrived; "3►" means that ' +
+      'three messages arrived',
     hint: 'arrows',
   },
   {
     keys: '▷ ✕',
-    text: 'in the diagram, the hollow arrow is a message in flight, and the cross is one that was lost or refused',
+    text:
+      'in the diagram, the hollow arrow is a message that is still on its way. The cross is a message that was ' +
+      'lost, or that its receiver refused',
     hint: 'arrows',
   },
   {
     keys: '○',
     text:
-      'in the last line of the diagram, a node that waits for a timer; the text beside it gives the longest ' +
-      'possible wait',
+      'in the last line of the diagram, the circle marks a node that waits for a timer. The text beside the circle ' +
+      'says how long the wait can last at most',
   },
-  { keys: '░ ┊', text: 'in the diagram, a node is shaded while it is down, and dotted while it is paused' },
-  { keys: '═══', text: 'in the diagram, a value was chosen, or the leader changed' },
+  {
+    keys: '░ ┊',
+    text: "in the diagram, a node's column is shaded while the node is down, and dotted while the node is paused",
+  },
+  { keys: '═══', text: 'in the diagram, a double line marks where a value was chosen or the leader changed' },
 ];
 
 const symbolHelp: readonly HelpLine[] = [
-  { keys: 'L', text: 'leader of a replicated log or an atomic broadcast: the node that proposes' },
+  { keys: 'L', text: 'marks the leader: the node that proposes the values in a replicated log or an atomic broadcast' },
   {
     keys: 'E',
     text:
-      'the node that was elected to assign the roles: proposer, acceptor or learner. This "ring election" takes ' +
-      'place before Paxos starts, and is not part of Paxos. Its winner is not a leader, and may be a learner',
+      'marks the winner of the "ring election". Before Paxos starts, the nodes elect one node, which tells each node ' +
+      'its role: proposer, acceptor or learner. This election is not part of Paxos, and its winner is not a Paxos ' +
+      'leader',
   },
   {
     keys: 'START',
-    text: 'the message with which the winner of the ring election tells all nodes that Paxos can begin',
+    text: 'the message that tells all nodes that Paxos can begin. The node marked "E" sends this message',
   },
   { keys: 'pid', text: "the process id: the operating system's number for the node's process" },
   {
@@ -123,13 +129,16 @@ const symbolHelp: readonly HelpLine[] = [
       'messages, type ":level debug"',
   },
   { keys: 'no receiver', text: "the message was not delivered, because the receiver's process was down" },
-  { keys: 'x', text: 'the process is gone: stopped, killed or crashed' },
-  { keys: 'z', text: 'the process is paused' },
-  { keys: '-', text: 'the process has not started yet: the preset starts it later' },
-  { keys: '?', text: 'the node has not reported anything yet' },
+  { keys: 'x', text: 'the node is down: its process was stopped, was killed or has crashed' },
+  { keys: 'z', text: 'the node is paused: it does nothing until it is resumed' },
+  { keys: '-', text: 'the node has not started yet; it is set to start later in the run' },
+  { keys: '?', text: 'the dashboard has not heard from this node yet' },
   { keys: 'acceptor?', text: 'the node will be an acceptor, but has not been told its role yet' },
-  { keys: 'in, out', text: 'messages that the node received and sent' },
-  { keys: 'side 1 of 2', text: 'which side of a network partition the node is on' },
+  { keys: 'in, out', text: 'how many messages the node has received (in) and sent (out)' },
+  {
+    keys: 'side 1 of 2',
+    text: 'a partition has split the network into 2 sides that cannot reach each other, and this node is on side 1',
+  },
   {
     keys: 'in 6 s',
     text: 'the node will send its next request within 6 s',
@@ -139,12 +148,15 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'sent token 10',
     text:
-      'the node has passed on a message that names node 10 as a candidate. ' +
-      'This is part of the ring election, which is explained under "E"',
+      'the node has passed on a message (a token) that names node 10 as a candidate in the ring election. For that ' +
+      'election, see the entry "E"',
   },
-  { keys: 'asks 55', text: 'the client asks for the value 55 to be decided' },
-  { keys: 'safe', text: 'no property was violated so far' },
-  { keys: 'unknown', text: 'safety cannot be checked, because some events of the run are missing' },
+  { keys: 'asks 55', text: 'the client wants the value 55 to be chosen' },
+  { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
+  {
+    keys: 'unknown',
+    text: 'the dashboard cannot tell whether the run is safe, because some events of the run are missing',
+  },
   ...diagramHelp,
 ];
 
@@ -153,8 +165,9 @@ const logWordHelp: readonly HelpLine[] = [
   {
     keys: 'decided, executed',
     text:
-      'in a replicated log, these columns show the number of the last such slot, not a count. Slots start at 0, so ' +
-      'they show 3 when the header says "4 slots decided"',
+      'in a replicated log, these columns show the number of the last slot that the replica knows to be decided, and ' +
+      'of the last slot that it has executed. Slots start at 0, so a column shows 3 when the header says "4 slots ' +
+      'decided"',
   },
   {
     keys: 'history',
@@ -162,32 +175,37 @@ const logWordHelp: readonly HelpLine[] = [
       'this column shows a hash of all commands that the replica has executed. Replicas that executed the same ' +
       'slots have the same hash',
   },
-  { keys: 'cas', text: 'compare-and-set: "cas KEY OLD NEW" sets KEY to NEW only if its value is OLD' },
-  { keys: 'invoked', text: 'a client invokes an operation when it first sends it to the cluster' },
+  {
+    keys: 'cas',
+    text: 'compare-and-set: "cas KEY OLD NEW" sets KEY to the value NEW, but only if KEY now has the value OLD',
+  },
+  { keys: 'invoked', text: 'an operation is "invoked" at the moment when a client first sends it to the cluster' },
   { keys: 'pending', text: 'operations that a client has sent, and that have no answer yet' },
   {
     keys: 'throughput',
-    text: 'the number of operations that are answered per second (or of slots decided, if it says "slots/s")',
+    text: 'how many operations are answered per second. With the unit "slots/s": how many slots are decided per second',
   },
   {
     keys: 'latency',
     text:
-      'the time from sending an operation to its answer. Half of the operations take at most the time "p50", and ' +
-      '99% take at most "p99"',
+      'how long a client waits for the answer to an operation. Half of the operations take at most the time marked ' +
+      '"p50", and 99% take at most the time marked "p99"',
   },
   {
     keys: 'redirect',
-    text: 'a replica that does not lead tells a client which replica leads, or that it knows no leader',
+    text:
+      'a message to a client from a replica that is not the leader. The message names the leader, or says that ' +
+      'the replica knows of no leader',
   },
   {
     keys: 'bootstrap-probe',
     text:
-      'before it forms a new cluster, the replica with the lowest id asks the others whether a cluster exists ' +
-      'already',
+      'a message that asks "does a cluster exist already?". The replica with the lowest id sends this question to ' +
+      'the other replicas before forming a new cluster',
   },
   {
     keys: 'bootstrap-empty',
-    text: 'the answer to a bootstrap-probe from a replica that has an empty disk and knows of no cluster',
+    text: 'a reply to the message "bootstrap-probe". It means "my disk is empty, and I know of no cluster"',
   },
   { keys: 'catch-up', text: 'a message that asks other nodes for decisions that the sender may have missed' },
   { keys: 'catching up', text: 'the node is behind, and is fetching the decisions that it missed' },
@@ -203,33 +221,31 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'multicast',
     text:
-      'a node sends a message once to a group, such as all acceptors, and the network copies it to each node of the ' +
-      'group. The presets named "multicast" run an atomic broadcast in this way',
+      'a node sends one message to a whole group, such as all acceptors, and the network delivers a copy to each ' +
+      'node of the group. The presets with "multicast" in their name send their messages in this way',
   },
   {
     keys: 'acked',
     text:
-      "in an atomic broadcast, this column shows how many of a client's values the leader has acknowledged as " +
-      'decided',
+      'short for "acknowledged". In an atomic broadcast, this column counts the client\'s values for which the ' +
+      'leader has told the client "this value is decided"',
   },
   {
     keys: 'known',
     text:
-      'in an atomic broadcast, this column shows how many decisions an acceptor knows without a gap. "40" means ' +
-      'slots 0 to 39. It may be far below the count in the header: an acceptor learns of decisions after the ' +
-      'leader, and the column changes only when the acceptor sends its next status message',
+      'in an atomic broadcast, "40" in this column means that the acceptor knows the decisions of the first 40 slots ' +
+      '(0 to 39). The header may count many more decided slots, for two reasons: an acceptor learns of decisions ' +
+      'later than the leader, and the column is updated only when the acceptor sends a status message',
   },
   {
     keys: 'top',
-    text:
-      'in an atomic broadcast, this column shows where an acceptor\'s unused slots begin. "42" means that all slots ' +
-      'from 42 on are unused',
+    text: 'in an atomic broadcast, "42" in this column means that the acceptor has not voted in slot 42 or later',
   },
   {
     keys: '1 check pending',
     text:
-      'one of the three checks below has no result yet, for example because a learner has not printed all values ' +
-      'yet',
+      'one of the three checks of an atomic broadcast ("same order", "only proposed", "all learned") has no result ' +
+      'yet, for example because a learner is still printing values',
   },
   {
     keys: 'same order',
@@ -238,55 +254,93 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'only proposed',
     text:
-      'a check of an atomic broadcast: learners may print only values that clients proposed, and only once for each ' +
-      'proposal',
+      'a check of an atomic broadcast: a learner may print only values that clients proposed, and no value more ' +
+      'often than it was proposed',
   },
   {
     keys: 'all learned',
-    text: 'a check of an atomic broadcast: every live learner must print every proposed value',
+    text: 'a check of an atomic broadcast: every running learner must print every proposed value',
   },
 ];
 
 const commandWordHelp: readonly HelpLine[] = [
-  { keys: 'NODE, FROM, TO', text: 'nodes (a3 a4), a role (acceptors), or all' },
-  { keys: 'TYPE', text: 'a message type, such as "promise", or several with spaces between them' },
+  {
+    keys: 'NODE, FROM, TO',
+    text: 'in place of these words, type node names ("a3 a4"), a role ("acceptors"), or "all"',
+  },
+  {
+    keys: 'TYPE',
+    text: 'in place of this word, type a kind of message, such as "promise". Put spaces between several kinds',
+  },
   {
     keys: 'burst',
     text:
-      'lose many messages in a row. In "burst 5% leave 25%", each message has a 5% chance to start a burst, ' +
-      'and a 25% chance to end one. Add "lose 80%" to lose only 80% of the messages in a burst',
+      'a burst is a period in which a link loses every message. With "burst 5% leave 25%", each message has a 5% ' +
+      'chance to start a burst, and during a burst a 25% chance to end the burst. Add "lose 80%" to lose only 80% of ' +
+      'the messages in a burst',
   },
   {
     keys: 'load 100 64b 20%',
-    text: 'each client runs 100 operations at a time. An operation has 64 bytes, and 20% of the operations are reads',
+    text:
+      'each client keeps 100 operations going at once. Each operation has 64 bytes, and 20% of the operations ' +
+      'are reads',
   },
   { keys: 'mend, heal', text: '"mend" repairs one cut link; "heal" ends all network faults' },
-  { keys: 'hold, release', text: '"hold" makes messages wait; "release" delivers them' },
+  {
+    keys: 'hold, release',
+    text: '"hold" keeps messages in the network, undelivered; "release" delivers the held messages',
+  },
   {
     keys: 'crash, spare',
-    text: '"crash" schedules a crash at a step of the protocol; "spare a3" cancels the crash of a3',
+    text:
+      '"crash" plans a crash: the node will crash when it reaches a given step of Paxos. "spare a3" cancels the ' +
+      'crash that is planned for node a3',
   },
   {
     keys: 'lie, honest',
-    text: '"lie" makes a disk confirm writes but lose them in a crash; "honest" ends this fault',
+    text: 'after "lie", a node\'s disk reports writes as saved, but loses them in a crash. "honest" repairs the disk',
   },
-  { keys: 'before-persist', text: 'crash before the node has written its new state to disk' },
-  { keys: 'torn', text: 'crash when the node has written only part of its new state to disk' },
-  { keys: 'after-persist', text: 'crash after the node has written its new state to disk, but before it replies' },
-  { keys: 'before-send', text: 'crash before the node sends a message of the given type' },
+  {
+    keys: 'before-persist',
+    text: 'in a "crash" command: the node crashes before it has written its new state to disk',
+  },
+  {
+    keys: 'torn',
+    text: 'in a "crash" command: the node crashes when it has written only part of its new state to disk',
+  },
+  {
+    keys: 'after-persist',
+    text: 'in a "crash" command: the node crashes after writing its new state to disk, but before replying',
+  },
+  {
+    keys: 'before-send',
+    text: 'in a "crash" command: the node crashes just before it sends a message of the given type',
+  },
 ];
 
 const playWordHelp: readonly HelpLine[] = [
   {
     keys: '1.Amy',
     text:
-      "Amy's ballot in round 1. A later round makes a higher ballot. Within a round, the friend who comes " +
-      'later in the Friends table has the higher ballot',
+      "Amy's ballot in round 1. A later round makes a higher ballot. If the rounds are equal, the node that is " +
+      'listed later in the Friends table has the higher ballot',
   },
-  { keys: 'promised', text: 'the friend rejects all ballots below this one, even after a crash' },
-  { keys: 'accepted', text: 'the last proposal that the friend voted for; the friend includes it in every promise' },
-  { keys: 'knows', text: 'the friend knows the decision, from a quorum of votes or from another friend' },
-  { keys: 'x z !', text: 'x: crashed; z: paused; !: lost its disk, so it neither votes nor proposes' },
+  {
+    keys: 'promised',
+    text: 'the node has promised to reject all ballots below the ballot in this column, even after a crash',
+  },
+  {
+    keys: 'accepted',
+    text: 'the last proposal (ballot and value) that the node voted for. The node reports this vote in every promise',
+  },
+  {
+    keys: 'knows',
+    text: 'the value that the node knows to be chosen. The node has seen a quorum of votes, or another node told it',
+  },
+  {
+    keys: 'x z !',
+    text: 'x: the node has crashed; z: it is paused; !: it has lost its disk, so it neither votes nor proposes',
+  },
   ...diagramHelp,
 ];
 
@@ -341,10 +395,12 @@ type HelpSection = { readonly heading: string; readonly lines: readonly HelpLine
 const typingHelp: HelpSection = {
   heading: 'While typing',
   lines: [
-    { keys: 'completion', text: 'Tab completes the last word; Up and Down bring back earlier input' },
+    { keys: 'completion', text: 'Tab completes the last word; Up and Down bring back lines that you typed earlier' },
     {
       keys: 'editing',
-      text: 'as in a shell: ctrl-a and ctrl-e go to the start and end; ctrl-w deletes a word, ctrl-u all to the left',
+      text:
+        'ctrl-a goes to the start of the line, and ctrl-e to the end. ctrl-w deletes a word, and ctrl-u deletes ' +
+        'everything before the cursor',
     },
   ],
 };
@@ -354,7 +410,7 @@ const viewNames: { readonly [Scope in KeyScope]?: string } = {
   faults: 'In the faults panel',
   held: 'In the list of held messages',
   pages: 'On a page',
-  evidence: 'In the evidence of a violation',
+  evidence: 'While a violation is shown',
   guide: 'In a guided run',
 };
 

@@ -144,7 +144,7 @@ function showFoundEvent(store: Store, event: number, choose: () => void): void {
   store.dispatch({ type: 'key', effect: (state, facts) => goToEvent(state, facts, event) });
   choose();
   const where = `Jumped to a match at event ${formatThousands(event)}`;
-  const text = `${where}. Press n or N for more, or E for the newest event.`;
+  const text = `${where}. Press n for an older match, N for a newer match, or E to return to the newest event.`;
   store.dispatch({ type: 'say', text, tone: 'info' });
 }
 

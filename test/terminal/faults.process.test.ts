@@ -66,7 +66,7 @@ describe('run3 at 80 x 24', () => {
 
   test('U undoes the healing, and then the hold', async () => {
     terminal.press('U');
-    await terminal.until(/The network faults are back in force\./);
+    await terminal.until(/The network faults are in force again\./);
     await terminal.until(/1 fault \(press B\)/);
     terminal.press('U');
     await terminal.until(/Undone: promise messages from \S+ to p0 are held\./);

@@ -21,7 +21,7 @@ test('a hosted program is killed, restarted, sent a request, and ends with the d
     await terminal.until(/x n0 +killed/);
     terminal.press('r');
     await terminal.until(/restarts \(its 2nd start\)/);
-    await terminal.until(/n0 restarts from its disk/); // If this notice came later, it would replace the next one.
+    await terminal.until(/n0 restarts with the data/); // If this notice came later, it would replace the next one.
     terminal.press('p');
     await terminal.until(/read KEY; write KEY VALUE; cas KEY FROM TO/);
     terminal.press('write film Barbie\r');
@@ -34,7 +34,7 @@ test('a hosted program is killed, restarted, sent a request, and ends with the d
     terminal.press('\u001b');
     await terminal.until(/n1 .*side 2 of 2/);
     terminal.press('-');
-    await terminal.until(/Hosted programs have their own timers/);
+    await terminal.until(/external programs use their own timers/);
     terminal.press('q');
     await terminal.until(/End 3 processes and quit\?/);
     terminal.press('y');
@@ -57,7 +57,7 @@ test('course programs are shown with their checks, killed, cut off and given a t
     terminal.press(':cut l2 -> p1\r');
     await terminal.until(/cut/);
     terminal.press('p');
-    await terminal.until(/a new client is started with this line as its input/);
+    await terminal.until(/A new client will start, and get this line/);
     terminal.press('by hand\r');
     await terminal.until(/c3 +up .*1 given/);
     await terminal.until(/201 of 201 values learned/);

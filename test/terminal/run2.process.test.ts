@@ -102,7 +102,7 @@ function obeysKeys(): void {
     terminal.press('?');
     await terminal.until(/\[Help\]/);
     terminal.press('empty disk');
-    await terminal.untilNot(/search the log/);
+    await terminal.untilNot(/search the event log/);
     await terminal.until(/R +restart the selected node with an empty disk/);
     terminal.press('\u001b');
     await terminal.untilNot(/\[Help\]/);

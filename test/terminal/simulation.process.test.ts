@@ -57,7 +57,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('.');
     await terminal.until(/event 58 of/);
     terminal.press('X');
-    await terminal.until(/Event 58 is in the past and cannot be changed: press A to start a new branch here/);
+    await terminal.until(/You are viewing the past \(event 58\), which cannot be changed\. Press A to try/);
     terminal.press('E');
     await terminal.until(/stopped at event (\d+) of \1/);
     await terminal.until(/decided \d+, known to 13 of 13/);

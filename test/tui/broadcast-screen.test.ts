@@ -102,13 +102,11 @@ describe('the page of a node', () => {
     expect(pageText(c1)).toMatch(
       /submitted +100 values\nacknowledged +100 values, which the client knows to be decided/,
     );
-    expect(pageText(p1)).toMatch(
-      /leader +(yes|not this node: the acceptors follow another proposer)\nballot +\d+\.p\d/,
-    );
+    expect(pageText(p1)).toMatch(/leader +(yes|no: the acceptors follow another proposer)\nballot +\d+\.p\d/);
     expect(pageText(a1)).toMatch(
-      /voting +this acceptor is a member, so its votes count\nmembers +a1 a2 a3; any 2 are a quorum/,
+      /voting +yes: this acceptor is on the list of members, so its votes count\nmembers +a1 a2 a3; any 2 are a quorum/,
     );
-    expect(pageText(l1)).toMatch(/learned +200 lines printed since it started\nbehind +no\n/);
+    expect(pageText(l1)).toMatch(/learned +200 lines printed since this learner started\nbehind +no\n/);
     expect(pageText(nodeInGroup('learners', 2), begun)).toContain('not started yet');
   });
 });
@@ -140,7 +138,10 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
     expect(textOf(stateAt(132, 40))).not.toContain('unsafe to wipe');
     expect(pageText(a1)).not.toContain('if one more acceptor');
     const now = factsOf(await feedAt('multicast', 60_000, [kill]));
-    expect(asked('R', now)).toBe('Restart a2 with its disk wiped? After that, it can no longer vote.');
+    expect(asked('R', now)).toBe(
+      'Restart a2 with its disk wiped? The node will forget everything, including any promises, so it may no ' +
+        'longer vote.',
+    );
     expect([asked('r', now), asked('r', inMemory(now))]).toEqual(['1 commands', '1 commands']);
     const wipe = { atMs: 59_500, request: { type: 'restart', node: a2, wipe: true } } as const;
     expect(textOf(stateAt(132, 40), await feedAt('multicast', 60_000, [kill, wipe]))).toContain(
@@ -179,8 +180,10 @@ describe('p', () => {
 
   test('is suggested when the user presses the key for load or for the next decree', () => {
     const said = (key: string): string => press(stateAt(100, 30), facts, key).state.notice?.text ?? '';
-    expect(said('b')).toBe('You cannot generate load in an atomic broadcast: press p to submit a value.');
-    expect(said('d')).toBe('An atomic broadcast has slots instead of decrees: press p to submit another value.');
+    expect(said('b')).toBe('Only clients of a replicated log can generate load. Here, press p to submit one value.');
+    expect(said('d')).toBe(
+      'An atomic broadcast has no "next decree": each value gets its own slot. Press p to submit another value.',
+    );
   });
 });
 

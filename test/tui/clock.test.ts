@@ -103,7 +103,7 @@ describe('keys', () => {
       const { state, commands } = press1(at(100), key);
       expect(commands).toEqual([]);
       expect(state.notice?.text).toBe(
-        'Event 100 is in the past and cannot be changed: press E to return to the present.',
+        'You are viewing the past (event 100), which cannot be changed. Press E to return to the present.',
       );
     }
     expect(press1(run, 'X', simulated).commands).toMatchObject([{ request: { type: 'kill' } }]);
@@ -156,13 +156,13 @@ describe('commands', () => {
   });
 
   test.each([
-    ['event x', 'Expected an event number, as in "event 120".'],
-    ['event 999999', /^There is no event 999999: the events are 1 to \d+\.$/],
-    ['time soon', 'Expected a time since the start of the run, as in "time 1.25s".'],
-    ['step back', 'Expected a number of events, as in "step 100".'],
+    ['event x', 'Type an event number after "event", as in "event 120".'],
+    ['event 999999', /^There is no event 999999 to go to: choose an event from 1 to \d+\.$/],
+    ['time soon', 'Type a time after "time", as in "time 1.25s". Times count from the start of the run.'],
+    ['step back', 'Type a number of events after "step", as in "step 100".'],
     ['stop clock', 'The clock is stopped already.'],
     ['now then', '"then" is not understood.'],
-    ['kill a3', 'Event 100 is in the past and cannot be changed: press E to return to the present.'],
+    ['kill a3', 'You are viewing the past (event 100), which cannot be changed. Press E to return to the present.'],
   ])('%s is refused', (text, reason) => {
     expect(parse(text)).toMatchObject({
       ok: false,

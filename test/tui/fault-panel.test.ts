@@ -46,7 +46,9 @@ describe('the panel', () => {
     expect(pointedAt(run)).toBe('delay 80 ms on all links');
     run.press('backspace', 'k', 'x');
     expect(run.rules).toEqual([]);
-    expect(run.press('x').notice).toBe('Only a fault that is in force can be removed. Select one in the upper list.');
+    expect(run.press('x').notice).toBe(
+      'The selected fault is not in force, so there is nothing to remove. Select a fault in the upper list.',
+    );
   });
 
   test('the selection stays on its entry when another entry is inserted above it', () => {
@@ -218,7 +220,7 @@ describe('held messages', () => {
     expect(pointedAt(run)).toMatch(/^p0/);
     expect(textOf(run)).toContain('1 message waiting');
     if (second !== undefined) run.fate(a3, second, 'lost');
-    expect(textOf(run)).toMatch(/Nothing is held\.[\s\S]*press B and choose hold[\s\S]*:hold promise a2 -> p0/);
+    expect(textOf(run)).toMatch(/Nothing is held\.[\s\S]*press B and choose "hold"[\s\S]*:hold promise a2 -> p0/);
     expect(run.press('enter').notice).toBe('Nothing is held.');
   });
 

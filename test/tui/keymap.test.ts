@@ -52,7 +52,7 @@ describe('the table of keys', () => {
   test('Esc never quits', () => {
     for (const scope of innermostScopes.filter((each) => !['node', 'in-flight', 'friends'].includes(each))) {
       const esc = bindingsInScopes([scope]).find(({ keys }) => keys.includes('esc'));
-      expect(esc?.label).toMatch(/^(?:close .*never quits|no)$/);
+      expect(esc?.label).toMatch(/^(?:close .*never quits the program|no)$/);
     }
   });
 
@@ -68,12 +68,12 @@ describe('the table of keys', () => {
 
   test.each([
     ['kill', /^(?:kill|crash) the selected/],
-    ['restart', /^restart the selected \w+ from its disk/],
+    ['restart', /^restart the selected \w+ with the data on its disk/],
     ['restart with an empty disk', /^restart the selected \w+ with an empty disk/],
     ['pause', /^pause the selected/],
-    ['propose', /^make the selected friend propose|^propose a /],
+    ['propose', /^make the selected node propose|^propose a /],
     ['deliver', /^deliver the selected message|^play the next step of the scenario\. .* delivers the selected message/],
-    ['deliver all', /^deliver all (?:held|messages of this type)/],
+    ['deliver all', /^deliver all (?:held|messages that have the same type)/],
     ['drop', /^drop the (?:chosen|selected) message/],
     ['duplicate', /^duplicate the (?:chosen|selected) message/],
     ['undo', /^undo the last/],
@@ -131,7 +131,9 @@ describe('the help', () => {
     const lines = helpLines('', 'play').filter(({ text }) => labels.includes(text));
     const keys = lines.flatMap((line) => line.keys.replaceAll('"', '').split(/, | or /));
     expect(keys.filter((key, index) => keys.indexOf(key) !== index)).toEqual([]);
-    expect(lines.find((line) => line.keys === 'ctrl-s, s')?.text).toBe('save your moves as a scenario');
+    expect(lines.find((line) => line.keys === 'ctrl-s, s')?.text).toBe(
+      'save your moves to a scenario file, which you can replay later',
+    );
   });
 
   test('does not point to the panes and keys of a run in the playground', () => {
@@ -147,8 +149,8 @@ describe('the help', () => {
   });
 
   test('says what a key does in each view', () => {
-    expect(helpLines('gracefully')[1]?.text.split('\n')).toEqual([
-      'stop the selected node gracefully',
+    expect(helpLines('cleanly')[1]?.text.split('\n')).toEqual([
+      'stop the selected node, and let it shut down cleanly',
       'In the faults panel: remove the selected fault',
       'In the list of held messages: drop the selected message',
     ]);

@@ -61,7 +61,7 @@ describe('why a slot was decided', () => {
     if (preset === null) expect.fail('a run without a preset');
     const terse = { ...facts, cluster: { ...facts.cluster, preset: { ...preset, trace: 'decisions' as const } } };
     expect(press(stateAt(100, 30), terse, '4', 'y').state.notice?.text).toContain(
-      "this run does not record the nodes' steps",
+      'this run does not record each step of the nodes',
     );
   });
 });
@@ -77,7 +77,7 @@ test('a slot that exists only in a snapshot is shown as decided, not as a hole',
   const { state } = press(stateAt(100, 30), factsOf(feed, { selectedSlot: 2 }), '4', 'enter');
   const page = currentPage(state, factsOf(feed));
   expect(page === null ? '' : plainPageText(page)).toContain(
-    'decided before this dashboard connected, and known only from a snapshot',
+    'decided before this dashboard connected. No details are known',
   );
 });
 
@@ -111,8 +111,10 @@ test('properties that the trace level cannot show are listed as not checked', ()
     return `${textOf(stateAt(100, 30), feed).split('\n')[1]}\n${page === null ? '' : plainPageText(page)}`;
   };
   expect(pageAt('steps')).toMatch(/not checked +bank-total \(only for the application "bank"\)/);
-  expect(pageAt('decisions')).toMatch(/^ +safe [\s\S]*not checked +.*linearizability.*\. This run records too little/);
+  expect(pageAt('decisions')).toMatch(
+    /^ +safe [\s\S]*not checked +.*linearizability.*\. This run does not record enough/,
+  );
   expect(pageAt('counters')).toMatch(
-    /^ +not checked [\s\S]*checked +nothing was checked\. With the setting trace=counters, the run records too little/,
+    /^ +not checked [\s\S]*checked +nothing was checked, because a run with the setting trace=counters records/,
   );
 });

@@ -147,13 +147,13 @@ describe('the slot view', () => {
     expect(text).toContain('c4 number 2: put y 2');
     expect(text).toContain('c4 number 5: delete x');
     expect(text).toContain('proposed by r0, accepted by r0 r1 r2');
-    expect(text).toContain('quorums     2 for phase 1, 2 for phase 2');
+    expect(text).toContain('quorums     2 for phase 1 (promises), 2 for phase 2 (votes)');
   });
 
   test('is refused in a single-decree cluster', async () => {
     const { feedAt } = await import('./scene.js');
     const single = factsOf(await feedAt('run', 5_000));
-    expect(press(stateAt(80, 24), single, '4').state.notice?.text).toContain('only a replicated log has slots');
+    expect(press(stateAt(80, 24), single, '4').state.notice?.text).toContain('There are no slots here');
   });
 
   test('says how many older slots were dropped', () => {
@@ -180,10 +180,10 @@ describe('an operation', () => {
   test.each([
     ['', /^Type an operation: put KEY VALUE; get KEY/],
     ['pt x 1', /^"pt" is not an operation of this application \(kv\)/],
-    ['put x', /^Write it like this: put KEY VALUE/],
+    ['put x', /^Write this operation as "put KEY VALUE"/],
     ['say hello', /^"say" is not an operation of this application \(kv\)/],
-    ['members add 9', /^There is no replica 9 in this cluster. Its replicas are 0, 1, 2, 3\.$/],
-    ['members remove 0', /^Node 0 is not a member. The members are 1, 2, 3\.$/],
+    ['members add 9', /^There is no replica r9 in this cluster. The replicas are r0, r1, r2, r3\.$/],
+    ['members remove 0', /^Node 0 cannot be removed, because it is not a member. The members are r1, r2, r3\.$/],
     ['members grow', /^Expected a command such as "members add 3" or/],
   ])('%s is refused before it is sent', (text, reason) => {
     expect(proposed(text)).toMatch(reason);
@@ -305,12 +305,12 @@ describe('a load', () => {
 
   test.each([
     ['load r1', 'r1 is not a client: only clients can generate load.'],
-    ['load 0', 'The number of pending operations per client must be 1 to 10000, not 0.'],
+    ['load 0', 'A client can keep 1 to 10000 operations going at once, not 0.'],
     ['load 120%', 'The share of reads must be 0 to 100 %, not 120.'],
     [
       'load much',
-      '"much" is not understood. Try "load 100 64b 20% c3". It means 100 operations at a time, 64 bytes each, ' +
-        '20% reads, sent by client c3. You may leave out any part. "load off" stops the load.',
+      '"much" is not understood. Example: "load 100 64b 20% c3" makes client c3 keep 100 operations going at once, ' +
+        'with 64 bytes each and 20% reads. You may leave out any part. "load off" stops the load.',
     ],
   ])('%s is refused', (text, reason) => {
     expect(commanded(text)).toBe(reason);
@@ -324,7 +324,7 @@ test(':slot goes to a slot, and d is refused', () => {
     true,
     [{ type: 'scroll', pane: 'slots', scroll: { by: 'id', id: 3 } }],
   ]);
-  expect(commanded('slot 99')).toBe('There is no slot 99 here: the slots are 0 to 5.');
-  expect(press(stateAt(80, 24), facts, 'd').state.notice?.text).toContain('A replicated log has slots');
+  expect(commanded('slot 99')).toBe('Slot 99 cannot be shown: the list has only slots 0 to 5.');
+  expect(press(stateAt(80, 24), facts, 'd').state.notice?.text).toContain('commands go into slots');
   expect(press(stateAt(80, 24, { selected: r1 }), facts, 'enter').state.overlay).toEqual({ type: 'node' });
 });

@@ -104,7 +104,7 @@ test('notices and questions wrap at 40x10, and a truncation is marked', async ()
   const after = (key: string) => press(state, factsOf(feed), key).state;
   expect(joined(screenOf(after('S'), feed))).toContain('End 19 processes and start run2 again?');
   const refused = after('R');
-  expect(joined(screenOf(refused, feed))).toContain('first stop it with x or kill it with X.');
+  expect(joined(screenOf(refused, feed))).toContain('first press x to stop it or X to kill it.');
   if (refused.notice === null) expect.fail('R shows no notice');
   const rows = screenOf({ ...refused, notice: { ...refused.notice, text: 'many words '.repeat(40) } }, feed);
   expect(rows).toHaveLength(10);

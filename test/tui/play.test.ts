@@ -156,20 +156,21 @@ describe('keys', () => {
     const hand = walking().press('\r \r');
     expect(hand.playground.state().scenarioProgress?.playedCount).toBe(4);
     hand.press('f');
-    expect(hand.rows().join('\n')).toContain('You are playing freely');
+    expect(hand.rows().join('\n')).toContain('You are choosing the moves');
     hand.press(' ');
     expect(hand.playground.state().scenarioProgress?.playedCount).toBe(5);
     hand.press('f\r ');
     expect(hand.playground.state().scenarioProgress).toBeNull();
     expect(hand.notice).toBe(
-      'You have left the scenario. Press u to undo your moves and return to it, or Enter to deliver a message.',
+      'Your moves differ from the scenario, so it has no next step. Press u to undo your moves, or Enter to deliver ' +
+        'a message.',
     );
     expect(hand.press('u').playground.state().scenarioProgress?.playedCount).toBe(5);
   });
 
   test('free play continues after the end of the scenario', () => {
     const hand = walking().press(' '.repeat(40));
-    expect(hand.notice).toBe('The scenario has ended: you can continue freely.');
+    expect(hand.notice).toBe('The scenario has no more steps. You can go on with moves of your own.');
     expect(hand.playground.state().scenarioProgress).toMatchObject({ playedCount: 31, nextCommand: null });
     expect(hand.press('\r').playground.state().scenarioProgress).toBeNull();
   });

@@ -125,7 +125,9 @@ describe('keys on a node', () => {
     const feed = await feedAt('run2', 13_000, [{ atMs: 12_000, request: { type: 'kill', node: a3 } }]);
     expect(requests(['r'], run, factsOf(feed))).toEqual([{ type: 'restart', node: a3, wipe: false }]);
     expect(requests(['r'])).toEqual([]);
-    expect(press(run, facts, 'r').state.notice?.text).toBe('a3 is running: first stop it with x or kill it with X.');
+    expect(press(run, facts, 'r').state.notice?.text).toBe(
+      'a3 is still running. To restart it, first press x to stop it or X to kill it.',
+    );
   });
 
   test('z resumes a paused node', async () => {
@@ -165,7 +167,7 @@ describe('the input line', () => {
     expect(requests(['p', '9', '9', 'space', 'p', '7', 'enter'])).toEqual([]);
     expect(requests(['p', 'enter'])).toEqual([]);
     expect(press(run, facts, 'p', 'p', '0', 'enter').state.overlay).toMatchObject({
-      problem: 'Type the value first, then the proposer: 99 p0',
+      problem: 'The value is missing. Type a value and then the proposer, as in "99 p0".',
     });
   });
 
@@ -173,7 +175,9 @@ describe('the input line', () => {
     const noticeIn = (known: RunFacts) => press(run, known, 'p', '9', '9', 'enter').commands[0];
     const winner = facts.cluster.chosenProposal?.value;
     expect(noticeIn(facts)).toMatchObject({
-      doneText: `Proposed 99 too late: ${winner} has won this decree. Press d for the next one.`,
+      doneText:
+        `Proposed 99 too late: the value ${winner} is already chosen. ` +
+        'To choose another value, press d for the next decree.',
     });
     const undecided = { ...facts, cluster: { ...facts.cluster, chosenProposal: null } };
     expect(noticeIn(undecided)).toMatchObject({ doneText: 'Proposed 99.' });
@@ -373,7 +377,7 @@ describe('a run that cannot be controlled', () => {
 test('p asks the user to start a client if the nodes are started manually', () => {
   const cluster = { ...facts.cluster, nodes: new Map(), isManuallyStarted: true };
   const said = press(run, { ...facts, cluster }, 'p').state.notice?.text;
-  expect(said).toBe('Proposing needs a client: start one in another terminal.');
+  expect(said).toBe('Only a client can submit a value, and there is none yet. Start a client in another terminal.');
 });
 
 describe('the home screen', () => {
@@ -427,7 +431,7 @@ describe('the home screen', () => {
       const { state, commands } = press(list, facts, ':', ...[...text], 'enter');
       expect(commands).toEqual([]);
       expect(state.overlay).toMatchObject({
-        problem: expect.stringMatching(/^Invalid option "--.*\. Valid examples: --sim/),
+        problem: expect.stringMatching(/^The option "--.* is not understood\. Options look like this: "--sim"/),
       });
     },
   );

@@ -27,7 +27,7 @@ test('every typed fault takes effect, and each U undoes the latest one', () => {
   ];
   for (const text of typed) run.command(text);
   expect(inForce(run)).toEqual(typed.slice(0, 5));
-  expect(run.press('U').notice).toBe('Resumed p1, to undo the pause.');
+  expect(run.press('U').notice).toBe('The pause is undone: p1 runs again.');
   expect(run.requests.at(-1)).toEqual({ type: 'resume', node: p1 });
   expect(run.press('U').notice).toBe('Undone: a2 has a lying disk.');
   expect(run.press('U').notice).toMatch(
@@ -59,7 +59,7 @@ test('undoing any sequence of fault changes restores the initial faults', () => 
 test('U restarts a killed node, unless another user has already restarted it', () => {
   const run = new FaultyRun();
   run.command('kill a2');
-  expect(run.press('U').notice).toBe('Restarted a2 from its disk, to undo the kill.');
+  expect(run.press('U').notice).toBe('The kill is undone: a2 restarts with the data on its disk.');
   expect(run.requests.at(-1)).toEqual({ type: 'restart', node: a2, wipe: false });
   run.command('kill a3');
   run.fromElsewhere({ type: 'restart', node: a3, wipe: false });
@@ -158,7 +158,10 @@ test('commands that are malformed or have nothing to act on are refused', () => 
     ['spare a2', 'a2 has no planned crash.'],
     ['undo', 'There is nothing to undo: you have set no fault from this dashboard.'],
     ['release all', 'Nothing is held.'],
-    ['release a2', 'Type "release all", or press h to release messages one at a time.'],
+    [
+      'release a2',
+      'To deliver all held messages, type "release all". To deliver them one at a time, press Esc and then h.',
+    ],
     ['heal now', '"now" is not understood.'],
     ['los 20%', '"los" is not a command; did you mean loss?'],
   ]) {

@@ -60,7 +60,9 @@ function parseSaveCommand(verb: string, words: readonly string[]): ParsedCommand
   if (verb === 'export') {
     const format = exportFormats.find((name) => name === what);
     return format === undefined
-      ? requestRejected(`Which format? Choose one of ${exportFormats.join(', ')}. Example: export svg`)
+      ? requestRejected(
+          `Type a format after "export", as in "export svg". The formats are ${exportFormats.join(', ')}.`,
+        )
       : keep(format, rest);
   }
   return verb === 'save' && (what === 'scenario' || what === 'preset') ? keep(what, rest) : null;
@@ -86,19 +88,21 @@ export const openRunUsage: readonly string[] = [
 function parseOpenCommand(verb: string, rest: string, { home }: State): ParsedCommand | null {
   const go = (to: HomeTarget): ParsedCommand => parsedEffect((state, facts) => switchToTarget(state, facts, to));
   const named = (what: string, to: (name: string) => HomeTarget): ParsedCommand =>
-    rest === '' ? requestRejected(`Which ${what}? The home screen (P) lists them.`) : go(to(rest));
+    rest === ''
+      ? requestRejected(`The name of the ${what} is missing. The home screen (key P) lists the names.`)
+      : go(to(rest));
   switch (verb) {
     case 'start':
     case 'sim':
       return rest === ''
-        ? requestRejected('Which preset? The home screen (P) lists them.')
+        ? requestRejected('The name of the preset is missing. The home screen (key P) lists the names.')
         : parsePresetCommand(rest, verb === 'sim', go);
     case 'play':
       return go({ type: 'play', scenario: rest === '' ? null : rest });
     case 'scenario':
       return named('scenario', (scenario) => ({ type: 'play', scenario }));
     case 'gallery':
-      return named('quirk', (name) => ({ type: 'exhibit', name }));
+      return named('broken version', (name) => ({ type: 'exhibit', name }));
     case 'tour':
       return go({ type: 'step', name: rest === '' ? '1' : rest });
     case 'replay':
@@ -130,7 +134,8 @@ function parsePresetCommand(text: string, isSimulation: boolean, go: (to: HomeTa
     else if (word === '--set' && /^[\w.-]+=./.test(value)) set.push(value);
     else
       return requestRejected(
-        `Invalid option "${option}". Valid examples: --sim, --seed 6, --pace fast, --set loss=20%.`,
+        `The option "${option}" is not understood. Options look like this: "--sim", "--seed 6", "--pace fast", ` +
+          '"--set loss=20%".',
       );
   }
   return go({ type: 'preset', name, isSimulated, ...(set.length === 0 ? {} : { set }) });
@@ -147,7 +152,7 @@ function attachToOwnCluster(
     return requestRejected(
       isLoaded
         ? 'You have no other cluster running.'
-        : 'Which cluster? The home screen (P) lists your running clusters.',
+        : 'Which cluster? The home screen (key P) lists your running clusters.',
     );
   }
   if (others.length > 0)
@@ -201,7 +206,11 @@ const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 
 /** Extra help text for commands whose syntax is not self-explanatory, keyed by the syntax. */
 export const commandNotes: ReadonlyMap<string, string> = new Map([
-  [membersUsage, 'type at least one part. "2+2" sets the quorum sizes to 2 promises and 2 votes'],
+  [
+    membersUsage,
+    'changes which replicas vote, or the quorum sizes. Type at least one of the parts in brackets. "quorums 2+2" ' +
+      'means 2 promises in phase 1 and 2 votes in phase 2',
+  ],
 ]);
 
 /** The syntax of each command, for the hint below the input line. */
@@ -343,12 +352,12 @@ function parseRunCommand(verb: string, words: readonly string[], state: State, f
 function parseSlotCommand(text: string, facts: RunFacts): ParsedCommand {
   const refusal = protocolScreenOf(facts).unavailableReasons.whyNoSlots;
   if (refusal !== null) return requestRejected(refusal);
-  if (!/^\d{1,15}$/.test(text)) return requestRejected('Expected a slot number, as in "slot 42".');
+  if (!/^\d{1,15}$/.test(text)) return requestRejected('Type a slot number after "slot", as in "slot 42".');
   const { firstSlot, lastSlot } = facts.slots;
   const slot = Number(text);
   if (lastSlot === null) return requestRejected('Nothing was proposed yet.');
   if (slot < firstSlot || slot > lastSlot)
-    return requestRejected(`There is no slot ${slot} here: the slots are ${firstSlot} to ${lastSlot}.`);
+    return requestRejected(`Slot ${slot} cannot be shown: the list has only slots ${firstSlot} to ${lastSlot}.`);
   return parsedEffect(goToSlot(slot));
 }
 

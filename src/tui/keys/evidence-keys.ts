@@ -37,7 +37,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'space',
         hint: 'next step',
-        label: 'the next step of a lecture, a question or a scenario',
+        label: 'go to the next step of a lecture, a question or a scenario',
         effect: (state) => stepGuide(state, 1),
       },
       {
@@ -62,7 +62,8 @@ export const violationKey: KeySection = {
     {
       keys: 'v',
       hint: 'evidence',
-      label: 'show the violated property and its evidence; press again for the next violation',
+      label:
+        'show which safety property was violated, and the events that prove it; press again for the next violation',
       effect: showNextViolation,
       whyUnavailable: (_state, { verdict, playState, viewedEvent }) => {
         if (verdict.violationCount === 0)
@@ -70,7 +71,7 @@ export const violationKey: KeySection = {
             ? 'No violation was found up to this event.'
             : 'No property was violated.';
         const isHidden = playState !== null && playState.verdict.state !== 'violated';
-        return isHidden ? 'The friends are breaking a rule of Paxos, but no harm has been done yet.' : null;
+        return isHidden ? 'These nodes run a version of Paxos with a bug, but the bug has done no harm yet.' : null;
       },
     },
   ],
@@ -91,13 +92,16 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (unavailableReasons.whyNoCertificate !== null) return unavailableReasons.whyNoCertificate;
   const isOfSlots = openDecree(facts) === null;
   if (isOfSlots && (facts.cluster.preset?.trace ?? 'steps') !== 'steps') {
-    return "Cannot explain decisions: this run does not record the nodes' steps. Start it with --set trace=steps.";
+    return (
+      'Decisions cannot be explained, because this run does not record each step of the nodes. Start the run ' +
+      'again with "--set trace=steps".'
+    );
   }
   const violation = violationToExplain(state, facts);
   if (violation !== undefined) {
     const unit = protocolScreenOf(facts).decisionUnit;
     return decreeOfViolation(violation, facts) === null
-      ? `This key shows how one ${unit} was decided, but the violation on the screen is not tied to one ${unit}.`
+      ? `This key explains how one ${unit} was decided, but this violation is not about a single ${unit}.`
       : null;
   }
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
@@ -181,9 +185,9 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
   }
   if (isSlotPaneFocused(screen, facts)) return 'Nothing was proposed yet.';
   const node = nodeOf(facts, screen.selected);
-  if (node === null) return 'No node is selected. Press 4 to list the slots, then y to explain one.';
+  if (node === null) return 'No node is selected. Press 4 to list the slots, select a slot, and press y.';
   if (node.replica === null)
-    return `${node.label} keeps no log. Press 4 to list the slots of the log, then y to explain one.`;
+    return `${node.label} keeps no log. Press 4 to list the slots, select a slot, and press y.`;
   if (!protocolScreenOf(facts).slotPane.isExecutor(node)) return `No slot is decided ${yetText(facts)}.`;
   return `${node.label} has executed no slot ${yetText(facts)}.`;
 }

@@ -30,7 +30,7 @@ const mayRemoveFault: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   return chosenFaultItem(state, facts)?.type === 'in-force'
     ? null
-    : 'Only a fault that is in force can be removed. Select one in the upper list.';
+    : 'The selected fault is not in force, so there is nothing to remove. Select a fault in the upper list.';
 };
 
 const mayReleaseMessages: Permission = (state, facts) => {
@@ -43,10 +43,14 @@ const showFaultsKey: KeyRow = {
   keys: 'B',
   hint: 'break',
   currentHint: (state, facts) => (mayControl(state, facts) === null ? null : 'faults'),
-  label: 'show the faults in force, and add new ones',
+  label: 'list the faults that are in force (such as message loss), and add new faults',
   effect: openList('faults'),
 };
-const showHeldMessagesKey: KeyRow = { keys: 'h', label: 'show the held messages', effect: openList('held') };
+const showHeldMessagesKey: KeyRow = {
+  keys: 'h',
+  label: 'list the messages that a "hold" fault keeps from being delivered',
+  effect: openList('held'),
+};
 
 export const faultKeys: readonly KeySection[] = [
   { heading: 'Faults', scopes: ['run'], rows: [showFaultsKey, showHeldMessagesKey] },
@@ -164,7 +168,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = 'There is nothing to undo. This page shows the details of the run (key i).';
+  const text = 'There is nothing to undo. Instead, here are the details of the run, which the key i also shows.';
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 

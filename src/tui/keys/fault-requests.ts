@@ -138,7 +138,7 @@ export function removeFault(state: State, facts: RunFacts, fault: Fault): Screen
     withoutNetworkFault(before, fault),
     `Removed: ${sentence}.`,
     `removing ${sentence}`,
-    `This fault is back: ${sentence}.`,
+    `This fault is in force again: ${sentence}.`,
   );
 }
 
@@ -154,14 +154,14 @@ function setNodeFault(facts: RunFacts, request: NodeFaultRequest): ScreenCommand
 
 export function healNetwork(state: State, facts: RunFacts): ScreenCommand {
   const waiting =
-    facts.heldMessages.length === 0 ? '' : ' Messages that were held earlier still wait: press h to see them.';
+    facts.heldMessages.length === 0 ? '' : ' The messages that were held are still not delivered: press h to see them.';
   const done = `All network faults have ended.${waiting}`;
   return setNetworkFaults(
     expectedNetworkFaults(state, facts),
     { rules: [], groups: [] },
     done,
     'end all network faults',
-    'The network faults are back in force.',
+    'The network faults are in force again.',
   );
 }
 
@@ -304,7 +304,9 @@ export function parseFaultCommand(
   switch (verb) {
     case 'release':
       if (words.join(' ') !== 'all')
-        return requestRejected('Type "release all", or press h to release messages one at a time.');
+        return requestRejected(
+          'To deliver all held messages, type "release all". To deliver them one at a time, press Esc and then h.',
+        );
       return facts.heldMessages.length === 0
         ? requestRejected('Nothing is held.')
         : parsedCommands(deliverHeldMessages(facts));

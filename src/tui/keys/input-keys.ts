@@ -175,7 +175,8 @@ const lossForm = (
 ): InputForm => ({
   prompt,
   hint: (_text, state, facts) =>
-    `Type a rate such as 20% or 0.2, or 0 for no loss. Current loss: ${formatRatio(ratioNow(state, facts))}.`,
+    'Type the share of messages to lose, such as 20% or 0.2, or 0 for no loss. Current loss: ' +
+    `${formatRatio(ratioNow(state, facts))}.`,
   parse(text, state, facts) {
     const ratio = parseRatio(text);
     return ratio === null
@@ -227,11 +228,11 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   },
   'home-filter': {
     prompt: () => 'Search:',
-    hint: () => 'Up and Down select, Enter opens. Tab lets you browse the matches, Esc cancels.',
+    hint: () => 'Up and Down select a match, Enter opens it. Tab leaves this line and keeps the matches. Esc cancels.',
     parse(text, { home }) {
       if (text.trim() === '') return parsedCommands();
       return chosenEntry(home) === undefined
-        ? requestRejected('No entry matches. Try other words, or press Esc to show all.')
+        ? requestRejected('No entry matches. Try other words, or press Esc to show all entries.')
         : parsedEffect((state) => openChosenEntry(state, false));
     },
   },
@@ -248,7 +249,7 @@ function commandExamples(state: State, facts: RunFacts): string {
       : facts.mayControl && facts.endReason === null
         ? `"kill ${node}", "pause ${node}" or "faults"`
         : '"filter decided" or "export svg"';
-  return `Try ${examples}; Tab completes, ? lists all.`;
+  return `Try ${examples}. Tab completes; ? lists commands.`;
 }
 
 /** Returns the syntax of the typed command, and as many of the possible next words as fit. */

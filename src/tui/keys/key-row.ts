@@ -94,12 +94,12 @@ export const mayControl: Permission = (state, facts) => {
   if (facts.kind === null) return 'No run is open.';
   if (facts.kind === 'recorded') return 'This is a recording, so nothing in it can be changed.';
   if (facts.viewedEvent?.isPast === true) {
-    const other = facts.clockState === null ? '' : 'press A to start a new branch here, or ';
+    const other = facts.clockState === null ? '' : 'Press A to try something else from this event. ';
     return (
-      `Event ${facts.viewedEvent.event} is in the past and cannot be changed: ${other}press E to return to the ` +
-      'present.'
+      `You are viewing the past (event ${facts.viewedEvent.event}), which cannot be changed. ${other}Press E to ` +
+      'return to the present.'
     );
   }
   if (facts.endReason !== null) return 'The run is over.';
-  return facts.mayControl ? null : 'You can only watch: this dashboard was attached with a read-only address.';
+  return facts.mayControl ? null : 'You can only watch this run: the address that you attached to is read-only.';
 };

@@ -44,7 +44,7 @@ export const diagramKeys: KeySection = {
     {
       keys: 'O',
       hint: 'columns',
-      label: 'give each client and learner its own column; press again to let them share columns',
+      label: 'in the diagram, give each client and learner its own column; press again to let them share columns',
       effect: (state) =>
         transitionTo({ ...state, diagram: { ...state.diagram, showsAllColumns: !state.diagram.showsAllColumns } }),
       whyUnavailable: (state) => (state.diagram.isShown ? null : 'This key works only in the diagram: press 5 first.'),
@@ -92,7 +92,7 @@ function mayShowDetails(state: State, facts: RunFacts): string | null {
   if (state.screen === 'opening') return 'The run is still starting.';
   if (isAtGuideStep(state)) return null;
   if (isDiagramFocused(state)) {
-    return facts.selectedRow === null ? 'Choose a row first, with Up and Down.' : null;
+    return facts.selectedRow === null ? 'No row of the diagram is selected. Select one with Up or Down.' : null;
   }
   if (isSlotPaneFocused(state, facts)) return facts.slots.lastSlot === null ? 'Nothing was proposed yet.' : null;
   if (state.focus !== 'nodes') return null;
@@ -113,7 +113,7 @@ export function showDetails(state: State, facts: RunFacts): Transition {
 }
 
 const mayFindNextMatch: Permission = (state) =>
-  focusedListSettings(state).search === '' ? 'There is no search text: press / first.' : null;
+  focusedListSettings(state).search === '' ? 'You have not searched for anything yet. Press / to search.' : null;
 
 export const filterKeys: readonly KeySection[] = [
   {
@@ -123,62 +123,66 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'f',
         hint: 'filter',
-        label: 'filter lines by text; in the diagram also by node ("a4"), ballot ("1.p2") or slot ("slot 3")',
+        label:
+          'show only the lines that contain a text. In the diagram, you can also type a node ("a4"), a ballot ' +
+          '("1.p2") or a slot ("slot 3")',
         effect: ask('filter'),
       },
       {
         keys: '/',
         hint: 'search',
-        label: 'search the log, or the messages if that pane has the focus',
+        label: 'search the event log, or the list of messages if you are in that list',
         effect: ask('search'),
       },
       {
         keys: 'n',
-        label: 'search again, towards older lines',
+        label: 'go to the next older match of the search',
         effect: findNextMatch(-1),
         whyUnavailable: mayFindNextMatch,
       },
       {
         keys: 'N',
-        label: 'search again, towards newer lines',
+        label: 'go to the next newer match of the search',
         effect: findNextMatch(1),
         whyUnavailable: mayFindNextMatch,
       },
       {
         keys: 'F',
         hint: 'follow',
-        label: 'follow the newest lines, or stop following',
+        label: 'turn automatic scrolling to the newest line on or off',
         effect: toggleFollow,
       },
       {
         keys: 'o',
         hint: 'only node',
-        label: 'show log lines and messages of the selected node only, or of all nodes',
+        label: 'show only the log lines and messages of the selected node; press again to show all nodes',
         effect: (state) =>
           transitionTo(withEventLogSettings(state, { onlySelectedNode: !state.eventLog.onlySelectedNode })),
       },
       {
         keys: 'e',
         hint: 'level',
-        label: 'change the minimum log level: info, warning, error, debug',
+        label:
+          'change how much the event log shows: normal (info), only warnings and errors, only errors, or ' +
+          'everything (debug)',
         effect: (state) => transitionTo(withEventLogSettings(state, { level: nextLogLevel(state.eventLog.level) })),
       },
       {
         keys: 'w',
         hint: 'wrap',
-        label: 'wrap long lines, or cut them',
+        label: 'switch between wrapping long lines and cutting them off',
         effect: (state) => transitionTo(withFocusedListSettings(state, { wrap: !focusedListSettings(state).wrap })),
       },
       {
         keys: 't',
         hint: 'times',
-        label: 'show times, or hide them',
+        label: 'show or hide the time of each line',
         effect: (state) => transitionTo(withEventLogSettings(state, { showTimes: !state.eventLog.showTimes })),
       },
       {
         keys: 'ctrl-s',
         hint: 'save',
-        label: 'save the log to a file (only the matching lines if a filter is set)',
+        label: 'save the event log to a file (only the matching lines if a filter is set)',
         effect: perform({ type: 'save' }),
       },
     ],
@@ -190,7 +194,7 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'c',
         hint: 'copy',
-        label: 'copy the focused pane or the open page to the clipboard, if your terminal allows it',
+        label: 'copy the pane that you are in, or the open page, to the clipboard (if your terminal allows it)',
         effect: perform({ type: 'copy' }),
       },
     ],
@@ -226,15 +230,15 @@ export const moveKeys: readonly KeySection[] = [
     heading: 'Move',
     scopes: ['run'],
     rows: [
-      { keys: 'tab', hint: 'pane', label: 'next pane: nodes, log, messages', effect: focusNextPane(1) },
+      { keys: 'tab', hint: 'pane', label: 'go to the next pane: nodes, event log, messages', effect: focusNextPane(1) },
       { keys: 'shift-tab', label: 'previous pane', effect: focusNextPane(-1) },
-      { keys: '1', label: 'go to the nodes', effect: focusPane('nodes') },
-      { keys: '2', label: 'go to the log', effect: focusPane('eventLog') },
-      { keys: '3', label: 'go to the messages', effect: focusPane('messages') },
+      { keys: '1', label: 'go to the table of nodes', effect: focusPane('nodes') },
+      { keys: '2', label: 'go to the event log', effect: focusPane('eventLog') },
+      { keys: '3', label: 'go to the list of messages', effect: focusPane('messages') },
       {
         keys: '4',
         hint: 'slots',
-        label: 'show the slots of a replicated log, in place of the event log; press again to close them',
+        label: 'show the slots of the replicated log instead of the event log; press again to go back',
         effect: toggleSlots,
         whyUnavailable: mayShowSlots,
       },
@@ -249,7 +253,7 @@ export const moveKeys: readonly KeySection[] = [
       { keys: 'page-down ctrl-d', label: 'one page down', effect: move('page', 1) },
       { keys: 'page-up ctrl-u', label: 'one page up', effect: move('page', -1) },
       { keys: 'g home', label: 'go to the top', effect: move('end', -1) },
-      { keys: 'G end', label: 'go to the bottom, and follow new log lines and messages again', effect: move('end', 1) },
+      { keys: 'G end', label: 'go to the bottom, and keep scrolling as new lines arrive', effect: move('end', 1) },
     ],
   },
   {

@@ -17,7 +17,7 @@ import { ask, type KeySection, mayControl, type Permission } from './key-row.js'
 // Requests about the selected node. The footer shows `doneText` after the request is accepted.
 
 const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): UndoableChange => {
-  const undoneText = `Restarted ${label} from its disk, to undo the ${how}.`;
+  const undoneText = `The ${how} is undone: ${label} restarts with the data on its disk.`;
   return { type: 'end', text: `the ${how} of ${label}`, undoneText, node };
 };
 
@@ -38,7 +38,7 @@ export const killNode = (node: NodeView): ScreenCommand => ({
 export const restartNode = (node: NodeView, wipe: boolean): ScreenCommand => ({
   type: 'request',
   request: { type: 'restart', node: node.node, wipe },
-  doneText: wipe ? `${node.label} restarts with an empty disk.` : `${node.label} restarts from its disk.`,
+  doneText: wipe ? `${node.label} restarts with an empty disk.` : `${node.label} restarts with the data on its disk.`,
 });
 
 export const pauseNode = (node: NodeView): ScreenCommand => ({
@@ -48,7 +48,7 @@ export const pauseNode = (node: NodeView): ScreenCommand => ({
   undoableChange: {
     type: 'pause',
     text: `the pause of ${node.label}`,
-    undoneText: `Resumed ${node.label}, to undo the pause.`,
+    undoneText: `The pause is undone: ${node.label} runs again.`,
     node: node.node,
   },
 });
@@ -75,7 +75,7 @@ function checkSelectedNode(fits: (node: NodeView) => string | null): Permission 
 const mayStopNode = checkSelectedNode((node) => (isAlive(node) ? null : `${node.label} is not running.`));
 
 const mayRestartNode = checkSelectedNode((node) =>
-  isAlive(node) ? `${node.label} is running: first stop it with x or kill it with X.` : null,
+  isAlive(node) ? `${node.label} is still running. To restart it, first press x to stop it or X to kill it.` : null,
 );
 
 const mayPauseNode = checkSelectedNode((node) => {
@@ -90,14 +90,14 @@ export const nodeKeys: KeySection = {
     {
       keys: 'X',
       hint: 'kill',
-      label: 'kill the selected node (SIGKILL)',
+      label: 'kill the selected node at once, as in a crash (SIGKILL)',
       effect: withSelectedNode(killNode),
       whyUnavailable: mayStopNode,
     },
     {
       keys: 'r',
       hint: 'restart',
-      label: 'restart the selected node from its disk',
+      label: 'restart the selected node with the data on its disk',
       effect: (state, facts) => restartSelectedNode(state, facts, false),
       whyUnavailable: mayRestartNode,
     },
@@ -112,13 +112,13 @@ export const nodeKeys: KeySection = {
     {
       keys: 'l',
       hint: 'loss',
-      label: 'set the loss rate for messages to and from the selected node',
+      label: 'set what share of the messages to and from the selected node is lost',
       effect: ask('node-loss'),
       whyUnavailable: checkSelectedNode(() => null),
     },
     {
       keys: 'x',
-      label: 'stop the selected node gracefully',
+      label: 'stop the selected node, and let it shut down cleanly',
       effect: withSelectedNode(stopNode),
       whyUnavailable: mayStopNode,
     },
@@ -153,8 +153,8 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (!wipe && !isRisky) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const warning = isRisky
-    ? 'This is unsafe: too many acceptors would then have no data. A decided slot could be decided again, with a ' +
-      'different value.'
+    ? 'This is unsafe: too many acceptors would then have lost their data, so a decided slot could be decided ' +
+      'again with a different value.'
     : protocolScreenOf(facts).wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

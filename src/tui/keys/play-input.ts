@@ -24,9 +24,11 @@ export function playInputPrompt(purpose: InputPurpose, playView: PlayView, playS
 }
 
 export function playInputHint(purpose: InputPurpose): string {
-  if (purpose === 'propose') return 'Enter proposes this film; ctrl-u clears the line; Esc cancels.';
-  if (purpose === 'scenario-file') return 'Saves a scenario for "paxos-tui play FILE" or "paxos-tui scenario FILE".';
-  return 'For example "deliver all prepare", "state Amy" or "home". Tab completes.';
+  if (purpose === 'propose')
+    return 'Type the value to propose (a film title), and press Enter. ctrl-u clears the line; Esc cancels.';
+  if (purpose === 'scenario-file')
+    return 'Type a file name. To replay your moves later, run "paxos-tui play FILE" or "paxos-tui scenario FILE".';
+  return 'Type a command, such as "deliver all prepare", "state Amy" or "home". Tab completes a word.';
 }
 
 export function parsePlayInput(

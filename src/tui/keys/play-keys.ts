@@ -29,7 +29,7 @@ const playPermission =
   (state, facts) => {
     const [{ playView }, { playState }] = [state, facts];
     return playView === null || playState === null
-      ? 'This key works only in the playground.'
+      ? 'This key works only in the playground, where you deliver messages by hand.'
       : refusal({ playView, playState }, state, facts);
   };
 
@@ -38,9 +38,9 @@ const selectedPlayNode = ({ playView, playState }: PlayContext): PlayNode | unde
 
 const mayProposePlayValue = playPermission((at) => {
   const friend = selectedPlayNode(at);
-  if (friend === undefined) return 'No friend is selected.';
-  if (friend.processState === 'paused') return `${friend.name} is paused; press z to resume.`;
-  if (friend.processState !== 'up') return `${friend.name} is down; press r to restart.`;
+  if (friend === undefined) return 'No node is selected.';
+  if (friend.processState === 'paused') return `${friend.name} is paused. Press z to resume ${friend.name}.`;
+  if (friend.processState !== 'up') return `${friend.name} is down. Press r to restart ${friend.name}.`;
   return friend.canRequestValue
     ? null
     : `${friend.name} is not a client, so it cannot request a value. Press Tab and select a client.`;
@@ -53,13 +53,16 @@ const mayContinuePlay = playPermission(({ playView, playState }, state, facts) =
     case 'messages':
       return playState.messages.length > 0
         ? null
-        : 'No message is in flight: press p to propose a film, or Tab to go to the timers.';
+        : 'There is no message to deliver. Press p to propose a value, or Tab to go to the timers.';
     case 'timers':
       return playState.timers.length > 0 ? null : 'No timer is set.';
     case 'friends':
       return mayProposePlayValue(state, facts);
     case 'diagram':
-      return 'Select a row with Up and Down, then press Enter to rewind to it. Press Tab to go to the messages.';
+      return (
+        'No row of the diagram is selected. Select one with Up or Down, and press Enter to rewind to that row. ' +
+        'Tab goes to the messages.'
+      );
   }
 });
 
@@ -67,14 +70,17 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
   if (scenarioProgress === null) {
     return title === 'play' || title === ''
       ? 'No scenario is loaded. Press Enter to deliver a message.'
-      : 'You have left the scenario. Press u to undo your moves and return to it, or Enter to deliver a message.';
+      : 'Your moves differ from the scenario, so it has no next step. Press u to undo your moves, or Enter to ' +
+          'deliver a message.';
   }
-  return scenarioProgress.nextCommand === null ? 'The scenario has ended: you can continue freely.' : null;
+  return scenarioProgress.nextCommand === null
+    ? 'The scenario has no more steps. You can go on with moves of your own.'
+    : null;
 });
 
 const mayPlayFreely = playPermission(({ playState: { scenarioProgress } }) =>
   scenarioProgress === null || scenarioProgress.nextCommand === null
-    ? 'You are already playing freely. Press u to undo a move.'
+    ? 'There is no scenario step to follow, so you already choose every move. Press u to undo a move.'
     : null,
 );
 
@@ -92,11 +98,11 @@ const mayHandleMessage = playPermission(({ playView, playState }) => {
 const selectedNodePermission = (refusal: (friend: PlayNode) => string | null): Permission =>
   playPermission((at) => {
     const friend = selectedPlayNode(at);
-    return friend === undefined ? 'No friend is selected.' : refusal(friend);
+    return friend === undefined ? 'No node is selected.' : refusal(friend);
   });
 
 const mayControlPlayNode = selectedNodePermission(({ name, processState }) =>
-  processState === 'gone' ? `${name} is down; press r to restart.` : null,
+  processState === 'gone' ? `${name} is down. Press r to restart ${name}.` : null,
 );
 
 const mayRestartPlayNode = selectedNodePermission(() => null);
@@ -147,8 +153,9 @@ export const playKeys: readonly KeySection[] = [
         hint: 'continue',
         currentHint: enterKeyHint,
         label:
-          'play the next step of the scenario. When you play freely, Enter delivers the selected message, fires the ' +
-          'selected timer, or makes the selected friend propose. In the diagram, it rewinds to the selected row',
+          'play the next step of the scenario. When you choose the moves yourself, Enter delivers the selected ' +
+          'message, fires the selected timer, or makes the selected node propose. In the diagram, Enter rewinds to ' +
+          'the selected row',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },
@@ -156,7 +163,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'f',
         hint: 'play freely',
         currentHint: ({ playView }) => (playView?.isFreePlay === true ? 'back to the scenario' : null),
-        label: 'switch between following the scenario and playing freely',
+        label: 'switch between following the scenario and choosing the moves yourself',
         effect: plays((state, { playView }) =>
           transitionTo({ ...state, playView: { ...playView, isFreePlay: !playView.isFreePlay } }),
         ),
@@ -198,7 +205,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'ctrl-r',
         hint: 'redo',
-        label: 'redo what was undone',
+        label: 'redo the last move that you undid',
         effect: redo,
         whyUnavailable: mayRedoCommand,
       },
@@ -212,7 +219,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'a',
         hint: 'deliver similar',
-        label: 'deliver all messages of this type that go to the same receiver',
+        label: 'deliver all messages that have the same type and receiver as the selected message',
         effect: playMessageCommand('deliverSameTypeCommand'),
         whyUnavailable: mayHandleMessage,
       },
@@ -244,7 +251,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'D',
         hint: 'drop all',
-        label: 'drop all messages of this type',
+        label: 'drop all messages that have the same type as the selected message',
         effect: playMessageCommand('dropSameTypeCommand'),
         whyUnavailable: mayHandleMessage,
       },
@@ -265,7 +272,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'p',
         hint: 'propose',
         currentHint: ({ playView }) => (playView?.focus === 'friends' ? '' : null),
-        label: 'make the selected friend propose a film',
+        label: 'make the selected node propose a value (a film title)',
         effect: plays(askForValue),
         whyUnavailable: mayProposePlayValue,
       },
@@ -273,7 +280,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'n',
         hint: 'new ballot',
         currentHint: hintInNodeList,
-        label: 'make the selected friend start a new ballot',
+        label: 'make the selected node start a new ballot',
         effect: playNodeCommand(({ name }) => `ballot ${name}`),
         whyUnavailable: mayControlPlayNode,
       },
@@ -281,7 +288,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'X',
         hint: 'crash',
         currentHint: hintInNodeList,
-        label: 'crash the selected friend, as if it were killed',
+        label: 'crash the selected node; only the data on its disk survives',
         effect: playNodeCommand(({ name }) => `crash ${name}`),
         whyUnavailable: mayControlPlayNode,
       },
@@ -293,7 +300,7 @@ export const playKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'x',
-        label: 'crash the selected friend, as if it were killed',
+        label: 'crash the selected node; only the data on its disk survives',
         effect: playNodeCommand(({ name }) => `crash ${name}`),
         whyUnavailable: mayControlPlayNode,
       },
@@ -307,7 +314,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'r',
         hint: 'restart',
         currentHint: restartKeyHint,
-        label: 'restart the selected friend from its disk',
+        label: 'restart the selected node with the data on its disk',
         effect: playNodeCommand(({ name }) => `restart ${name}`),
         whyUnavailable: mayRestartPlayNode,
       },
@@ -315,7 +322,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'R',
         hint: 'wipe disk',
         currentHint: restartKeyHint,
-        label: 'restart the selected friend with an empty disk',
+        label: 'restart the selected node with an empty disk',
         effect: playNodeCommand(({ name }) => `restart ${name} wiped`),
         whyUnavailable: mayRestartPlayNode,
       },
@@ -323,7 +330,7 @@ export const playKeys: readonly KeySection[] = [
         keys: 'z',
         hint: 'pause',
         currentHint: hintInNodeList,
-        label: 'pause the selected friend, or resume it',
+        label: 'pause the selected node, or resume it',
         effect: playNodeCommand(
           ({ name, processState }) => `${processState === 'paused' ? 'resume' : 'pause'} ${name}`,
         ),
@@ -338,18 +345,30 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'tab',
         hint: 'other lists',
-        label: 'next list: messages, timers, friends, diagram',
+        label: 'go to the next list: messages, timers, nodes, diagram',
         effect: focusNextList(1),
       },
       { keys: 'shift-tab', label: 'previous list', effect: focusNextList(-1) },
-      { keys: '1', label: 'go to the list of friends', effect: focusList('friends') },
-      { keys: '3', label: 'go to the list of messages in flight', effect: focusList('messages') },
-      { keys: 'up k', label: 'up in the list', effect: movePlayCursor('line', -1) },
-      { keys: 'down j', label: 'down in the list', effect: movePlayCursor('line', 1) },
+      { keys: '1', label: 'go to the list of nodes (the Friends table)', effect: focusList('friends') },
+      {
+        keys: '3',
+        label: 'go to the list of messages in flight (sent, but not delivered yet)',
+        effect: focusList('messages'),
+      },
+      { keys: 'up k', label: 'move up in the list', effect: movePlayCursor('line', -1) },
+      { keys: 'down j', label: 'move down in the list', effect: movePlayCursor('line', 1) },
       { keys: 'home g', label: 'go to the top of the list', effect: movePlayCursor('end', -1) },
       { keys: 'end G', label: 'go to the bottom of the list', effect: movePlayCursor('end', 1) },
-      { keys: 'page-up ctrl-u', label: 'scroll the story back', effect: movePlayCursor('page', -1) },
-      { keys: 'page-down ctrl-d', label: 'scroll the story forward', effect: movePlayCursor('page', 1) },
+      {
+        keys: 'page-up ctrl-u',
+        label: 'scroll the Story pane back to earlier moves',
+        effect: movePlayCursor('page', -1),
+      },
+      {
+        keys: 'page-down ctrl-d',
+        label: 'scroll the Story pane forward to later moves',
+        effect: movePlayCursor('page', 1),
+      },
     ],
   },
   {
@@ -360,24 +379,24 @@ export const playKeys: readonly KeySection[] = [
         keys: 'ctrl-s s',
         hint: 'save',
         currentHint: (_state, { playState }) => ((playState?.playedCommands.length ?? 0) > 1 ? null : ''),
-        label: 'save your moves as a scenario',
+        label: 'save your moves to a scenario file, which you can replay later',
         effect: askForScenarioFile,
         whyUnavailable: maySavePlay,
       },
       {
         keys: ':',
-        label: 'type any scenario command, such as "inject Amy->Ben prepare 3.Amy"',
+        label: 'type a command, such as "inject Amy->Ben prepare 3.Amy" (which forges a message)',
         effect: ask('command'),
       },
       {
         keys: 'P',
         hint: 'home',
-        label: 'go home to the main menu (asks first if moves are not saved)',
+        label: 'go home: show the main menu (asks first if your moves are not saved)',
         effect: goHome,
       },
       {
         keys: 'esc',
-        label: 'close the page, or scroll to the newest step; never quits',
+        label: 'close the open page, or scroll to the newest move. This key never quits the program',
         effect: plays(followOrNameHomeKey),
       },
       { keys: 'S', label: 'start over', effect: startAgain, whyUnavailable: mayRestartRun },
@@ -412,7 +431,7 @@ function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Trans
 function withNewKeyNotice(effect: KeyEffect, action: string, newKey: string): KeyEffect {
   return (before, facts) => {
     const { state, commands } = effect(before, facts);
-    const text = `That worked, but the key to ${action} is now ${newKey}.`;
+    const text = `That worked, but from now on use the key ${newKey} to ${action}.`;
     return transitionTo(withFooterNotice(state, text, 'info'), ...commands);
   };
 }
@@ -478,7 +497,9 @@ function returnToEvent(state: State, { playView, playState }: PlayContext, event
   const commandCount = playedCommands.length - 1 - until;
   const there = followNewestEvent(state, playView);
   return commandCount === 0
-    ? transitionTo(withFooterNotice(there, 'The playground is at this step already.', 'info'))
+    ? transitionTo(
+        withFooterNotice(there, 'There is nothing to rewind: you have made no move since this step.', 'info'),
+      )
     : transitionTo(
         withFooterNotice(there, 'Rewound to the selected step. Press ctrl-r to redo the later moves.', 'info'),
         {

@@ -18,14 +18,14 @@ import { interruptDashboard, quitDashboard } from './run-keys.js';
 import { goToEvent } from './time-keys.js';
 
 const mayOpenChosenEntry: Permission = (state) =>
-  chosenEntry(state.home) === undefined ? 'No line is selected. Press Esc to clear the filter.' : null;
+  chosenEntry(state.home) === undefined ? 'No entry is selected. Press Esc to clear the search.' : null;
 
 const maySimulateChosenEntry: Permission = (state, facts) => {
   const refusal = mayOpenChosenEntry(state, facts);
   if (refusal !== null) return refusal;
   return chosenEntry(state.home)?.target.type === 'preset'
     ? null
-    : 'Only a preset can be simulated. Press Enter to open this entry.';
+    : 'This entry cannot be simulated: only a preset (a ready-made cluster) can. Press Enter to open the entry.';
 };
 
 export const homeKeys: KeySection = {
@@ -42,7 +42,7 @@ export const homeKeys: KeySection = {
     {
       keys: 's',
       hint: 'simulate',
-      label: 'open the selected preset as a simulation: virtual time, no processes',
+      label: 'open the selected preset (a ready-made cluster) as a simulation, without real processes or real time',
       effect: (state) => openChosenEntry(state, true),
       whyUnavailable: maySimulateChosenEntry,
     },
@@ -74,8 +74,8 @@ export function openChosenEntry(before: State, isSimulated: boolean): Transition
 }
 
 const leaveKeyLabel =
-  'close this page. On the page of a log line, a message or a violation, also jump to that point of the run';
-const closeKeyLabel = 'close the page, or clear search and filter; never quits';
+  'close this page. If the page shows a log line, a message or a violation, also jump to that moment of the run';
+const closeKeyLabel = 'close the open page, or clear the search and the filter. This key never quits the program';
 
 export const programKeys: readonly KeySection[] = [
   {
@@ -85,7 +85,7 @@ export const programKeys: readonly KeySection[] = [
       {
         keys: ':',
         hint: 'command',
-        label: 'type a command, such as "kill a4" or "cut p0 -> a3"',
+        label: 'type a command, such as "kill a4" (kills node a4) or "cut p0 -> a3" (cuts the link from p0 to a3)',
         effect: ask('command'),
       },
     ],
@@ -98,7 +98,7 @@ export const programKeys: readonly KeySection[] = [
       {
         keys: 'q',
         hint: 'quit',
-        label: 'quit (asks first if processes would end or moves would be lost)',
+        label: 'quit (asks first if that would end running nodes or lose unsaved moves)',
         effect: quitDashboard,
       },
       { keys: '?', hint: 'help', label: 'show this help; type to search it', effect: showHelp },

@@ -27,12 +27,12 @@ const mayPropose: Permission = (state, facts) => {
   const clients = [...facts.cluster.nodes.values()].filter((node) => node.roles.includes('client'));
   if (clients.length === 0) {
     return facts.cluster.isManuallyStarted
-      ? 'Proposing needs a client: start one in another terminal.'
-      : 'Proposing needs a client, and this preset has none.';
+      ? 'Only a client can submit a value, and there is none yet. Start a client in another terminal.'
+      : 'Only a client can submit a value, and this cluster has no client.';
   }
   return clients.some((node) => node.processState === 'up')
     ? null
-    : 'No client is running, so nobody can propose. Select one and press r to restart.';
+    : 'Only a client can submit a value, and no client is running. Select a client, and press r to restart it.';
 };
 
 const mayToggleLoad: Permission = (state, facts) => {
@@ -72,7 +72,7 @@ export const mayRestartRun: Permission = (state) =>
 export const openNextDecree: ScreenCommand = {
   type: 'request',
   request: { type: 'next-decree' },
-  doneText: 'Started the next decree, a new instance of Paxos.',
+  doneText: 'Started the next decree: a new instance of Paxos, which chooses a new value.',
 };
 
 const controlKeys: KeySection = {
@@ -82,21 +82,23 @@ const controlKeys: KeySection = {
     {
       keys: 'p',
       hint: 'propose',
-      label: 'propose a value (replicated log: a command or a read; atomic broadcast: a line of text)',
+      label:
+        'propose a value. In a replicated log, the value is a command or a read; in an atomic broadcast, a line ' +
+        'of text',
       effect: ask('propose'),
       whyUnavailable: mayPropose,
     },
     {
       keys: 'b',
       hint: 'load',
-      label: 'start or stop generating load: all clients keep sending operations (replicated log only)',
+      label: 'make all clients send operations nonstop (load); press again to stop. Works only in a replicated log',
       effect: (state, facts) => transitionTo(state, toggleLoad(facts)),
       whyUnavailable: mayToggleLoad,
     },
     {
       keys: 'd',
       hint: 'next decree',
-      label: 'start the next decree on the same cluster',
+      label: 'start the next decree: the same nodes run Paxos again to choose another value',
       effect: perform(openNextDecree),
       whyUnavailable: mayOpenNextDecree,
       comesFirstAfterDecision: true,
@@ -104,7 +106,7 @@ const controlKeys: KeySection = {
     {
       keys: '+ =',
       hint: 'faster',
-      label: 'run faster (the speeds are slow, normal, fast and full speed)',
+      label: 'run faster (the paces are slow, normal, fast and full)',
       effect: (state, facts) => changePace(state, facts, 1),
       whyUnavailable: mayChangePace(1),
     },
@@ -118,7 +120,7 @@ const controlKeys: KeySection = {
     {
       keys: 'L',
       hint: 'loss for all',
-      label: 'set the loss rate for all messages',
+      label: 'set what share of all messages is lost',
       effect: ask('all-loss'),
       whyUnavailable: mayControl,
     },
@@ -176,7 +178,7 @@ const wholeRunKeys: KeySection = {
     },
     {
       keys: 'i',
-      label: 'show the seed, the faults, and the address for attaching a second dashboard',
+      label: 'show details of this run: its random seed, its faults, and how to watch it from another terminal',
       effect: (state) => transitionTo(openPage(state, runPage)),
     },
   ],

@@ -57,15 +57,18 @@ const mayBranch: Permission = (state, facts) => {
   const refusal = maySeek(state, facts);
   if (refusal !== null) return refusal;
   if (facts.clockState === null)
-    return 'Only a simulation can continue from the past. On the home screen, press s to simulate a preset.';
+    return (
+      'Only a simulation can continue from a past event, and this run is not a simulation. To start one, select ' +
+      'a preset on the home screen and press s.'
+    );
   return state.atEvent === null
-    ? 'First go back to an earlier event with the Left or "{" key. Then press A to try something else from there.'
+    ? 'The key A lets you try something else from a past event. First go back with the Left arrow or the "{" key.'
     : null;
 };
 
 const mayCompareBranches: Permission = (_state, facts) =>
   facts.branchComparison === null
-    ? 'There is no second run to compare with. To start one, go back with the Left or "{" key and press A.'
+    ? 'There is no second run to compare with. To start one, go back with the Left arrow or the "{" key, and press A.'
     : null;
 
 const mayReturnToPresent: Permission = (state, facts) => {
@@ -81,7 +84,7 @@ export const timeKeys: KeySection = {
     {
       keys: '. right',
       hint: 'step',
-      label: 'go one event forward; in a stopped simulation, run one more event',
+      label: 'go one event forward; at the newest event of a stopped simulation, simulate one more event',
       effect: stepEvents(1),
       whyUnavailable: mayStep(1),
     },
@@ -99,7 +102,8 @@ export const timeKeys: KeySection = {
         if (clockState !== null) return clockState === 'running' ? 'stop' : 'run';
         return viewedEvent === null ? 'freeze' : ''; // No hint while frozen: the E key unfreezes.
       },
-      label: 'stop or start the clock of a simulation; in a live run: freeze the screen',
+      label:
+        'stop or continue a simulation. In a run of real processes, freeze only the screen: the nodes keep running',
       effect: toggleClock,
       whyUnavailable: mayToggleClock,
     },
@@ -113,7 +117,7 @@ export const timeKeys: KeySection = {
     {
       keys: 'A',
       hint: 'continue here',
-      label: 'start a second simulation from this past event; both runs are kept, as two branches',
+      label: 'try something else from this past event, in a second simulation (a branch). The original run is kept',
       effect: branch,
       whyUnavailable: mayBranch,
     },
@@ -121,7 +125,9 @@ export const timeKeys: KeySection = {
       keys: 'V',
       hint: 'compare',
       currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other branch' : null),
-      label: 'compare the original run with the branch that you started with A; press V again to switch between them',
+      label:
+        'compare the original run with the second run that you started with the key A; press V again to switch ' +
+        'between the two',
       effect: compareBranches,
       whyUnavailable: mayCompareBranches,
     },
@@ -229,7 +235,8 @@ function compareBranches(state: State): Transition {
 const oldestEventText = ({ events }: RunFacts): string =>
   events.discarded === 0
     ? 'This is the first event.'
-    : `The ${events.discarded} earlier events are no longer in memory; the recording of the run has them.`;
+    : `You cannot go further back: the ${events.discarded} earlier events are no longer in memory. They are ` +
+      'still in the recording of the run.';
 
 // Commands of the clock, typed after `:`.
 
@@ -269,7 +276,7 @@ export function parseClockCommand(
     case 'back': {
       const by = rest === '' ? 1 : Number(rest);
       if (!/^\d{0,9}$/.test(rest) || by < 1)
-        return requestRejected(`Expected a number of events, as in "${verb} 100".`);
+        return requestRejected(`Type a number of events after "${verb}", as in "${verb} 100".`);
       const direction = verb === 'step' ? 1 : -1;
       return unless(mayStep(direction), stepEvents(by * direction));
     }
@@ -296,9 +303,11 @@ export function parseClockCommand(
 
 function parseEvent(text: string, { events }: RunFacts): ParsedCommand {
   const event = /^\d{1,9}$/.test(text) ? Number(text) : null;
-  if (event === null) return requestRejected('Expected an event number, as in "event 120".');
+  if (event === null) return requestRejected('Type an event number after "event", as in "event 120".');
   if (event < events.first || event > events.total) {
-    return requestRejected(`There is no event ${event}: the events are ${events.first} to ${events.total}.`);
+    return requestRejected(
+      `There is no event ${event} to go to: choose an event from ${events.first} to ${events.total}.`,
+    );
   }
   return parsedEffect((state, facts) => goToEvent(state, facts, event));
 }
@@ -320,8 +329,8 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
     const event = findMomentOfLongRun(events, text, atEvent ?? 0, searchedEventsMax);
     if (event !== null) return parsedEffect((state, facts) => goToEvent(state, facts, event));
     return requestRejected(
-      `Found no match for "${text}", but this run is too long to search in full. ` +
-        'Try a time such as 2.0s, or a slot, ballot, leader, crash or fault.',
+      `No match for "${text}" was found, but this run is too long to search in full. Try a time such as "2.0s", or a ` +
+        'slot, ballot, leader, crash or fault.',
     );
   }
   const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);
@@ -332,7 +341,8 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
 
 function parseTime(text: string, { events }: RunFacts): ParsedCommand {
   const [, number, unit] = /^(\d{1,7}(?:\.\d{1,6})?)(ms|s)?$/.exec(text) ?? [];
-  if (number === undefined) return requestRejected('Expected a time since the start of the run, as in "time 1.25s".');
+  if (number === undefined)
+    return requestRejected('Type a time after "time", as in "time 1.25s". Times count from the start of the run.');
   const atMs = unit === 'ms' ? Number(number) : Number(number) * 1_000;
   return parsedEffect((state, facts) => goToEvent(state, facts, events.eventAtTime(atMs)));
 }

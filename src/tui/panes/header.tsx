@@ -91,7 +91,7 @@ function verdictFaultsAndOutcome(facts: RunFacts, isShort: boolean): readonly Se
     ...readProgressSegments(facts),
     ...faultSegments(facts, isShort),
     ...protocolScreenOf(facts).outcomeSegments(facts, isShort),
-    ...(pendingRecordCount > 0 ? [{ text: `${pendingRecordCount} records still to read`, look: looks.dim }] : []),
+    ...(pendingRecordCount > 0 ? [{ text: `screen lags by ${pendingRecordCount} records`, look: looks.dim }] : []),
   ];
 }
 
@@ -303,7 +303,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     return { text: `Unknown: ${verdict.unknown[0]}`, look: looks.warn, isUrgent: true };
   }
   if (verdict.state === 'holds' && isVerdictLate(facts)) {
-    const text = `${verdict.pending} events are not checked yet: some nodes have yet to report earlier events`;
+    const text = `${verdict.pending} events are not checked yet: reports from some nodes are still missing`;
     return { text, look: looks.warn, isUrgent: true };
   }
   if (facts.viewedEvent !== null) {

@@ -154,7 +154,7 @@ export function emptyListReason(view: ListView, otherwise: string): string {
 export const noMessagesText = ({ cluster: { preset } }: RunFacts): string =>
   (preset?.trace ?? 'steps') === 'steps'
     ? 'no message was sent yet'
-    : 'this run does not record messages; start it with --set trace=steps';
+    : 'this run records no messages; to see them, start it with --set trace=steps';
 
 // The title row of a pane. It shows the pane's name, any non-default settings, and counts at the right end.
 

@@ -39,7 +39,7 @@ export function toggleLoad(facts: RunFacts): ScreenCommand {
 const stopLoadCommand: ScreenCommand = {
   type: 'request',
   request: { type: 'load', client: null, workload: null },
-  doneText: 'Load stopped. Pending operations will still be answered.',
+  doneText: 'Load stopped. Operations that were already sent will still be answered.',
 };
 
 const startLoadCommand = (workload: LoadWorkload, client: NodeId | null, who: string): ScreenCommand => ({
@@ -74,8 +74,8 @@ function parseLoadOption(word: string): Partial<LoadWorkload> | string {
   const value = Number(digits);
   if (digits === undefined) {
     return (
-      `"${word}" is not understood. Try "load 100 64b 20% c3". It means 100 operations at a time, 64 bytes each, ` +
-      '20% reads, sent by client c3. You may leave out any part. "load off" stops the load.'
+      `"${word}" is not understood. Example: "load 100 64b 20% c3" makes client c3 keep 100 operations going at ` +
+      'once, with 64 bytes each and 20% reads. You may leave out any part. "load off" stops the load.'
     );
   }
   if (unit === 'b') {
@@ -86,7 +86,7 @@ function parseLoadOption(word: string): Partial<LoadWorkload> | string {
   if (unit === '%')
     return value > 100 ? `The share of reads must be 0 to 100 %, not ${value}.` : { readsPercent: value };
   if (value >= 1 && value <= outstandingRequestsMax) return { outstanding: value };
-  return `The number of pending operations per client must be 1 to ${outstandingRequestsMax}, not ${value}.`;
+  return `A client can keep 1 to ${outstandingRequestsMax} operations going at once, not ${value}.`;
 }
 
 /** Number of rows for the pane: title, throughput and latency. */

@@ -82,7 +82,8 @@ export const broadcastScreen: ProtocolScreen = {
   clientColumns: columns,
   cellText: nodeTables.broadcast.shortText,
   nodeRows,
-  wipeWarning: ({ roles }) => (roles.includes('acceptor') ? lostVoteWarning : 'It will start from scratch.'),
+  wipeWarning: ({ roles }) =>
+    roles.includes('acceptor') ? lostVoteWarning : 'The node will forget everything and start afresh.',
   outcomeSegments: (facts, isShort) => broadcastOutcome(facts, isShort).map(outcomeSegment),
   statisticsRowsWanted: courseCheckRowsWanted,
   statisticsRows: courseCheckRows,
@@ -94,8 +95,9 @@ export const broadcastScreen: ProtocolScreen = {
   nextWordCompletions: () => [],
   unavailableReasons: {
     whyNoSlots: null,
-    whyNoLoad: 'You cannot generate load in an atomic broadcast: press p to submit a value.',
-    whyNoNextDecree: 'An atomic broadcast has slots instead of decrees: press p to submit another value.',
+    whyNoLoad: 'Only clients of a replicated log can generate load. Here, press p to submit one value.',
+    whyNoNextDecree:
+      'An atomic broadcast has no "next decree": each value gets its own slot. Press p to submit another value.',
     whyNoMembershipChange: 'You cannot add or remove acceptors in an atomic broadcast.',
     whyNoPaceChange: null,
     whyNoCertificate: null,
@@ -134,7 +136,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   return {
     roleRows: [pageRow('role', node.roles[0] ?? ''), pageRow('group', multicastGroupText(node, facts))],
     stateRows: roleRows(node, facts),
-    messageCountNote: ', counted once per receiver',
+    messageCountNote: ' (a message to a group counts once per receiver)',
   };
 }
 
@@ -173,24 +175,27 @@ function learnerRows(node: NodeView, replica: ReplicaView, facts: RunFacts): rea
   const [learned, submitted] = [order.linesLearnedBy(node.node), order.submittedCount];
   const behind = Math.max(0, submitted - learned);
   return [
-    pageRow('learned', `${formatCount(learned, 'line')} printed since it started`),
+    pageRow('learned', `${formatCount(learned, 'line')} printed since this learner started`),
     pageRow(
       'behind',
       behind === 0
         ? 'no'
         : `has yet to print ${formatThousands(behind)} of the ${formatThousands(submitted)} values submitted so far`,
     ),
-    pageRow('slots', replica.lastAppliedSlot === null ? 'none yet' : `printed up to slot ${replica.lastAppliedSlot}`),
-    ...(replica.isCatchingUp ? [pageRow('', 'fetching missing slots from the acceptors')] : []),
+    pageRow(
+      'slots',
+      replica.lastAppliedSlot === null ? 'none yet' : `has printed the values up to slot ${replica.lastAppliedSlot}`,
+    ),
+    ...(replica.isCatchingUp ? [pageRow('', 'is asking the acceptors for the slots that it missed')] : []),
   ];
 }
 
 function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): readonly PageRow[] {
   const parts: { readonly [part in ReplicaView['state']]: string } = {
-    idle: 'no, and it does not know who leads',
-    scouting: 'not yet: it is asking for promises (phase 1)',
-    leading: node.isLeader ? 'yes' : 'it thinks it leads, but another node has a higher ballot',
-    following: 'not this node: the acceptors follow another proposer',
+    idle: 'no, and this node does not know who leads',
+    scouting: 'not yet: this node is asking for promises (phase 1)',
+    leading: node.isLeader ? 'yes' : 'this node thinks that it leads, but another node has a higher ballot',
+    following: 'no: the acceptors follow another proposer',
   };
   return [
     pageRow('leader', node.processState === 'up' || node.processState === 'paused' ? parts[state] : 'no'),
@@ -210,17 +215,18 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
   const member = configuration?.members.find((member) => member.node === node.node);
   const membershipText =
     member === undefined
-      ? 'this acceptor is not a member, so its votes do not count'
+      ? 'no: this acceptor is not on the list of members, so its votes do not count'
       : member.disk === replica.diskId
-        ? 'this acceptor is a member, so its votes count'
-        : 'this acceptor restarted with a new disk, so its votes do not count';
+        ? 'yes: this acceptor is on the list of members, so its votes count'
+        : 'no: this acceptor lost its data and restarted with a new disk, so its votes do not count';
   const members = configuration?.members.map((member) => nodeLabelIn(facts, member.node)).join(' ') ?? '';
   return [
     pageRow('disk', replica.diskId ?? 'not reported yet'),
     pageRow(
       'voting',
       configuration === null
-        ? 'the votes of this acceptor do not count yet. First, a quorum of acceptors must store the list of members'
+        ? 'not yet: votes count only after a quorum of acceptors has stored the list of members (the acceptors ' +
+            'that may vote)'
         : membershipText,
     ),
     ...(configuration === null
@@ -235,7 +241,9 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
     ),
     pageRow(
       'known',
-      replica.decidedBelow === null ? 'not reported yet' : `all decisions below slot ${replica.decidedBelow}`,
+      replica.decidedBelow === null
+        ? 'not reported yet'
+        : `the decisions of all slots below slot ${replica.decidedBelow}`,
     ),
     pageRow(
       'empty slots',
@@ -251,14 +259,16 @@ export function parseSubmittedValue(text: string, state: State, facts: RunFacts)
   const bytes = bytesOfText(text);
   if (text.trim() === '') return requestRejected('Type a value, such as 99.');
   if (bytes.length > operationLengthMax) {
-    return requestRejected(`This value is too long: ${bytes.length} bytes, and the limit is ${operationLengthMax}.`);
+    return requestRejected(
+      `This value is too long: it has ${bytes.length} bytes, and the limit is ${operationLengthMax} bytes.`,
+    );
   }
   return parsedCommands(submitValue(facts, text, selectedRunningClient(state, facts)));
 }
 
 function inputHint(_text: string, state: State, facts: RunFacts): string {
   const client = selectedClientText(state, facts) || ' (through the first running client)';
-  return `Submit any line of text${client}. Each learner prints it once.`;
+  return `Submit any line of text${client}. Each learner will print the line once.`;
 }
 
 function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample {

@@ -76,10 +76,11 @@ export const decreesScreen: ProtocolScreen = {
   extraCommandVerbs: () => [],
   nextWordCompletions: () => [],
   unavailableReasons: {
-    whyNoSlots: 'This cluster runs single-decree Paxos: only a replicated log has slots.',
+    whyNoSlots: 'There are no slots here: this cluster runs single-decree Paxos, not a replicated log.',
     whyNoLoad: 'Only clients of a replicated log can generate load.',
     whyNoNextDecree: null,
-    whyNoMembershipChange: 'This cluster runs single-decree Paxos: only a replicated log can change its members.',
+    whyNoMembershipChange:
+      'The members cannot be changed here: this cluster runs single-decree Paxos, not a replicated log.',
     whyNoPaceChange: null,
     whyNoCertificate: null,
   },
@@ -130,7 +131,7 @@ function stateAndFaultText(node: NodeView, facts: RunFacts, width: number): stri
 
 function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   const disk = node.mustAbstain
-    ? 'wiped: the node lost its promises, so it neither votes nor proposes'
+    ? 'wiped: the node has forgotten its promises, so it neither votes nor proposes'
     : 'the original one';
   const phase = node.ballotPhase === '' ? '' : ` (${node.ballotPhase})`;
   const ballot = node.ballot === null ? 'none: this node has not proposed' : formatBallotIn(facts, node.ballot) + phase;
@@ -146,8 +147,8 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       pageRow(
         'election',
         node.isLeader
-          ? 'before Paxos starts, the nodes elect one node to assign the roles. This node won'
-          : 'this node was not elected to assign the roles',
+          ? 'this node won the election before Paxos started, so it tells each node its role. It is not a Paxos leader'
+          : 'before Paxos starts, the nodes elect one node to assign the roles. This node was not elected',
       ),
       pageRow('disk', disk),
     ],
@@ -173,14 +174,16 @@ function parseProposal(text: string, _state: State, facts: RunFacts): ParsedComm
   const trimmed = text.trim();
   if (trimmed === '') return requestRejected('Type a value, such as 99. To send it to proposer p1, type "99 p1".');
   if (nodesOf(facts).some((node) => node.label === trimmed && node.roles.includes('proposer'))) {
-    return requestRejected(`Type the value first, then the proposer: 99 ${trimmed}`);
+    return requestRejected(`The value is missing. Type a value and then the proposer, as in "99 ${trimmed}".`);
   }
   const match = /^(.+)\s+p(\d+)$/.exec(trimmed);
   if (match === null) return parsedCommands(proposeValue(facts, trimmed, null));
   const proposers = nodesOf(facts).filter((node) => node.roles.includes('proposer'));
   const proposer = proposers.find((node) => String(node.node) === match[2]);
   if (proposer === undefined)
-    return requestRejected(`p${match[2]} is not a proposer: ${proposers.map((node) => node.label).join(', ')}.`);
+    return requestRejected(
+      `p${match[2]} is not a proposer. The proposers are ${proposers.map((node) => node.label).join(', ')}.`,
+    );
   return parsedCommands(proposeValue(facts, match[1] ?? '', proposer.node));
 }
 
@@ -188,7 +191,10 @@ function parseProposal(text: string, _state: State, facts: RunFacts): ParsedComm
 function inputHint(_text: string, _state: State, facts: RunFacts): string {
   const proposers = nodesOf(facts).filter((node) => node.roles.includes('proposer'));
   const labels = proposers.map((node) => node.label);
-  return `A value such as 99, and optionally a proposer (${labels.join(', ')}), as in "99 ${labels[0] ?? ''}"`;
+  return (
+    `Type a value, such as 99. You may add a proposer (${labels.join(', ')}) to send it to, as in "99 ` +
+    `${labels[0] ?? ''}".`
+  );
 }
 
 type Role = NodeView['roles'][number];

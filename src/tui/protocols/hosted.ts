@@ -51,7 +51,7 @@ export const hostedColumns = ([figure, [title, lastWords]]: typeof hostedProgram
 const programColumns = hostedColumns(hostedProgramCells);
 
 export const noHostedDecisionsReason =
-  'Not available for external programs: the dashboard cannot see what they decide.';
+  'This does not work with external programs, because the dashboard cannot see what they decide.';
 
 export const hostedScreen: ProtocolScreen = {
   ...logScreen,
@@ -61,7 +61,7 @@ export const hostedScreen: ProtocolScreen = {
   stateText: ({ processState }) => processState,
   cellText: nodeTables.guests.shortText,
   nodeRows,
-  wipeWarning: () => 'It will start with an empty folder.',
+  wipeWarning: () => 'The program will start with an empty folder, without the files that it saved.',
   outcomeSegments,
   statisticsRows,
   messageColumnWidths: { label: 7, ballot: 0 },
@@ -77,7 +77,9 @@ export const hostedScreen: ProtocolScreen = {
     whyNoLoad: 'The clients send requests automatically. To set how many per second, run "paxos-tui host" with --rate.',
     whyNoNextDecree: noHostedDecisionsReason,
     whyNoMembershipChange: noHostedDecisionsReason,
-    whyNoPaceChange: 'Hosted programs have their own timers. To slow their messages, type :delay.',
+    whyNoPaceChange:
+      'The pace cannot be changed, because external programs use their own timers. To slow their messages, type ' +
+      '":delay".',
     whyNoCertificate: noHostedDecisionsReason,
   },
   faultExample: hostedFaultExample,
@@ -99,7 +101,11 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       ],
     };
   }
-  if (hostedNode === null) return { roleRows: [pageRow('role', 'service that any node can use')], stateRows: [] };
+  if (hostedNode === null)
+    return {
+      roleRows: [pageRow('role', 'a helper service of paxos-tui, which any node can send requests to')],
+      stateRows: [],
+    };
   const { name: program = '' } = facts.cluster.preset ?? {};
   return {
     roleRows: [pageRow('role', roles.includes('guest') ? `hosted program ${program}` : 'service')],

@@ -111,7 +111,8 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? `It cannot vote until it rejoins as a new member: type ":members remove r${node.node} add r${node.node}".`
+      ? 'It will forget its promises, so it may not vote until you add it as a new member with ":members remove ' +
+        `r${node.node} add r${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
   statisticsRowsWanted: trafficRowsWanted,
@@ -127,7 +128,8 @@ export const logScreen: ProtocolScreen = {
   unavailableReasons: {
     whyNoSlots: null,
     whyNoLoad: null,
-    whyNoNextDecree: 'A replicated log has slots instead of decrees: press p to propose a command.',
+    whyNoNextDecree:
+      'A replicated log has no "next decree": commands go into slots instead. Press p to propose a command.',
     whyNoMembershipChange: null,
     whyNoPaceChange: null,
     whyNoCertificate: null,
@@ -180,17 +182,17 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
 }
 
 const membershipTexts = {
-  member: 'member: its votes count',
-  joiner: 'joining: it learns the log, but its votes do not count yet',
-  removed: 'removed: its votes no longer count',
+  member: 'member: the votes of this replica count',
+  joiner: 'joining: this replica copies the log, but its votes do not count yet',
+  removed: 'removed from the cluster: the votes of this replica no longer count',
 } as const;
 
 function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterView): readonly PageRow[] {
   const parts: { readonly [part in ReplicaView['state']]: string } = {
-    idle: 'no, and it does not know who leads',
-    scouting: 'not yet: it is asking for promises (phase 1)',
-    leading: node.isLeader ? 'yes' : 'it thinks it leads, but another node has a higher ballot',
-    following: 'not this node: it follows another replica',
+    idle: 'no, and this node does not know who leads',
+    scouting: 'not yet: this node is asking for promises (phase 1)',
+    leading: node.isLeader ? 'yes' : 'this node thinks that it leads, but another node has a higher ballot',
+    following: 'no: this node follows another replica',
   };
   return [
     pageRow('role', membershipTexts[membershipStatusOf(node.node, replica.diskId, log)]),
@@ -203,7 +205,9 @@ function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, 
   const upTo = (slot: number | null): string => (slot === null ? 'nothing yet' : `up to slot ${slot}`);
   const lag = slotsBehind(replica, log);
   const behind =
-    lag === 0 ? 'no' : `${formatCount(lag, 'slot')}${replica.isCatchingUp ? ', which it is fetching' : ''}`;
+    lag === 0
+      ? 'no'
+      : `${formatCount(lag, 'slot')}${replica.isCatchingUp ? ', which this replica is now fetching' : ''}`;
   const waits = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other)).join(', ');
   return [
     ...(waits === '' ? [] : [pageRow('waits for', waits)]),
@@ -218,13 +222,16 @@ function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, 
     pageRow('decided', upTo(replica.lastDecidedSlot)),
     pageRow('executed', upTo(replica.lastAppliedSlot)),
     pageRow('behind', behind),
-    pageRow('snapshot', replica.snapshotSlot === null ? 'none' : `covers all slots below ${replica.snapshotSlot}`),
+    pageRow(
+      'snapshot',
+      replica.snapshotSlot === null ? 'none' : `holds the result of all slots below slot ${replica.snapshotSlot}`,
+    ),
     pageRow(
       'history',
       replica.historyDigest === null
         ? 'empty'
-        : `${formatDigest(replica.historyDigest)}, a hash of all that it executed; replicas that executed the same ` +
-            'slots have the same hash',
+        : `${formatDigest(replica.historyDigest)}, a hash of all executed commands. Replicas that executed the ` +
+            'same slots have the same hash',
     ),
   ];
 }
@@ -311,7 +318,7 @@ function parseProposeCommand(text: string, state: State, facts: RunFacts): Parse
   }
   if (operation.length > operationLengthMax) {
     return requestRejected(
-      `This operation is too long: ${operation.length} characters, and the limit is ${operationLengthMax}.`,
+      `This operation is too long: it has ${operation.length} characters, and the limit is ${operationLengthMax}.`,
     );
   }
   const problem = isMembersOperation(operation)
@@ -328,7 +335,8 @@ function operationProblem(operation: string, app: AppName): string | null {
   const verbs = appVerbs(app);
   if (result.startsWith('no: ')) return `${capitalized(plainResult(result).slice(4))}.`;
   const form = operationUsage(app).find((each) => each.split(' ')[0] === verb);
-  if (form !== undefined) return `Write it like this: ${form}. Text with spaces needs "double quotes".`;
+  if (form !== undefined)
+    return `Write this operation as "${form}". Put double quotes around text that contains spaces.`;
   const advice = didYouMean(verb, verbs) || `: ${operationUsage(app).join('; ')}.`;
   return `"${verb}" is not an operation of this application (${app})${advice}`;
 }
@@ -339,14 +347,17 @@ function membershipChangeProblem(operation: string, log: LogClusterView): string
   const parsed = parseMembershipChange(operation);
   if (!parsed.ok) return `${capitalized(plainMembershipProblem(parsed.reason))}.`;
   const { add, remove } = parsed.change;
+  const replicaNames = (nodes: readonly number[]): string => nodes.map((node) => `r${node}`).join(', ');
   const stranger = add.find(({ node }) => !replicasOf(log.settings).includes(node));
   if (stranger !== undefined) {
-    const known = replicasOf(log.settings).join(', ');
-    return `There is no replica ${stranger.node} in this cluster. Its replicas are ${known}.`;
+    const known = replicaNames(replicasOf(log.settings));
+    return `There is no replica r${stranger.node} in this cluster. The replicas are ${known}.`;
   }
   const members = newestMembers(log);
   const gone = remove.find((node) => !members.includes(node));
-  return gone === undefined ? null : `Node ${gone} is not a member. The members are ${members.join(', ')}.`;
+  return gone === undefined
+    ? null
+    : `Node ${gone} cannot be removed, because it is not a member. The members are ${replicaNames(members)}.`;
 }
 
 /** Members of the newest known configuration, even if it is not active yet. */

@@ -87,7 +87,7 @@ export type NodePageRows = {
   readonly messageCountNote?: string;
 };
 
-export const lostVoteWarning = 'After that, it can no longer vote.';
+export const lostVoteWarning = 'The node will forget everything, including any promises, so it may no longer vote.';
 
 // Requests that several protocols share. Each comes with the notice that the footer shows once the request is accepted.
 
@@ -104,7 +104,8 @@ export function proposeValue(facts: RunFacts, value: string, proposer: NodeId | 
     doneText:
       winner === null
         ? `${proposed}.`
-        : `${proposed} too late: ${winner.value} has won this decree. Press d for the next one.`,
+        : `${proposed} too late: the value ${winner.value} is already chosen. To choose another value, press d ` +
+          'for the next decree.',
   };
 }
 

@@ -169,7 +169,7 @@ export const faultKinds: readonly FaultKindRow[] = [
   faultKindRow('delay', 'Messages arrive later.', ({ linkText }) => `delay 80-120ms ${linkText}`),
   faultKindRow(
     'duplication',
-    'Messages arrive twice; a vote must not count twice.',
+    'Some messages arrive twice; a vote must count only once.',
     ({ linkText }) => `duplicate 20% ${linkText}`,
   ),
   faultKindRow('reordering', 'Later messages overtake earlier ones.', ({ linkText }) => `reorder 30% ${linkText}`),
@@ -179,7 +179,11 @@ export const faultKinds: readonly FaultKindRow[] = [
     'Messages between groups of nodes are lost.',
     ({ partitionSides }) => `partition ${partitionSides}`,
   ),
-  faultKindRow('hold', 'Messages wait for you to deliver them (press h).', ({ replyText }) => `hold ${replyText}`),
+  faultKindRow(
+    'hold',
+    'Messages stop on the way until you deliver them (key h).',
+    ({ replyText }) => `hold ${replyText}`,
+  ),
   ...crashKinds,
   faultKindRow(
     'wiped disk',
@@ -296,7 +300,7 @@ function noHeldMessagesLines({ columns, selected }: State, facts: RunFacts): rea
   return [
     'Nothing is held.',
     '',
-    'To hold messages, press B and choose hold, or type a command such as',
+    'To stop messages on their way, press B and choose "hold", or type for example',
     `    :${hold === undefined ? 'hold' : faultCommandExample(hold, selected, facts)}`,
     'Held messages wait here, in order, until you deliver, drop or duplicate them.',
   ].map(plainLine);

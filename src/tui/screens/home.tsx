@@ -22,8 +22,8 @@ const homeIntroText = 'Learn how computers agree even if some crash. New here? O
 
 /** The hint for each quality of search result: a close match, a near match, or no match. */
 const matchTexts: { readonly [match in NonNullable<ShownEntries['match']>]: string } = {
-  close: 'The best answer comes first. Press Enter to see it step by step.',
-  near: 'These answers match only some of your words. The closest match comes first.',
+  close: 'The best answer is at the top. Press Enter to see it step by step.',
+  near: 'These answers match only some of your words. The closest is at the top.',
   none: 'Nothing matches your search. Does one of these questions help?',
 };
 

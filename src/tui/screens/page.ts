@@ -102,15 +102,16 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
   const names = notChecked.map((name) => (name === 'bank-total' ? `${name} (only for the application "bank")` : name));
   const why =
     level !== 'steps'
-      ? '. This run records too little. To check more, start it with --set trace=steps.'
+      ? '. This run does not record enough for these checks. To check more, start it with --set trace=steps.'
       : notChecked.some((name) => name !== 'bank-total')
-        ? ". The checker does not have the code of this run's application."
+        ? '. Checking needs the code of the application that the replicas run, and the checker does not have ' +
+          'that code.'
         : '';
   return [
     pageRow(
       'checked',
       checked.length === 0
-        ? `nothing was checked. With the setting trace=${level}, the run records too little`
+        ? `nothing was checked, because a run with the setting trace=${level} records too little`
         : checked.join(', '),
     ),
     pageRow('not checked', `${names.join(', ')}${why}`),
@@ -120,7 +121,10 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
 function eventCountText({ events }: RunFacts): string {
   if (events.discarded === 0) return `${formatThousands(events.total)}; you can go back to any of them`;
   const discarded = formatThousands(events.discarded);
-  return `${formatThousands(events.total)}; the first ${discarded} are no longer in memory, only in the recording`;
+  return (
+    `${formatThousands(events.total)}; you cannot go back to the first ${discarded}, which are now only in the ` +
+    'recording'
+  );
 }
 
 function accessRightsText(kind: RunFacts['kind'], mayControl: boolean): string {
@@ -158,7 +162,7 @@ function violationPage(facts: RunFacts, index: number): Page {
 function evidenceSourceText(evidence: Evidence, facts: RunFacts): string {
   const who = evidence.node === null ? 'the supervisor' : nodeLabelIn(facts, evidence.node);
   const seconds = formatSeconds(evidence.atMs);
-  return `record ${evidence.sequence} of ${who}, incarnation ${evidence.incarnation}, at ${seconds} s`;
+  return `reported by ${who} at ${seconds} s (record ${evidence.sequence}, incarnation ${evidence.incarnation})`;
 }
 
 /** The page as plain text, for the clipboard. */
@@ -194,7 +198,8 @@ function nodePage(node: NodeView, facts: RunFacts): Page {
         : [
             pageRow(
               'refused',
-              `${formatThousands(node.refusedDatagrams)} datagrams that were invalid or not meant for this node`,
+              `${formatThousands(node.refusedDatagrams)} network packets, which were invalid or not meant for this ` +
+                'node',
             ),
           ]),
       ...faultRows(
@@ -292,8 +297,11 @@ function unknownSlotLines(slot: Slot, { slots }: RunFacts): readonly string[] {
     return [slotPageRow('state', `${where}`)];
   }
   return [
-    slotPageRow('state', 'a gap: no node has mentioned this slot, but later slots are in use'),
-    slotPageRow('', 'later slots cannot be executed until this one is decided, perhaps as a no-op'),
+    slotPageRow('state', 'a gap: later slots are in use, but no node has reported anything about this slot'),
+    slotPageRow(
+      '',
+      'later slots cannot be executed until this slot is decided, perhaps with a no-op (a command that does nothing)',
+    ),
   ];
 }
 
@@ -314,7 +322,8 @@ function slotLines(view: SlotView, facts: RunFacts): readonly string[] {
           ),
           slotPageRow(
             'quorums',
-            `${configuration.quorums.phase1} for phase 1, ${configuration.quorums.phase2} for phase 2`,
+            `${configuration.quorums.phase1} for phase 1 (promises), ${configuration.quorums.phase2} for phase 2 ` +
+              '(votes)',
           ),
         ]),
     slotPageRow(executedTitles[0], appliedBy.length === 0 ? 'by nobody yet' : `by ${nodeLabels(appliedBy, facts)}`),
@@ -323,7 +332,8 @@ function slotLines(view: SlotView, facts: RunFacts): readonly string[] {
       : [
           slotPageRow(
             'snapshot',
-            `a snapshot that includes this slot is stored on ${nodeLabels(nodesWithSnapshot, facts)}`,
+            'the result of this slot is in a snapshot (a saved copy of the state) on ' +
+              `${nodeLabels(nodesWithSnapshot, facts)}`,
           ),
         ]),
     ...(decision === null || standing !== null ? [] : ['', slotPageRow('value', unknownValueText(decision.digest))]),
@@ -337,16 +347,16 @@ const unknownValueText = (digest: number): string =>
 function slotStateText(view: SlotView, facts: RunFacts): string {
   const { decision, firstSeenAtMs } = view;
   const word = slotState(view, facts);
-  if (word === 'chosen') return 'chosen: a quorum accepted it, but no node knows that yet';
-  if (word === 'proposed') return 'proposed, but nobody has accepted it yet';
-  if (word === 'accepted') return 'accepted, but not yet by a quorum';
+  if (word === 'chosen') return 'chosen: a quorum has accepted the value, but no node knows that yet';
+  if (word === 'proposed') return 'a value is proposed, but no node has accepted it yet';
+  if (word === 'accepted') return 'a value is accepted, but not yet by a quorum';
   if (word === 'decided' && decision === null)
-    return 'decided before this dashboard connected, and known only from a snapshot';
+    return 'decided before this dashboard connected. No details are known, only that a snapshot includes this slot';
   if (decision === null) return 'a gap: nothing was proposed here yet';
   const ballot = decision.ballot === null ? '' : ` in ballot ${formatBallotIn(facts, decision.ballot)}`;
   const took = (decision.atMs - firstSeenAtMs).toFixed(1);
   const at = formatSeconds(decision.atMs);
-  return `decided${ballot} at ${at} s, ${took} ms after work on this slot began`;
+  return `decided${ballot} at time ${at} s, which is ${took} ms after the first event about this slot`;
 }
 
 function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string[] {
@@ -360,14 +370,20 @@ function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string
     ),
     ...(adoptedFrom === null
       ? []
-      : [slotPageRow('', `reuses the value of ballot ${formatBallotIn(facts, adoptedFrom)}, in case it was chosen`)]),
+      : [
+          slotPageRow(
+            '',
+            `takes over the value of ballot ${formatBallotIn(facts, adoptedFrom)}, because that value may be chosen ` +
+              'already',
+          ),
+        ]),
     ...valueLines(value, digest, facts),
   ];
 }
 
 function valueLines(value: string | null, digest: number, facts: RunFacts): readonly string[] {
   if (value === null) return [slotPageRow('value', unknownValueText(digest))];
-  if (value === noOp) return [slotPageRow('value', 'a no-op: it fills the slot and does nothing')];
+  if (value === noOp) return [slotPageRow('value', 'a no-op: a command that does nothing, and only fills the slot')];
   const commands = commandsOf(value);
   if (commands === null) return [slotPageRow('value', 'a list of commands that cannot be decoded')];
   const [one, several] = protocolScreenOf(facts).slotPane.commandNouns;
@@ -394,9 +410,11 @@ type CertificatePage = {
 
 const missingRecordsTexts = {
   gone:
-    'The first events of this run are no longer in memory. To see everything, run "paxos-tui why FILE" on its ' +
-    'recording.',
-  unread: 'This run is too long to search here. Run "paxos-tui why FILE" on its recording.',
+    'The first events of this run are no longer in memory. To see the whole explanation, run "paxos-tui why FILE", ' +
+    'where FILE is the recording of this run.',
+  unread:
+    'This run is too long to search in the dashboard. Run "paxos-tui why FILE", where FILE is the recording of ' +
+    'this run.',
 } as const;
 
 function certificatePage({ columns, overlay }: State, facts: RunFacts, offset: number): CertificatePage {
@@ -467,7 +485,7 @@ function branchLines(way: BranchOutcome, since: number, facts: RunFacts): readon
   return [
     branchOutcomeText(way, facts),
     '',
-    ...(shown.length === 0 ? ['No leader change, decision or fault since the runs split.'] : shown),
+    ...(shown.length === 0 ? ['No leader change, decision or fault since the two branches split.'] : shown),
     ...(more === 0 ? [] : [`... and ${more} more`]),
   ];
 }

@@ -156,7 +156,7 @@ export function playNodeDetailRow(state: PlayState, playView: PlayView, columns:
 function playNodeDetailText(friend: PlayNode): string {
   const { ballotProgress, requestedValue, processState, mustAbstain, isAcceptor, isProposer } = friend;
   if (processState === 'gone') return 'down; press r to restart, or R to restart with an empty disk';
-  if (mustAbstain) return 'has lost the disk, and so may no longer vote or propose';
+  if (mustAbstain) return 'lost its disk, so it may no longer vote or propose';
   const may = isAcceptor
     ? isProposer
       ? ''
@@ -357,7 +357,8 @@ export function scenarioStepLines(
   if (scenarioProgress === null) {
     if (playedCommands.length > 1) return [];
     return lines(
-      'You deliver every message yourself. Press p to make the selected friend propose a film. Tab switches lists.',
+      'You deliver every message yourself. Press p to make the selected node propose a value (a film). Tab goes to ' +
+        'the next list.',
       accent,
     );
   }
@@ -369,7 +370,7 @@ export function scenarioStepLines(
     ];
   if (!isFollowingScenario(playView, state))
     return lines(
-      `You are playing freely. Press Space for the scenario's next step: ${scenarioProgress.nextSentence}`,
+      `You are choosing the moves. Press Space for the scenario's next step: ${scenarioProgress.nextSentence}`,
       dim,
     );
   return [...comment, ...lines(`next ${glyphs.pointer} ${scenarioProgress.nextSentence}`, bold)];

@@ -80,7 +80,7 @@ function headerSegments(
     holds: { text: ' safe ', look: looks.goodChip },
     violated: { text: ` VIOLATED ${verdict.property} `, look: looks.alarm },
     unknown: { text: ' unknown ', look: looks.warnChip },
-    withheld: { text: ' one rule is broken ', look: looks.warnChip },
+    withheld: { text: ' this Paxos has a bug ', look: looks.warnChip },
   }[verdict.state];
   const step: Segment =
     scenarioProgress === null

@@ -57,7 +57,7 @@ const playedCommandsOf = ({ playState }: TourScreenState): readonly string[] =>
 
 const noMessagesHint = ({ playState }: TourScreenState): string | null =>
   playState?.messages.length === 0
-    ? 'No message is in flight. Press u to undo the last move, or S to begin again.'
+    ? 'No message is left to deliver. Press u to undo the last move, or S to begin again.'
     : null;
 
 /** Tells a stuck student that no message is in flight. The hint appears only after the node Cal has proposed. */
@@ -80,8 +80,8 @@ export const tourSteps: readonly TourStep[] = [
       'Three friends choose a film, and you deliver every message. Amy wants to propose a film: press p, then ' +
       'Enter. Do her first messages name the film?',
     explanation:
-      'No, they name only her ballot, 1.Amy. A ballot is a round number plus a name, so nobody else uses it. Each ' +
-      'new attempt uses a higher ballot, so everybody can tell which attempt is newer.',
+      'No, her messages name only her ballot, 1.Amy. A ballot is a round number plus a name, so no two proposers ' +
+      'share a ballot. Each new attempt uses a higher ballot, so everybody can tell which attempt is newer.',
     isDone: ({ playState }) => playState?.friends.some(({ ballotProgress }) => ballotProgress !== null) === true,
   },
   {
@@ -89,11 +89,11 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: proposeSetup },
     continues: true,
     task:
-      'Phase 1: Amy asks for promises. Press Enter to deliver messages until she has promises from a majority, 2 of ' +
-      '3. What do they promise?',
+      'Phase 1: Amy asks for promises. Press Enter to deliver messages until she has promises from a majority (2 of ' +
+      'the 3 friends). What do the friends promise?',
     explanation:
-      'They promise to reject every ballot below 1.Amy, and report what they have accepted: nothing yet. Any two ' +
-      'majorities have a member in common, so a later majority learns what an earlier one accepted.',
+      'The friends promise to reject every ballot below 1.Amy, and report what they have accepted: nothing yet. Any ' +
+      'two majorities have a member in common, so a later majority learns what an earlier one accepted.',
     isDone: (seen) => proposedValue(seen, 'Amy') !== '',
     offTrackReason: noMessagesHint,
   },
@@ -102,11 +102,11 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: promiseSetup },
     continues: true,
     task:
-      'Phase 2: now Amy names her film. Deliver her accept messages one by one until Alien is CHOSEN. How many ' +
-      'votes does that take, and who knows that it is chosen?',
+      'Phase 2: now Amy names her film, Alien. Deliver her accept messages one by one until the film is CHOSEN. How ' +
+      'many votes does that take, and who knows that the film is chosen?',
     explanation:
-      'It takes two votes. Once a majority has accepted the film Alien in one ballot, it is chosen for good. At ' +
-      'that moment nobody knows it, since each friend knows only its own vote.',
+      'It takes two votes. Once a majority has accepted Alien in the same ballot, that film is chosen for good. At ' +
+      'that moment nobody knows this, since each friend knows only its own vote.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 0,
     offTrackReason: noMessagesHint,
   },
@@ -132,8 +132,8 @@ export const tourSteps: readonly TourStep[] = [
       'Casablanca. Press 1 to go to the friends, select Cal with Down, and press p, then Enter. Deliver messages ' +
       'until he has two promises. Which film must he propose?',
     explanation:
-      'Alien. Every majority includes a friend who accepted Alien and says so in the promise. So Cal must propose ' +
-      'Alien. That is what phase 1 is for: what is chosen stays chosen.',
+      "Cal must propose Alien. Every majority includes a friend who accepted Alien, and that friend's promise tells " +
+      'Cal so. That is what phase 1 is for: a chosen film stays chosen.',
     isDone: (seen) => ['Ben', 'Cal'].some((name) => proposedValue(seen, name) === seen.film),
     offTrackReason: noMessagesHintForCal,
   },
@@ -145,16 +145,17 @@ export const tourSteps: readonly TourStep[] = [
       'propose: press 1, select him with Down, and press p, then Enter. Deliver messages until he has the promises ' +
       'of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, the film with the higher ballot. For all he knows, Barbie is already chosen. Alien ' +
-      'cannot have been chosen. Otherwise, Ben would have found Alien in phase 1 and proposed it instead of Barbie.',
+      'Cal must propose Barbie, the film with the higher ballot: for all Cal knows, Barbie is already chosen. Alien ' +
+      'cannot have been chosen, or else Ben would have heard of Alien in his phase 1, and proposed Alien instead of ' +
+      'Barbie.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
     offTrackReason: (seen) =>
       proposedValue(seen, 'Cal') === ''
         ? noMessagesHintForCal(seen)
-        : 'Cal has a majority of promises, but they mention only one film, so he has nothing to compare. Press u to ' +
-          'go back, and deliver the promises of Amy and Ben before the one that Cal sends to himself.',
+        : 'Cal has a majority of promises, but they report only one film, so he has no two films to compare. ' +
+          "Press u to go back. Then deliver the promises of Amy and Ben before Cal's promise to himself.",
   },
   {
     name: 'without-phase-1',
@@ -183,13 +184,12 @@ export const tourSteps: readonly TourStep[] = [
       'Press X (shift-x) to crash her, and r to restart her. Watch her row: what does she forget, and what does ' +
       'she remember?',
     explanation:
-      'Amy remembers her promise and her vote, because she wrote both to disk before she sent them. As a ' +
-      'proposer, she was also counting the replies to her proposal. That count is lost, but she can start a new ' +
-      'ballot.',
+      'Amy remembers her promise and her vote, because she wrote both to disk before she sent them. She forgets the ' +
+      'votes that she had counted for her own proposal. That does no harm: she can start a new ballot.',
     isDone: (seen) => playedCommandsOf(seen).includes('restart Amy') && findFriend(seen, 'Amy')?.promisedBallot !== '',
     offTrackReason: (seen) =>
       findFriend(seen, 'Amy')?.mustAbstain === true
-        ? "You also wiped Amy's disk, which is the topic of the next step. Press u to undo, and r to restart her " +
+        ? "You also erased Amy's disk; that is the topic of the next step. Press u to undo, and r to restart her " +
           'with her disk.'
         : null,
   },
@@ -200,12 +200,12 @@ export const tourSteps: readonly TourStep[] = [
       'Amy and Ben have accepted Alien, so it is chosen. Now Ben loses his disk: press 1, and select him with ' +
       'Down. Press X to crash him, and R (shift-r) to restart him with an empty disk. May he still vote?',
     explanation:
-      'No. Ben has forgotten his vote for Alien, and Cal never heard of it. Together they are a majority, so they ' +
-      'could choose a second film. That is why a node that has lost its disk must not vote.',
+      'No. Ben has forgotten his vote for Alien, and Cal never heard of that film. Ben and Cal are a majority, so ' +
+      'they could choose a second film. That is why a node that has lost its disk must not vote.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
-        ? 'He restarted with his disk and forgot nothing. Press R to restart him with an empty disk.'
+        ? 'Ben restarted with his disk and forgot nothing. Press R (shift-r) to restart him with an empty disk.'
         : null,
   },
   {
@@ -222,7 +222,8 @@ export const tourSteps: readonly TourStep[] = [
       playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
     offTrackReason: (seen) =>
       findFriend(seen, 'Ben')?.acceptedProposal === `1.Amy = ${seen.film}`
-        ? "Amy's accept message came first, and Ben voted for it. Press u to undo, and deliver Cal's prepare first."
+        ? "Amy's accept reached Ben before Cal's prepare, so Ben voted for her film. Press u to undo, and " +
+          "deliver Cal's prepare first."
         : noMessagesHint(seen),
   },
   {
@@ -233,8 +234,8 @@ export const tourSteps: readonly TourStep[] = [
       'press X to kill it. Then press d to start a new instance of Paxos, called a decree. Can the two other ' +
       'acceptors decide a value?',
     explanation:
-      'Yes. Any two of three are a majority, so nobody waits for the dead acceptor. Its disk is intact: press r to ' +
-      'restart it.',
+      'Yes. Any two of the three acceptors are a majority, so nobody waits for the dead acceptor. Its disk is ' +
+      'intact: press r to restart that acceptor.',
     isDone: (seen) => {
       const [dead, another] = deadNodes(seen, 'acceptor');
       const isWithoutIt = dead !== undefined && another === undefined && dead.acceptedProposal === null;
@@ -251,7 +252,7 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'preset', name: 'run3', isSimulated: false },
     task:
       'The cluster starts afresh. This time, kill two of the three acceptors: select each with Down, and press X. ' +
-      'Then press d to start the next decree. Can Paxos still decide a value?',
+      'Then press d to start the next decree (a new instance of Paxos). Can Paxos still decide a value?',
     explanation:
       'No. One acceptor of three is not a majority, so Paxos waits rather than risk a wrong decision. ' +
       'Press r to restart a dead acceptor, and a value will be decided.',
@@ -261,7 +262,7 @@ export const tourSteps: readonly TourStep[] = [
       seen.facts.verdict.stuck !== null,
     offTrackReason: (seen) =>
       deadNodes(seen, 'acceptor').length === 1 && (seen.facts?.cluster.decree ?? 0) > 0
-        ? 'One dead acceptor does not stop Paxos, as you saw before. Kill another one, then press d.'
+        ? 'One dead acceptor does not stop Paxos, as you saw before. Kill a second acceptor, then press d.'
         : deadProposerHint(seen),
   },
   {
@@ -269,8 +270,8 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'preset', name: 'skip-slot', isSimulated: true },
     task:
       'To agree on many commands, nodes keep a log of numbered slots, with one instance of Paxos per slot. A leader ' +
-      'proposes the commands. Here it skips slot 0 and dies. Press 4 to list the slots, and g to select slot 0. ' +
-      'What will the next leader put there?',
+      'proposes the commands. Here the leader skips slot 0 and dies. Press 4 to list the slots, and g to select slot ' +
+      '0. What will the next leader put there?',
     explanation:
       'The new leader fills slot 0 with a no-op, a command that does nothing. Replicas execute slots in order, so ' +
       'an empty slot would block all later ones. Press ] for three more tasks about logs, or P for the home ' +
@@ -335,8 +336,8 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   2: {
     quirk: 'promise-omits-accepted',
     explanation:
-      'It is bug 2: promises omit earlier votes. So the next proposer does not hear of a film that is already ' +
-      'chosen, and proposes its own.',
+      'It is bug 2: promises do not report earlier votes. So the next proposer does not hear of a film that is ' +
+      'already chosen, and proposes a different film.',
   },
   3: {
     quirk: 'accepts-below-promise',
@@ -358,11 +359,12 @@ export const challenges: readonly TourStep[] = [
     name: 'break-promises',
     setup: { type: 'play', commands: [`${friendsCommand} quirk=forgets-promise`] },
     task:
-      'These friends do not write promises to disk, so a crash makes them forget. Get two films chosen. Press p to ' +
-      'propose, Tab to switch lists, X to crash a friend, r to restart it and u to undo.',
+      'These friends have a bug: they do not write promises to disk, so a crash makes them forget. Your goal: get ' +
+      'two different films chosen. Press p to propose, Tab to switch lists, X to crash a friend, r to restart that ' +
+      'friend and u to undo.',
     explanation:
-      'A promise must survive a crash. Here it did not, and two majorities voted for two films. Press ctrl-s to save ' +
-      'your moves as a scenario.',
+      'A promise must survive a crash. Here a promise was forgotten, so two different films each got a majority. ' +
+      'Press ctrl-s to save your moves as a scenario.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 1,
     fewestCommands: 14,
   },
@@ -376,7 +378,7 @@ export const challenges: readonly TourStep[] = [
     task:
       'This Paxos has one of three bugs. Bug 1 loses promises in a crash. Bug 2 leaves earlier votes out of ' +
       'promises. Bug 3 lets friends accept ballots that they promised to reject. Play until you know the bug. Then ' +
-      'type ":answer" and its number.',
+      'type its number, as in ":answer 1".',
     explanation: Object.fromEntries(
       Object.entries(bugsByAnswer).map(([answer, { explanation }]) => [answer, explanation]),
     ),
@@ -387,9 +389,9 @@ export const challenges: readonly TourStep[] = [
     name: 'endless-duel',
     setup: { type: 'play', commands: [friendsCommand, 'propose Amy value=Alien', 'propose Cal value=Barbie'] },
     task:
-      'This Paxos has no bug, but it may never decide. Let Amy and Cal pre-empt each other until both reach round ' +
-      `${duelRounds} with nothing chosen. A rejected proposer tries again when its timer fires (press Tab to go to ` +
-      'the timers, then Enter).',
+      'This Paxos has no bug, but it may never decide. Let Amy and Cal outbid each other with higher ballots until ' +
+      `both reach round ${duelRounds} with nothing chosen. A rejected proposer tries again when its timer fires ` +
+      '(press Tab to go to the timers, then Enter).',
     explanation:
       'Everyone followed the rules, but still no film was chosen. Real systems end such a duel with random waits ' +
       'or a leader. Press ctrl-s to save your moves as a scenario.',
@@ -402,7 +404,8 @@ export const challenges: readonly TourStep[] = [
       ).length >= 2,
     offTrackReason: ({ playState }) => {
       if (playState === null) return null;
-      if (playState.chosenValues.length > 0) return 'A film is chosen: the duel is over. Press u to go back.';
+      if (playState.chosenValues.length > 0)
+        return 'A film is chosen, but your goal is a duel in which nothing is chosen. Press u to go back.';
       return hasManualBallot(playState)
         ? 'You started a new ballot by hand, with the key n. In this challenge, a proposer may retry only after a ' +
             'rejection. Press u to undo that move.'
@@ -423,8 +426,8 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Select it with Up ' +
       'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
     explanation:
-      'Another replica leads now, with a higher ballot. It ran phase 1 once for all slots, and so found every ' +
-      'chosen command. None is lost. To try another failure, press { until the old leader is back, and A to ' +
+      'Another replica leads now, with a higher ballot. It ran phase 1 once for all slots, and so found every chosen ' +
+      'command. No command is lost. To try another failure, press the { key until the old leader is back, then A to ' +
       'continue from there.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
@@ -441,7 +444,8 @@ export const logTourSteps: readonly TourStep[] = [
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isFollower = dead.length === 1 && leader !== undefined && isAlive(leader);
       return isFollower
-        ? 'The leader, marked L, is still running. Restart the dead replica (r), then kill the leader.'
+        ? 'You killed a replica that is not the leader. Press r to restart that replica, then kill the leader, ' +
+            'which is marked L.'
         : null;
     },
   },
@@ -449,20 +453,21 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-seat',
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
-      'Select r2, kill it (X) and restart it with an empty disk (R, then y). It copies the log, but may not vote: ' +
-      'it forgot its promises. To let r2 vote again, add it as a new member: type ":members remove r2 add r2", and ' +
-      'press Enter.',
+      'Select replica r2. Press X to kill it, and R, then y, to restart it with an empty disk. r2 copies the log, ' +
+      'but may not vote: it forgot its promises. To let r2 vote again, add it as a new member: type ":members remove ' +
+      'r2 add r2", and press Enter.',
     explanation:
-      'Now r2 votes again, but only in new slots. Its forgotten promises were for the old slots, where it no longer ' +
-      'votes. Your change is a command in the log, so all replicas agree where the new slots begin.',
+      'Now r2 votes again, but only in new slots. The promises that r2 forgot were for the old slots, where r2 no ' +
+      'longer votes. Your change of members is itself a command in the log, so all replicas agree where the new ' +
+      'slots begin.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {
     name: 'one-order',
     setup: { type: 'preset', name: 'multicast-loss', isSimulated: true },
     task:
-      'Two clients submit a hundred lines each, and 10% of the messages are lost. Press p, type a line of your own, ' +
-      'and press Enter. Do both learners print it, and at the same position?',
+      'Two clients submit a hundred lines of text each, and 10% of the messages are lost. Press p, type a line of ' +
+      'your own, and press Enter. Do both learners print your line, and at the same position?',
     explanation:
       'Yes. All learners print the same lines in the same order, which is called atomic broadcast. Paxos puts each ' +
       'line in a slot, and learners print slot by slot. A learner that misses a slot asks the acceptors for it.',

@@ -57,7 +57,7 @@ const played: { readonly [name: string]: Played } = {
   promise: {
     wrong: ['deliver Amy->Amy prepare', 'deliver Amy->Amy promise'],
     right: ['deliver Amy->Ben prepare', 'deliver Ben->Amy promise'],
-    astray: [['drop all'], /^No message is in flight\. Press u to undo/],
+    astray: [['drop all'], /^No message is left to deliver\. Press u to undo/],
   },
   chosen: { wrong: ['deliver Amy->Cal accept'], right: ['deliver Amy->Ben accept'] },
   learn: { wrong: ['deliver Amy->Cal accepted'], right: ['deliver Ben->Cal accepted'] },
@@ -70,7 +70,7 @@ const played: { readonly [name: string]: Played } = {
     right: ['deliver Cal->Ben prepare', 'deliver Ben->Cal promise'],
     astray: [
       ['propose Cal value=Jaws', 'deliver all prepare', 'deliver Cal->Cal promise', 'deliver Ben->Cal promise'],
-      /they mention only one film, so he has nothing to compare\. Press u to go back/,
+      /they report only one film, so he has no two films to compare\. Press u to go back/,
     ],
   },
   'without-phase-1': {
@@ -80,17 +80,17 @@ const played: { readonly [name: string]: Played } = {
   restart: {
     wrong: ['crash Amy'],
     right: ['restart Amy'],
-    astray: [['crash Amy', 'restart Amy wiped'], /^You also wiped Amy's disk/],
+    astray: [['crash Amy', 'restart Amy wiped'], /^You also erased Amy's disk/],
   },
   'lost-disk': {
     wrong: ['crash Ben', 'restart Ben'],
     right: ['crash Ben', 'restart Ben wiped'],
-    astray: [['crash Ben', 'restart Ben'], /Press R to restart him with an empty disk\.$/],
+    astray: [['crash Ben', 'restart Ben'], /Press R \(shift-r\) to restart him with an empty disk\.$/],
   },
   duel: {
     wrong: ['deliver Cal->Amy prepare'],
     right: ['deliver Cal->Ben prepare', 'deliver Amy->Ben accept'],
-    astray: [['deliver Amy->Ben accept'], /^Amy's accept message came first/],
+    astray: [['deliver Amy->Ben accept'], /^Amy's accept reached Ben before Cal's prepare/],
   },
   'break-promises': {
     wrong: ['crash Ben', 'restart Ben'],
