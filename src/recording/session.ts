@@ -22,7 +22,7 @@ export function recordedSession(records: readonly TraceRecord[]): Session {
       for (let from = 0; from < all.length; from += recordsPerBatch) listener(all.slice(from, from + recordsPerBatch));
       return () => {}; // No more records will come, so there is nothing to cancel.
     },
-    request: async () => ({ ok: false, reason: 'this is a recording: nothing can be changed' }),
+    request: async () => ({ ok: false, reason: 'this is a recording of a past run, so you cannot change it' }),
     ended: Promise.resolve('end of the recording'),
     close: async () => {},
   };

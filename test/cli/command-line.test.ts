@@ -132,7 +132,11 @@ test.each<readonly [words: string, sentence: string]>([
   ],
   ['play --acceptors 0', '--acceptors 0: expected a whole number from 1 to 12; see --help'],
   ['check none.ndjson', 'none.ndjson: there is no such file'],
-  ['check package.json', 'package.json is not a recording: its first line does not describe a run'],
+  [
+    'check package.json',
+    'package.json is not a recording of a run. To make a recording, use --record, ' +
+      'as in "paxos-tui run2 --record run.ndjson"',
+  ],
   ['check package.json --json --junit', 'give --json or --junit, not both'],
   ['replica', 'missing --id: say which replica to run; --id 0 is the first replica in the config file'],
   ['replica --id 0', 'missing --config: give the file that lists the replicas, such as config.txt'],

@@ -100,10 +100,10 @@ test.skipIf(bridge === null).each(counts)(
     await replicas[1].waitFor(/slot \d+: put a 3/);
 
     expect(await asked(0, 'get a\\n', otherKey, '5')).toMatch(
-      /from \S+: it is not signed with this cluster's key; start all replicas and clients with the same --key/,
+      /is not signed with this cluster's key; start all replicas and clients with the same --key/,
     );
     await replicas[2]?.waitFor(
-      /from \S+: it is not signed with this cluster's key; start all replicas and clients with the same --key/,
+      /is not signed with this cluster's key; start all replicas and clients with the same --key/,
     );
     const stranger = at(0, '', 'attach', '--config', config, '--key', otherKey, '--app', 'kv', '--headless');
     await stranger.waitFor(/ uses a different key: start all nodes and dashboards with the same --key/);

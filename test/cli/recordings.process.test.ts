@@ -205,7 +205,11 @@ test('a reader that starts only after the verdict was printed still receives all
 describe('an invalid request is refused in one sentence with exit code 2', () => {
   test.each([
     [['why', 'none'], 'none: there is no such file'],
-    [['why', 'package.json'], 'package.json is not a recording: its first line does not describe a run'],
+    [
+      ['why', 'package.json'],
+      'package.json is not a recording of a run. To make a recording, use --record, ' +
+        'as in "paxos-tui run2 --record run.ndjson"',
+    ],
     [['why', decided, '7'], `${decided}: there is no decree 7: the run has only decree 0`],
     [['why', twoDecrees, '2'], `${twoDecrees}: there is no decree 2: the run has decrees 0 to 1`],
     [

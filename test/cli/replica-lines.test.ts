@@ -46,7 +46,7 @@ describe('membership and leadership', () => {
     const change = 'members add 3:0123456789abcdef remove 1';
     expect(told([{ type: 'blocked', nodes: [nodeId(2), nodeId(3)], change }])).toEqual([
       'delays the command "members add 3:0123… remove 1" until enough of replica 2 and replica 3 answer; ' +
-        'making this change now would leave no working quorum',
+        'too few of the new members are reachable for a quorum',
     ]);
   });
 

@@ -41,7 +41,7 @@ describe.skipIf(chromiumPath === null)(
         `/57 was chosen in decree 0 .*? had accepted it in ballot 1[.]p2/.test(${textOf('certificate')})`,
       );
       await browser.evaluate("document.querySelector('#certificate [data-who=a4]').click()");
-      expect(await browser.evaluate(textOf('sentence'))).toMatch(/^a4 accepts 1\.p2 = 57/);
+      expect(await browser.evaluate(textOf('sentence'))).toMatch(/^a4 accepts 57 in ballot 1\.p2/);
       expect(browser.problems).toEqual([]);
     });
 

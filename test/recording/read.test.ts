@@ -82,13 +82,15 @@ describe('a recording that is cut short', () => {
 });
 
 describe('an invalid recording is refused in one sentence', () => {
+  const notARecording =
+    'FILE is not a recording of a run. To make a recording, use --record, as in "paxos-tui run2 --record run.ndjson"';
   test.each([
     ['an empty file', '', 'FILE: is empty'],
     ['blank lines', '\n\n', 'FILE: is empty'],
-    ['another file', 'title: run2\n', 'FILE is not a recording: its first line does not describe a run'],
-    ['other JSON', '{"a":1}\n', 'FILE is not a recording: its first line does not describe a run'],
-    ['half of a first line', lines[0]?.slice(0, 40), 'FILE is not a recording: its first line does not describe a run'],
-    ['a recording without its beginning', lines[1], 'FILE is not a recording: its first line does not describe a run'],
+    ['another file', 'title: run2\n', notARecording],
+    ['other JSON', '{"a":1}\n', notARecording],
+    ['half of a first line', lines[0]?.slice(0, 40), notARecording],
+    ['a recording without its beginning', lines[1], notARecording],
     [
       'a later version',
       lines[0]?.replace('"version":1', '"version":2').replace('"program"', '"unheard-of"'),
@@ -150,7 +152,7 @@ describe('a session over a recording', () => {
     expect([session.kind, session.mayControl]).toEqual(['recorded', false]);
     expect(await session.request({ type: 'next-decree' })).toEqual({
       ok: false,
-      reason: 'this is a recording: nothing can be changed',
+      reason: 'this is a recording of a past run, so you cannot change it',
     });
     expect(await session.ended).toBe('end of the recording');
     await session.close();

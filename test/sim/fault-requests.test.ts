@@ -73,7 +73,7 @@ describe('refusals', () => {
     ['no crash is planned for a1', { ...plan, crash: null }, [plan, { ...plan, crash: null }]],
     ['no crash is planned for a1', { ...plan, crash: null }, [plan, { type: 'restart', node: at(1), wipe: false }]],
     [
-      'a1 is not running, so the messages that were held back for it are lost',
+      'a1 is not running, so its held-back messages are lost',
       { type: 'held', node: at(1), message: key, how: 'deliver' },
       [kill],
     ],

@@ -42,7 +42,7 @@ test('the diagram of a recording matches the output of export', async () => {
   const { stdout } = await run('export', file, '--as', 'text', '--width', '120', '--no-ascii');
   const terminal = openProgram(['replay', file], { columns: 120, rows: 60 });
   onTestFinished(() => terminal.close());
-  await terminal.until(/the run is over/);
+  await terminal.until(/the simulation is over/);
   terminal.press('5');
   const drawn = (): readonly string[] =>
     terminal
@@ -50,6 +50,6 @@ test('the diagram of a recording matches the output of export', async () => {
       .map((row) => row.trimEnd())
       .filter((row) => /^(?: {9}| +\d+\.\d{3} )[│●◄◁✕░┊═─]/.test(row));
   const isPrinted = (): boolean => drawn().length > 30 && stdout.includes(drawn().join('\n'));
-  await terminal.until(/\[Diagram\][\s\S]*the run is over/, isPrinted);
+  await terminal.until(/\[Diagram\][\s\S]*the simulation is over/, isPrinted);
   expect(drawn().join('\n')).toMatch(/ is CHOSEN: /);
 });

@@ -120,8 +120,8 @@ describe('an invalid fault command has an error message', () => {
     ['loss 20% of promis', 'There is no message type promis; did you mean promise?'],
     ['loss 20% of', 'Expected a message type after "of", such as promise.'],
     ['burst 5% leave', 'The number after "leave" must be from 0 to 100%, such as 20% or 0.2.'],
-    ['delay 120-80ms', 'Write a delay as 100ms or 80-120ms; the limit is 60000ms.'],
-    ['delay soon', 'Write a delay as 100ms or 80-120ms; the limit is 60000ms.'],
+    ['delay 120-80ms', 'Write a delay as 100ms or 80-120ms; the longest allowed is 60000ms.'],
+    ['delay soon', 'Write a delay as 100ms or 80-120ms; the longest allowed is 60000ms.'],
     ['cut', 'Cut what? Write "cut p0 -> a3", or "cut a4".'],
     [
       'cut p0 -> a3 of promise',
@@ -129,11 +129,11 @@ describe('an invalid fault command has an error message', () => {
     ],
     ['hold promis a3 -> p0', 'There is no message type promis; did you mean promise?'],
     ['partition p0 a3', 'Separate two or more groups with |, as in "partition p0 a3 | p1 a4 a5".'],
-    ['partition p0 a3 | a3 p1', 'a3 is in two groups; it can be in only one.'],
+    ['partition p0 a3 | a3 p1', 'a3 is in two groups, but a node can be in only one.'],
     [
       'crash a3',
       'Crash at which point? Choose from ' +
-        'before-persist (before a disk write), torn (during it), after-persist (after it) or before-send.',
+        'before-persist (before a disk write), torn (during one), after-persist (after one) or before-send.',
     ],
     ['crash a3 befor-persist accept', '"befor-persist" is not a crash point; did you mean before-persist?'],
     ['crash a3 torn', 'At which message? Write "crash a3 before-persist accept".'],

@@ -160,5 +160,7 @@ test('a file that is truncated while it is open causes a clear error', async () 
   const file = await recordedRun('run2', 2_000);
   const feed = await feedOf(file, 0);
   truncateSync(file, 5_000);
-  expect(() => feed.timeline.momentAt(feed.timeline.total - 5)).toThrow(/run2\.ndjson was changed while it was open/);
+  expect(() => feed.timeline.momentAt(feed.timeline.total - 5)).toThrow(
+    /run2\.ndjson was changed while paxos-tui was reading it/,
+  );
 });

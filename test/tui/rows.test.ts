@@ -206,5 +206,5 @@ test('the diagram describes the first messages of a replicated log in sentences'
   const text = screenOf(press(stateAt(160, 60), factsOf(feed), '5').state, feed).join('\n');
   expect(text).toContain('r0 asks whether a cluster exists already');
   expect(text).toContain('r1 replies that it knows of no cluster');
-  expect(text).toContain('r1 replies that it hears no leader');
+  expect(text).toContain('r1 replies that it has no leader');
 });

@@ -59,10 +59,10 @@ test('a load is allowed only for clients of a log, with at least one pending ope
   expect(problem(ofLog, 3, null)).toBeNull();
   expect(problem(ofLog, 0, load)).toBe('r0 is not a client');
   expect(problem(ofLog, null, { ...load, outstanding: 0 })).toBe(
-    'to generate load, set the number of pending operations per client to 1 or more',
+    'the clients would send nothing: allow each client at least 1 operation at a time',
   );
   expect(problem(ofDecrees, null, load)).toBe(
-    'clients can generate load only for a replicated log, but this cluster decides single values',
+    'only clients of a replicated log can send a stream of requests, but this cluster decides single values',
   );
 });
 

@@ -15,11 +15,11 @@ test.each<[HostedWorkloadName, string, object]>([
 });
 
 test.each<[HostedWorkloadName, string, string]>([
-  ['lin-kv', 'write 3', 'Write it like this: write KEY VALUE.'],
+  ['lin-kv', 'write 3', 'Write the request like this: write KEY VALUE.'],
   ['lin-kv', 'reed 3', '"reed" is not a request of the lin-kv workload; did you mean read?'],
-  ['echo', '', 'A request is missing. Write "echo ECHO".'],
-  ['unique-ids', 'generate 5', 'Write it like this: generate.'],
-  ['echo', '{"echo": 5}', 'The body of a request needs a "type", as in {"type": "read"}.'],
+  ['echo', '', 'The request is empty. Write "echo ECHO".'],
+  ['unique-ids', 'generate 5', 'Write the request like this: generate.'],
+  ['echo', '{"echo": 5}', 'A request in JSON needs a "type" field, as in {"type": "read"}.'],
 ])('%s: "%s" is refused', (workload, text, reason) => {
   expect(parseRequest(workload, text)).toEqual({ ok: false, reason });
 });

@@ -35,7 +35,7 @@ test("the log names the value that was chosen instead of a client's own, even fo
   script.acts(c6, late);
   const again = script.acts(p1, send([c6], decision('1.0', 'x')));
   script.hears(c6, again, send([p1], { type: 'decision-ack', decree }));
-  expect(lastOf(script)).toBe('c6 hello was not chosen: x was already decided in 1.p0');
+  expect(lastOf(script)).toBe('c6 hello was not chosen: x was already decided in ballot 1.p0');
   const { length } = logOf(script.records);
   script.hears(c6, again, send([p1], { type: 'decision-ack', decree }));
   expect(logOf(script.records).length).toBe(length);
@@ -59,8 +59,8 @@ test('a replica that ran before the attach is logged with its state, and not as 
   script.step(r0, boot, [snapshot], null);
   script.step(c4, boot, [], null);
   expect(logOf(script.records).slice(length)).toEqual([
-    'r0 was already running when this dashboard attached; it holds its promise for ballot 3.r0',
-    'c4 was already running when this dashboard attached',
+    'r0 was already running when this dashboard connected; it holds its promise for ballot 3.r0',
+    'c4 was already running when this dashboard connected',
   ]);
 });
 

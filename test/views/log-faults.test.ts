@@ -22,10 +22,13 @@ describe('faults that the user sets', () => {
   });
 
   test.each([
-    ['before-persist', 'a2 will crash on receiving the 2nd prepare message from now, before any write'],
+    ['before-persist', 'a2 will crash on receiving the 2nd prepare message from now, before writing to disk'],
     ['torn-persist', 'a2 will crash halfway through the disk write for the 2nd prepare message from now'],
-    ['after-persist', 'a2 will crash at the 2nd prepare message from now, after writing to disk but before replying'],
-    ['before-send', 'a2 will crash before it sends the 2nd prepare message from now'],
+    [
+      'after-persist',
+      'a2 will crash on receiving the 2nd prepare message from now, after writing to disk but before replying',
+    ],
+    ['before-send', 'a2 will crash just before sending the 2nd prepare message from now'],
   ] as const)('a crash planned %s', (point, text) => {
     const crash = { point, on: 'prepare', nth: 2 } as const;
     expect(lastOf(new TraceScript().process(a2, { type: 'crash-planned', crash }))).toBe(text);
@@ -37,8 +40,8 @@ describe('faults that the user sets', () => {
     script.process(a2, { type: 'disk-lies', lies: true }).process(a2, { type: 'disk-lies', lies: false });
     expect(logOf(script).slice(-3)).toEqual([
       'a2 will not crash: the planned crash is cancelled',
-      'a2 has a lying disk now: it confirms writes, but loses them in a crash',
-      'a2 has an honest disk again: the writes that it confirms survive a crash',
+      'a2 has a lying disk now: a crash erases data that it reported as saved',
+      'a2 has an honest disk again: data that it reports as saved survives a crash',
     ]);
   });
 });

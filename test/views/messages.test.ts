@@ -170,7 +170,7 @@ describe('late messages', () => {
       fold(script.records).messages.find(({ to, message }) => to === p0 && message.type === 'promise'),
     ).toMatchObject({
       state: 'late',
-      stateDetail: 'receiver is already at 2.p0',
+      stateDetail: 'receiver moved on to 2.p0',
     });
   });
 
@@ -257,7 +257,7 @@ describe('messages of a log', () => {
     script.hears(r0, late);
     expect(seen(script, 'slot-accepted')).toEqual([
       ['delivered', ''],
-      ['late', 'receiver is already at 3.r0'],
+      ['late', 'receiver moved on to 3.r0'],
     ]);
   });
 

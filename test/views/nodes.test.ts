@@ -120,7 +120,12 @@ describe('processes', () => {
       { expected: false, code: 70, signal: null, stderrTail: 'no space left' },
       'exit 70: no space left',
     ],
-    ['crashed', null, { crashPoint: 'before-persist' }, 'crashed as planned at before-persist'],
+    [
+      'crashed',
+      null,
+      { crashPoint: 'before-persist' },
+      'crashed as planned on receiving a message, before writing to disk',
+    ],
   ] as const)('%s', (state, how, end, exit) => {
     const script = started();
     if (how !== null) script.process(a2, { type: 'ending', how });

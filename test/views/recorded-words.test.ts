@@ -19,8 +19,8 @@ test.each([
 
 test('quorum sizes are shown with their phases', () => {
   expect(plainResult('not done: quorums 1+2 need not meet among 3 members')).toBe(
-    'not done: the quorum sizes 1+2 are too small for 3 members. ' +
-      'Quorums of phase 1 and phase 2 must overlap, so the sum must be more than 3',
+    'not done: the quorum sizes 1 (phase 1) and 2 (phase 2) are too small for 3 members. ' +
+      'The quorums of the two phases must overlap, so the sizes must add up to more than 3',
   );
 });
 

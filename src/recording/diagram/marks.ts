@@ -9,7 +9,7 @@ import type { Effect, PersistRecord } from '../../paxos/effect.js';
 import type { ProcessRecord, StepRecord } from '../../schema/trace.js';
 import { shortHostedMessageWords } from '../../views/words/hosted-words.js';
 import { batchWords, shortOperation, slotWords } from '../../views/words/log-words.js';
-import { formatProposal } from '../../views/words/words.js';
+import { proposalWords } from '../../views/words/words.js';
 
 export type MarkType =
   | 'submit'
@@ -79,7 +79,7 @@ const paxosMark =
         const { ballot, value } = proposal;
         const what = isLog
           ? `slot ${decree}: ${batchWords(value)} in ${ballotText(ballot)}`
-          : formatProposal(proposal, ballotText);
+          : proposalWords(proposal, ballotText);
         return { type: 'propose', text: `${adoptedFrom === null ? 'proposes' : 'adopts'} ${what}` };
       }
       case 'preempted':
@@ -111,7 +111,7 @@ function persistRecordMark(record: PersistRecord, ballotText: BallotFormatter): 
     case 'log-promised':
       return { type: 'promise', text: `promised ${ballotText(record.ballot)}` };
     case 'accepted':
-      return { type: 'accept', text: `accepted ${formatProposal(record.proposal, ballotText)}` };
+      return { type: 'accept', text: `accepted ${proposalWords(record.proposal, ballotText)}` };
     case 'log-accepted': {
       const { ballot, first, values } = record;
       const what = values.length === 1 ? `: ${batchWords(values[0] ?? '')}` : '';

@@ -48,8 +48,11 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['says something', 'prints or sends something'],
 
   // Leaders, slots and clients:
-  ['scouts at ', 'campaigns at '],
-  [/leads at (\S+) from slot (\d+) by the promises of /, 'leads with ballot $1 from slot $2 on, with promises from '],
+  [/(?:scouts|campaigns) at (\S+) from slot (\d+)/, 'prepares ballot $1 for all slots from $2 on'],
+  [
+    /leads at (\S+) from slot (\d+) by the promises of (.+)$/,
+    'leads with ballot $1: $3 promised it for all slots from $2 on',
+  ],
   [/is told that (\S+) = (.*) in slot (\d+) is decided$/, 'is told the decision for slot $3: $2 (ballot $1)'],
   [' a snapshot to slot ', ' a snapshot of the slots below '],
   [' of its chat log', ' to its copy of the chat'],
@@ -65,6 +68,10 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [
     ' are up, and the first members have not met',
     ' are running, but the cluster cannot form until all its members have started',
+  ],
+  [
+    /knows configuration (\d+) from slot (\d+): (.+)$/,
+    'knows that from slot $2 on, the members are $3 (configuration $1)',
   ],
   [/(knows that configuration .+) is in force$/, '$1 is active'],
   [/ holds back (.+) no more$/, ' no longer delays $1'],

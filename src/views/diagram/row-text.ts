@@ -12,7 +12,6 @@ import {
   protocolOf,
 } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
-import { nodeOfMemberId } from '../../paxos/members.js';
 import { shortHostedMessageWords } from '../words/hosted-words.js';
 import { formatBatch, shortOperation, slotWords } from '../words/log-words.js';
 import { messageWords, isRoutineMessage } from '../words/message-words.js';
@@ -139,7 +138,7 @@ function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly strin
   }
   if (turningPoint !== null) return [turningPointWords(turningPoint, diagramNames)];
   const news = lines.filter(({ level }) => level !== 'debug').map(({ text }) => text);
-  const quiet = lines.filter(({ level, text }) => level === 'debug' && !/^(?:sends|synced) /.test(text));
+  const quiet = lines.filter(({ level, text }) => level === 'debug' && !/^(?:sends|saved) /.test(text));
   const told = news.length > 0 ? news : quiet.map(({ text }) => text);
   const text = diagramNames.addSentMessages(messages, told, news.length > 0, diagramNames);
   const all = text.length > 0 ? text : lines.map((line) => line.text);
@@ -157,7 +156,7 @@ const voterNames = (voters: ChosenValue['voters'], { label }: DiagramNames): str
   formatList([...voters].sort((a, b) => a - b).map(label));
 
 function chosenDecreeText({ proposal, voters }: ChosenValue, diagramNames: DiagramNames): string {
-  const how = `${voterNames(voters, diagramNames)} accepted it in ${diagramNames.ballotText(proposal.ballot)}`;
+  const how = `${voterNames(voters, diagramNames)} accepted it in ballot ${diagramNames.ballotText(proposal.ballot)}`;
   return `${proposal.value} is CHOSEN: ${how}; nobody knows this yet`;
 }
 
@@ -212,32 +211,29 @@ function messageAction(
     case 'redirect':
       return message.leader === null ? 'knows no leader' : `says that ${label(message.leader)} is the leader`;
     case 'slot-prepare':
-      return `prepares ${ballotText(message.ballot)} for all slots from ${message.from} on`;
+      return `prepares ballot ${ballotText(message.ballot)} for all slots from ${message.from} on`;
     case 'slot-promise':
       return `promises ${ballotText(message.ballot)}`;
     case 'slot-accept': {
       const { first, values } = message;
-      const what = values.length === 1 ? ` = ${valueText(values[0] ?? '')}` : '';
-      return `proposes ${slotWords(first, values.length)}${what} in ${ballotText(message.ballot)}`;
+      const what = values.length === 1 ? `"${valueText(values[0] ?? '')}"` : 'values';
+      return `proposes ${what} for ${slotWords(first, values.length)} in ${ballotText(message.ballot)}`;
     }
     case 'slot-accepted':
       return `accepts ${slotWords(message.first, message.count)} in ${ballotText(message.ballot)}`;
     case 'broadcast-accepted':
       return `accepts ${slotWords(message.first, message.digests.length)} in ${ballotText(message.ballot)}`;
-    case 'slot-rejected': {
-      const { promised } = message;
-      const whose = label(nodeOfMemberId(promised.node));
-      return `rejects ${ballotText(message.ballot)}: it promised ${ballotText(promised)} to ${whose}`;
-    }
+    case 'slot-rejected':
+      return `rejects ${ballotText(message.ballot)}: it has promised the higher ballot ${ballotText(message.promised)}`;
     case 'decisions':
       if (message.proposals.length === 0) return `has no decision to send for slot ${message.first}`;
       return `sends the decisions for ${slotWords(message.first, message.proposals.length)}`;
     case 'catch-up':
       return `asks for decisions, starting at slot ${message.from}`;
     case 'pre-vote':
-      return 'asks whether the others still hear a leader (pre-vote)';
+      return 'asks whether the others still have a leader (pre-vote)';
     case 'pre-vote-reply':
-      return `replies that it hears ${message.hearsLeader ? 'a' : 'no'} leader`;
+      return `replies that it has ${message.hearsLeader ? 'a' : 'no'} leader`;
     case 'bootstrap-probe':
       return 'asks whether a cluster exists already';
     case 'bootstrap-empty':
@@ -275,7 +271,7 @@ const wordsByProtocol: { readonly [Name in Protocol]: ProtocolWords } = {
 const lossWordsByState: { readonly [state in MessageState]?: string } = {
   lost: 'message lost on the way to',
   refused: 'message refused by',
-  held: 'message held at',
+  held: 'message held back on the way to',
   'no receiver': 'message not received by',
 };
 

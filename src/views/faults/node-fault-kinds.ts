@@ -182,14 +182,12 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
     scenarioText: ({ crash }) =>
       crash === null ? 'will not crash' : `will crash ${crash.point} of ${messageName(crash.on)} ${crash.nth}`,
     planText: ({ crash }, label) =>
-      crash === null
-        ? `no crash of ${label}`
-        : `a crash of ${label} at ${crash.on} number ${crash.nth} (${crash.point})`,
+      crash === null ? `cancel the planned crash of ${label}` : `${label} ${plannedCrashText(crash)}`,
     nodeTableText: 'will crash',
     panelLines: [
       [
         'crash point',
-        'The process crashes at a chosen step of the protocol.',
+        'The node crashes at a step of Paxos that you pick.',
         ({ crashArguments }) => `crash ${crashArguments}`,
       ],
       [
@@ -206,16 +204,16 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
       fault: { type: 'disk-lies', lies: true },
       verb: 'lie',
       has: 'a lying disk',
-      effect: 'it confirms writes, but loses them in a crash',
+      effect: 'a crash erases data that it reported as saved',
     },
     off: {
       fault: { type: 'disk-lies', lies: false },
       verb: 'honest',
       has: 'an honest disk',
-      effect: 'the writes that it confirms survive a crash',
+      effect: 'data that it reports as saved survives a crash',
     },
     breaksPaxos: true,
-    panelSentence: 'A crash loses confirmed writes. This breaks Paxos.',
+    panelSentence: 'The disk loses saved data in a crash. This breaks Paxos.',
     problem({ lies }, { preset: { configuration, storage }, node }) {
       const label = labelOf(configuration, node);
       if (storage === 'memory') return `${label} has no disk that could lose writes: this run keeps its data in memory`;
@@ -320,11 +318,21 @@ function upcomingMessageText(name: string, nth: number): string {
 }
 
 const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => string } = {
-  'before-persist': (which) => `on receiving ${which}, before any write`,
+  'before-persist': (which) => `on receiving ${which}, before writing to disk`,
   'torn-persist': (which) => `halfway through the disk write for ${which}`,
-  'after-persist': (which) => `at ${which}, after writing to disk but before replying`,
-  'before-send': (which) => `before it sends ${which}`,
+  'after-persist': (which) => `on receiving ${which}, after writing to disk but before replying`,
+  'before-send': (which) => `just before sending ${which}`,
 };
+
+/** Puts the crash point of a recorded exit into words: "torn-persist", or "torn-persist of accept number 2". */
+export function crashedText(recorded: string): string {
+  const [, word = '', on] = /^(?:planned crash: )?(\S+)(?: of (\S+) (?:number )?\d+)?$/.exec(recorded) ?? [];
+  const point = crashPointByWord[word];
+  if (point === undefined) return `crashed as planned at ${recorded}`;
+  const type = messageTypeNamed(on ?? '');
+  const which = on === undefined ? 'a message' : `the ${type === null ? on : messageName(type)} message`;
+  return `crashed as planned ${crashPointTexts[point](which)}`;
+}
 
 function parsePlannedCrash(
   words: readonly string[],
@@ -336,7 +344,7 @@ function parsePlannedCrash(
   if (!node.ok) return node;
   const where = crashPointByWord[point];
   if (where === undefined) {
-    const all = 'before-persist (before a disk write), torn (during it), after-persist (after it) or before-send';
+    const all = 'before-persist (before a disk write), torn (during one), after-persist (after one) or before-send';
     if (point === '') return requestRejected(`Crash at which point? Choose from ${all}.`);
     return requestRejected(
       `"${point}" is not a crash point${didYouMean(point, crashPointWords) || `. Choose from ${all}.`}`,

@@ -44,7 +44,7 @@ export const faultUsage: readonly string[] = [
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
   usage.startsWith('burst ')
-    ? 'each message has a 5% chance to start a burst, and a 25% chance to end one. In a burst, 100% are lost'
+    ? 'each message has a 5% chance to start a burst and 25% to end it; a burst loses 100% of its messages'
     : '';
 
 /**
@@ -161,7 +161,7 @@ function parseDelay([amount = '', ...place]: readonly string[], names: NamedNode
   const [, low, high = low] = /^(\d{1,6})(?:ms)?(?:-(\d{1,6}))?(?:ms)?$/.exec(amount) ?? [];
   const [minMs, maxMs] = [Number(low), Number(high)];
   if (low === undefined || minMs > maxMs || maxMs > delayMaxMs) {
-    return requestRejected(`Write a delay as 100ms or 80-120ms; the limit is ${delayMaxMs}ms.`);
+    return requestRejected(`Write a delay as 100ms or 80-120ms; the longest allowed is ${delayMaxMs}ms.`);
   }
   return parseLinkFault({ kind: 'delay', minMs, maxMs }, place, names);
 }
@@ -207,6 +207,6 @@ function parsePartition(text: string, names: NamedNodes): ParseResult<Fault> {
   const all = groups.flat();
   const twice = all.find((node, index) => all.indexOf(node) !== index);
   if (twice !== undefined)
-    return requestRejected(`${nodesText([twice], names)} is in two groups; it can be in only one.`);
+    return requestRejected(`${nodesText([twice], names)} is in two groups, but a node can be in only one.`);
   return parsedValue({ type: 'partition', groups });
 }

@@ -160,7 +160,7 @@ export function problemOfLoad(configuration: ClusterLayout, { client, workload }
   const { workloadProblem } = clientRequestRules[paxosProtocolOf(configuration)];
   if (workloadProblem !== null) return workloadProblem;
   if (workload?.type === 'load' && workload.outstanding < 1)
-    return 'to generate load, set the number of pending operations per client to 1 or more';
+    return 'the clients would send nothing: allow each client at least 1 operation at a time';
   return problemOfRole(configuration, client, configuration.clients, 'client');
 }
 
@@ -180,13 +180,14 @@ const clientRequestRules: { readonly [Name in PaxosProtocol]: ClientRequestRules
   decrees: {
     findProblem: problemOfValue,
     toInput: unchangedText,
-    workloadProblem: 'clients can generate load only for a replicated log, but this cluster decides single values',
+    workloadProblem:
+      'only clients of a replicated log can send a stream of requests, but this cluster decides single values',
   },
   log: { findProblem: problemOfOperation, toInput: unchangedText, workloadProblem: null },
   broadcast: {
     findProblem: problemOfOperation,
     toInput: bytesOfText,
-    workloadProblem: 'clients of an atomic broadcast cannot generate load: press p to submit a value',
+    workloadProblem: 'clients of an atomic broadcast cannot send a stream of requests; press p to submit a value',
   },
 };
 
@@ -260,7 +261,7 @@ const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life i
     killed: 'is not paused',
   },
   release: {
-    down: 'is not running, so the messages that were held back for it are lost',
+    down: 'is not running, so its held-back messages are lost',
     paused: 'is paused: resume it first',
   },
   'plan-crash': {

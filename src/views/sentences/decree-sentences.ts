@@ -22,7 +22,7 @@ import { findSentMessage, hasEffect, persistsRecord } from '../trace/step.js';
 import { type Sentence, type SentenceContext, debug, info, warning } from './sentence.js';
 import { logEffectWords, logRecordWords } from '../words/log-words.js';
 import { ignoredReasonWords, messageWords } from '../words/message-words.js';
-import { formatList, formatNodes, formatProposal, restartText } from '../words/words.js';
+import { formatList, formatNodes, proposalWords, restartText } from '../words/words.js';
 
 type NodeLabel = (node: NodeId) => string;
 
@@ -66,7 +66,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
         ? info('has received no election message for a while, so it restarts the election')
         : null;
     case 'propose': {
-      const where = input.proposer === null ? '' : ` at ${label(input.proposer)}`;
+      const where = input.proposer === null ? '' : ` through proposer ${label(input.proposer)}`;
       return info(`is asked to propose ${input.value}${where}`);
     }
     case 'act':
@@ -74,7 +74,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
     case 'open-decree':
       return debug(`opens decree ${input.decree}`);
     case 'load':
-      return info(input.workload === null ? 'stops its load' : 'starts its load');
+      return info(input.workload === null ? 'stops its stream of requests' : 'starts a stream of requests');
     case 'message':
       if (input.message.type === 'decision') return lateAnswerSentence(node, input.message, effects, context);
       return input.message.type === 'role' ? roleSentence(input.message, label) : null;
@@ -108,14 +108,14 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
     else if (record.type === 'promised') last.set(record.type, `its promise for ballot ${ballotText(record.ballot)}`);
     else {
       const what = record.type === 'accepted' ? 'its vote for' : 'the decision';
-      last.set(record.type, `${what} ${formatProposal(record.proposal, ballotText)}`);
+      last.set(record.type, `${what} ${proposalWords(record.proposal, ballotText)}`);
     }
   }
   return formatList([...last.values()]);
 }
 
 function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
-  return debug(`is told by ${label(message.leader)}, the election's winner, which node has which role`);
+  return debug(`receives the list of roles from ${label(message.leader)}, the winner of the election`);
 }
 
 function effectSentence(effect: Effect, record: StepRecord, context: SentenceContext): Sentence | null {
@@ -125,22 +125,22 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'send':
       return sendSentence(effect, record, context);
     case 'elected':
-      return info(`wins election ${effect.election}: no node in the ring has a higher id`);
+      return info(`wins election ${effect.election}: it has the highest id of all nodes that answer`);
     case 'started':
       // The election winner tells every node to start Paxos. To avoid one identical line per node, only the winner's
       // line is at level info.
       return (record.node === effect.leader ? info : debug)(startMessageText(record, label));
     case 'suspect':
-      return warning(`gets no answer from ${label(effect.node)} during the ring election, and skips that node`);
+      return warning(`gets no answer from ${label(effect.node)}, so the election goes on without that node`);
     case 'preempted':
       return info(
-        `sees that ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}; ` +
-          'it waits, then tries a higher ballot',
+        `sees that its ballot ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}; ` +
+          'it will wait, then try a higher ballot',
       );
     case 'propose':
       return info(proposeText(effect, record.node, context));
     case 'chosen':
-      return info(`${effect.proposal.value} is chosen in ballot ${quorumText(effect, record.node, context)}`);
+      return info(`sees that ${effect.proposal.value} is chosen in ballot ${quorumText(effect, record.node, context)}`);
     case 'decide':
       return effect.counted
         ? info(`learns that ${effect.proposal.value} is decided in ballot ${quorumText(effect, record.node, context)}`)
@@ -148,7 +148,7 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'submit':
       return info(`submits ${effect.value} to ${label(effect.proposer)}`);
     case 'failover':
-      return info(`asks ${label(effect.to)} instead of ${label(effect.from)}, which does not answer`);
+      return info(`gets no answer from ${label(effect.from)}, so it asks ${label(effect.to)} instead`);
     case 'ignored':
       return warning(`ignores a message from ${label(effect.from)}: ${ignoredReasonWords(effect.reason, ballotText)}`);
     case 'persist':
@@ -174,7 +174,7 @@ function receivedDecisionText(
 
 /**
  * Describes the answer to a late submission: the client already knew the decision when it submitted its value. Example:
- * "7 was not chosen: 5 was already decided in 1.p0".
+ * "7 was not chosen: 5 was already decided in ballot 1.p0".
  */
 function lateAnswerSentence(
   node: NodeId,
@@ -184,7 +184,7 @@ function lateAnswerSentence(
 ): Sentence | null {
   const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
   if (own === null || effects.some(({ type }) => type === 'decide' || type === 'ignored')) return null;
-  const known = `${proposal.value} was already decided in ${ballotText(proposal.ballot)}`;
+  const known = `${proposal.value} was already decided in ballot ${ballotText(proposal.ballot)}`;
   return info(own === proposal.value ? known : `${own} was not chosen: ${known}`);
 }
 
@@ -228,12 +228,13 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
     // The proposer adopted no value. Normally this means that no promise reported one, but a deliberately broken
     // proposer may have ignored the report.
     const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
-    if (reporter === undefined || !report) return `${quorum}: none reports a value, so it proposes its own, ${value}`;
-    return `${quorum}: proposes its own value, ${value}, although ${context.label(reporter)} reports ${report.value}`;
+    const own = `proposes its own value, ${value}`;
+    if (reporter === undefined || !report) return `${quorum}: none reports a value, so it ${own}`;
+    return `${quorum}: ${own}, although ${context.label(reporter)} had accepted ${report.value}`;
   }
   const reporter = promises === undefined ? null : findProposalReporter(promises, adoptedFrom);
   const who = reporter === null ? 'which was accepted' : `which ${context.label(reporter)} had accepted`;
-  return `${quorum}: must propose ${value}, ${who} in ${ballotText(adoptedFrom)}`;
+  return `${quorum}: must propose ${value}, ${who} in ballot ${ballotText(adoptedFrom)}`;
 }
 
 function findProposalReporter(promises: ReadonlyMap<NodeId, Proposal | null>, ballot: Ballot): NodeId | null {
@@ -311,25 +312,25 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
       return hasEffect(record, 'submit') ? null : repeatedMessageSentence(to, message, context);
     case 'prepare':
       if (!persistsRecord(record, 'round')) return repeatedMessageSentence(to, message, context);
-      return info(`prepares ${ballotText(message.ballot)}: asks ${formatNodes(to, label)} for promises`);
+      return info(`prepares ballot ${ballotText(message.ballot)}: asks ${formatNodes(to, label)} for promises`);
     case 'promise':
       return promiseSentence(to, message, record, context);
     case 'accept':
       return hasEffect(record, 'propose') ? null : repeatedMessageSentence(to, message, context);
     case 'accepted':
       if (isRepeatedVote('accepted', message, record, context)) return repeatedMessageSentence(to, message, context);
-      return info(`accepts ${formatProposal(message.proposal, ballotText)}`);
+      return info(`accepts ${proposalWords(message.proposal, ballotText)}`);
     case 'rejected':
       return info(rejectionText(to, message.ballot, message.promised, record, context));
     case 'decision':
-      return debug(`tells ${formatNodes(to, label)} the decision: ${message.proposal.value}`);
+      return debug(`tells ${formatNodes(to, label)} that ${message.proposal.value} is decided`);
     case 'token-ack':
     case 'role-ack':
     case 'start-ack':
     case 'decision-ack':
       return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
     case 'start-query':
-      return debug(`asks ${formatNodes(to, label)} whether the ring election is over; Paxos starts only after that`);
+      return debug(`asks ${formatNodes(to, label)} whether the election is over; Paxos starts only after the election`);
     case 'json':
       return null; // hosted-sentences.ts describes these messages.
     case 'query':
@@ -345,7 +346,7 @@ function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: str
   const token = tokenWords(candidate, label);
   if (isRepeat) return `repeats ${token} to ${next}`;
   return candidate === self
-    ? `nominates itself to assign the roles, and sends the nomination (a "token") to its neighbour ${next}`
+    ? `nominates itself as the node that assigns the roles, and sends this nomination (a "token") to ${next}`
     : `tells ${next} that ${label(candidate)} is nominated to assign the roles; the node with the highest id will win`;
 }
 
@@ -363,7 +364,7 @@ function promiseSentence(
   if (isRepeatedVote('promised', message, record, context)) return repeatedMessageSentence(to, message, context);
   const { ballot, accepted } = message;
   const { label, ballotText } = context;
-  const report = accepted === null ? 'had accepted nothing' : `had accepted ${formatProposal(accepted, ballotText)}`;
+  const report = accepted === null ? 'had accepted nothing' : `had accepted ${proposalWords(accepted, ballotText)}`;
   return info(`promises ${ballotText(ballot)} to ${formatNodes(to, label)}; ${report}`);
 }
 
@@ -388,10 +389,10 @@ function rejectionText(
   context: SentenceContext,
 ): string {
   const { label, ballotText } = context;
-  const what = input.type === 'message' ? messageWords(input.message, ballotText) : ballotText(ballot);
+  const what = `${input.type === 'message' ? input.message.type : 'ballot'} ${ballotText(ballot)}`;
   const order = promised.round === ballot.round ? ' (same round, but the higher node id wins)' : '';
-  const why = `it has promised ${ballotText(promised)} to ${label(promised.node)}${order}`;
-  return `rejects ${what} of ${formatNodes(to, label)}: ${why}`;
+  const why = `it has promised the higher ballot ${ballotText(promised)}${order}`;
+  return `rejects ${what} from ${formatNodes(to, label)}: ${why}`;
 }
 
 const repeatedMessageSentence = (

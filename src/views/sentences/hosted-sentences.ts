@@ -22,7 +22,7 @@ function effectSentence(effect: Effect, label: NodeLabel): Sentence | null {
       if (effect.text.startsWith(brokenInvariantPrefix))
         return warning(`breaks a rule: ${effect.text.slice(brokenInvariantPrefix.length)}`);
       return effect.isStray
-        ? warning(`prints a line that is not a message: "${effect.text}"`)
+        ? warning(`prints a line on standard output that is not a valid message: "${effect.text}"`)
         : info(`| ${effect.text}`);
     case 'send':
       return sentMessageSentence(effect, label);

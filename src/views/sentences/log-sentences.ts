@@ -65,19 +65,19 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       logTracker.forgetMention(`${node} pre-vote`);
       if (effect.ballot === null) {
         logTracker.forgetMention(`${node} follows`);
-        return info('no longer hears a leader');
+        return info('no longer hears from a leader');
       }
       const leader = nodeOfMemberId(effect.ballot.node);
       const ballot = ballotText(effect.ballot);
       if (leader === node || !logTracker.isFirstMention(`${node} follows`, ballot)) return null;
-      const verb = isPrepareInput(record.input) ? 'asks to lead' : 'leads';
+      const verb = isPrepareInput(record.input) ? 'tries to lead' : 'leads';
       return info(`follows ${label(leader)}, who ${verb} with ballot ${ballot}`);
     }
     case 'preempted':
       if (!logTracker.isFirstMention(`${node} preempted`, ballotText(effect.ballot))) return null;
       return info(
-        `is pre-empted: its ballot is ${ballotText(effect.ballot)}, ` +
-          `but an acceptor promised the higher ballot ${ballotText(effect.by)}`,
+        `is pre-empted: it gives up its ballot ${ballotText(effect.ballot)}, ` +
+          `since an acceptor promised the higher ballot ${ballotText(effect.by)}`,
       );
     case 'ignored':
       return warning(
@@ -93,7 +93,7 @@ const leadsText = (
   { label, ballotText }: Pick<LogSentenceContext, 'label' | 'ballotText'>,
 ): string => {
   const names = formatList([...nodesOfMemberIds(promises)].sort((a, b) => a - b).map(label));
-  return `leads with ballot ${ballotText(ballot)} from slot ${from} on, with promises from ${names}`;
+  return `leads with ballot ${ballotText(ballot)}: ${names} promised it for all slots from ${from} on`;
 };
 
 // Sentences about sent messages. New messages are at level info, and repeated messages are at level debug.
@@ -120,7 +120,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     }
     case 'slot-rejected': {
       const [lower, higher] = [ballotText(message.ballot), ballotText(message.promised)];
-      const text = `rejects ${lower}: it has promised the higher ballot ${higher}`;
+      const text = `rejects ballot ${lower}: it has promised the higher ballot ${higher}`;
       return once('rejects', `${lower} ${higher}`, text);
     }
     case 'client-request':
@@ -153,12 +153,12 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       return once(
         'fetches',
         String(message.slot),
-        `is far behind: asks ${receivers} for a snapshot of the slots below ${message.slot}`,
+        `is far behind, so it asks ${receivers} for a snapshot (a copy of the data before slot ${message.slot})`,
       );
     case 'join-reply': {
       const isBootstrap = to.every((each) => logTracker.settings.members.includes(each));
       const text = isBootstrap
-        ? `tells ${receivers} who the members are`
+        ? `tells ${receivers} which replicas are members of the cluster`
         : `lets ${receivers} join: ${receivers} gets the log now, but may vote only once it is added as a member`;
       return once('welcomes', receivers, text);
     }
@@ -206,24 +206,22 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
   const sentences: Sentence[] = [];
   if (adopted.length > 0) {
     const from = new Set(adopted.flatMap(({ adoptedFrom }) => (adoptedFrom === null ? [] : ballotText(adoptedFrom))));
-    const values = adopted.length === 1 ? 'the value' : 'the values';
+    const [values, they] = adopted.length === 1 ? ['the value', 'that value'] : ['the values', 'those values'];
     const earlier = `${from.size === 1 ? 'ballot' : 'ballots'} ${formatList([...from])}`;
     sentences.push(
-      info(
-        `must propose ${slots(adopted)} again in ballot ${ballot}: ${values} from ${earlier} may be decided already`,
-      ),
+      info(`must propose ${values} from ${earlier} again for ${slots(adopted)}, since ${they} may be chosen already`),
     );
   }
   if (holes.length > 0) {
-    const whySafe = logTracker.lacksRule ? '' : '; no acceptor in its quorum had accepted a value there';
+    const whySafe = logTracker.lacksRule ? '' : '; this is safe, since no promise reported a value there';
     sentences.push(info(`fills ${slots(holes)} with ${noOps(holes)}, so that later slots can be executed${whySafe}`));
   }
   if (fillers.length > 0) {
-    const why = logTracker.lacksRule ? '' : ', because the membership change takes effect only in a later slot';
+    const why = logTracker.lacksRule ? '' : ', to reach the slot where the membership change takes effect';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
-    sentences.push(debug(`proposes slot ${decree} in ballot ${ballot}: ${slotValueText(proposal.value, context)}`));
+    sentences.push(debug(`proposes for slot ${decree} in ballot ${ballot}: ${slotValueText(proposal.value, context)}`));
   }
   return sentences;
 }
@@ -350,7 +348,7 @@ type SnapshotEffect = Extract<Effect, { type: 'snapshot' | 'compacted' }>;
 
 export function snapshotSentence(effect: SnapshotEffect, { record, logTracker }: LogSentenceContext): Sentence {
   if (effect.type === 'compacted') {
-    const text = `deletes the slots below ${effect.decree} from its log, since enough members have a snapshot of them`;
+    const text = `deletes all slots below ${effect.decree} from its log, since enough members have a snapshot of them`;
     return infoOnce(logTracker, text, `${record.node} compacts`);
   }
   return info(snapshotText({ ...effect, slot: effect.decree }));
@@ -389,7 +387,7 @@ export function protocolEventSentences(
   return sentences;
 }
 
-export const appliedSlotsSentence = (slots: readonly number[]): Sentence => debug(`applies ${formatSlots(slots)}`);
+export const appliedSlotsSentence = (slots: readonly number[]): Sentence => debug(`executes ${formatSlots(slots)}`);
 
 function protocolEventSentence(
   event: Exclude<ProtocolEvent, { type: 'applied' }>,
@@ -399,7 +397,7 @@ function protocolEventSentence(
   switch (event.type) {
     case 'booted': {
       const held = event.promised === null ? 'no promise' : `its promise for ballot ${ballotText(event.promised)}`;
-      const slots = event.applied === 0 ? 'no slot' : `the decisions up to slot ${event.applied - 1}`;
+      const slots = event.applied === 0 ? 'no decisions' : `the decisions up to slot ${event.applied - 1}`;
       return info(`starts; its disk held ${held} and ${slots}`);
     }
     case 'promised':
@@ -409,7 +407,9 @@ function protocolEventSentence(
     case 'proposed':
     case 'accepted': {
       const slots = formatSlots(event.digests.map((_, index) => event.first + index));
-      return debug(`${event.type === 'proposed' ? 'proposes' : 'accepts'} ${slots} at ${ballotText(event.ballot)}`);
+      return debug(
+        `${event.type === 'proposed' ? 'proposes' : 'accepts'} ${slots} in ballot ${ballotText(event.ballot)}`,
+      );
     }
     case 'snapshot':
       return info(snapshotText(event));
@@ -425,12 +425,12 @@ export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
   const { steps, received, sent, lost, refused, syncs, invoked, answered } = counts;
   const work =
     `taken ${formatQuantity(steps, 'step')}, received ${formatQuantity(received, 'message')}, ` +
-    `sent ${formatQuantity(sent, 'message')} and synced its disk ${formatQuantity(syncs, 'time')}`;
+    `sent ${formatQuantity(sent, 'message')} and saved to disk ${formatQuantity(syncs, 'time')}`;
   const harm =
     lost + refused === 0
       ? ''
-      : `. Injected faults dropped ${formatQuantity(lost, 'datagram')}, ` +
-        `and the node refused ${formatQuantity(refused, 'incoming datagram')}`;
+      : `. Injected faults dropped ${formatQuantity(lost, 'message')}, ` +
+        `and the node refused ${formatQuantity(refused, 'incoming message')}`;
   const operations = invoked === 0 ? '' : `; ${answered} of ${formatQuantity(invoked, 'operation')} answered`;
   return debug(`has ${work} since its start${harm}${operations}`);
 }

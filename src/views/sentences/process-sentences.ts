@@ -7,7 +7,7 @@ import type { BurstLoss, FaultRule, FaultSettings } from '../../faults/settings.
 import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
 import type { DeliveryFaultRecord, ProcessEvent, ProcessRecord } from '../../schema/trace.js';
 import { ruleTypeName } from '../words/message-words.js';
-import { breaksPaxos, nodeFaultText } from '../faults/node-fault-kinds.js';
+import { breaksPaxos, crashedText, nodeFaultText } from '../faults/node-fault-kinds.js';
 import { debug, info, type Sentence, warning } from './sentence.js';
 import { formatList, formatNodes, formatOrdinal, formatQuantity, restartText } from '../words/words.js';
 import type { ProcessState } from '../trace/node-view.js';
@@ -26,13 +26,13 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
       if (event.port === 0) return info(restartText(subjectIncarnation));
       const disk = event.canVote
         ? `its disk has the id ${event.disk}`
-        : `its disk (id ${event.disk}) is a new one, without its earlier promises and votes`;
+        : `it has a new disk (id ${event.disk}), so its earlier promises and votes are lost`;
       return debug(`is ready on port ${event.port}; ${disk}`);
     }
     case 'paused':
-      return warning('is paused: messages to it are queued');
+      return warning('is paused: its incoming messages wait until it resumes');
     case 'resumed':
-      return info('resumes and handles the queued messages');
+      return info('resumes and handles the messages that were waiting');
     case 'ending':
       return info(event.how === 'kill' ? 'is killed (SIGKILL)' : 'is asked to stop');
     case 'exited': {
@@ -46,8 +46,8 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
       return info(`is now connected to the dashboard (port ${event.port}, disk id ${event.disk})`);
     case 'not-reporting':
       if (event.how === 'not yet')
-        return info('is not connected yet (running nodes look for a dashboard every second)');
-      if (event.how === 'left') return info('was stopped from its own terminal, after it had reported all its events');
+        return info('is not connected to the dashboard yet (a running node tries to connect every second)');
+      if (event.how === 'left') return info('was stopped in its own terminal; the dashboard has all its events');
       return warning('is no longer connected to the dashboard: it has exited, or the connection broke');
   }
 }
@@ -61,7 +61,7 @@ export function deliveryFaultSentence(record: DeliveryFaultRecord, label: (node:
   const from = label(message.from);
   if (fate === 'lost') return debug(`does not receive a message from ${from}: it was lost`);
   if (fate === 'delayed') return debug(`receives a message from ${from}, delayed by ${delayMs} ms`);
-  if (fate === 'held') return debug(`holds a message from ${from} until you release it`);
+  if (fate === 'held') return debug(`does not get a message from ${from} until you release the message`);
   return debug(`receives a message from ${from} twice`);
 }
 
@@ -121,7 +121,7 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceNa
   }
   if (rule.reorderRatio > 0) say(`delivers ${formatRatio(rule.reorderRatio)} of ${what} out of order`);
   if (rule.burst !== null) say(lossBurstText(rule.burst, what));
-  if (rule.isHeld) say(`holds ${what} until you release them`);
+  if (rule.isHeld) say(`holds back ${what} until you release them`);
   return formatList(does);
 }
 
@@ -132,7 +132,7 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
   const loss = lossRatio === 1 ? '' : ` and loses ${formatRatio(lossRatio)} of ${during}`;
   return (
     `loses ${what.replace(/^all /, '')} in bursts ` +
-    `(any message starts a burst with a chance of ${formatRatio(enterRatio)}, and a burst ${length}${loss})`
+    `(each message has a ${formatRatio(enterRatio)} chance to start a burst; a burst ${length}${loss})`
   );
 }
 
@@ -150,9 +150,9 @@ export function stateAfterExit(exit: ExitEvent, announced: 'stop' | 'kill' | nul
   return exit.signal === 'SIGKILL' ? 'killed' : 'stopped';
 }
 
-/** Returns a text such as "SIGKILL", "exit 70: last words" or "crashed as planned at before-persist". */
+/** Returns a text such as "SIGKILL", "exit 70: last words" or "crashed as planned just before sending a message". */
 export function formatExit(exit: ExitEvent): string {
-  if (exit.crashPoint !== null) return `crashed as planned at ${exit.crashPoint}`;
+  if (exit.crashPoint !== null) return crashedText(exit.crashPoint);
   const end = exit.signal ?? `exit ${exit.code ?? 'unknown'}`;
   return exit.stderrTail === '' ? end : `${end}: ${exit.stderrTail}`;
 }

@@ -56,7 +56,11 @@ function inputSentence(logContext: LogSentenceContext): Sentence | null {
     case 'propose':
       return infoUnlessPoll(input.value, `submits "${shortOperation(input.value)}"`);
     case 'load':
-      return info(input.workload === null ? 'stops its load' : `starts a load: ${workloadWords(input.workload)}`);
+      return info(
+        input.workload === null
+          ? 'stops its stream of requests'
+          : `starts a stream of requests: ${workloadWords(input.workload)}`,
+      );
     case 'message':
       if (input.message.type === 'client-request') return repeatedCommandSentence(input.from, logContext);
       return input.message.type === 'read' ? waitingReadSentence(input.message, input.from, logContext) : null;
@@ -78,7 +82,7 @@ function bootSentence(
   { record, logTracker, ballotText }: LogSentenceContext,
 ): Sentence {
   const restarts = restartText(incarnation);
-  const wasRunning = 'was already running when this dashboard attached';
+  const wasRunning = 'was already running when this dashboard connected';
   const { members, joiners } = logTracker.settings;
   if (![...members, ...joiners].includes(record.node)) {
     if (isStateDump(record)) return info(wasRunning);
@@ -108,7 +112,7 @@ function waitingReadSentence(
   const isAnswered = (['client-reply', 'redirect'] as const).some((type) => findSentMessage(record, type) !== null);
   if (isAnswered || hasEffect(record, 'ignored') || isChatPoll(operation)) return null;
   const read = `${label(from)}'s read (${shortOperation(operation)})`;
-  const text = `holds ${read} until a quorum confirms that ${label(record.node)} still leads`;
+  const text = `delays ${read} until a quorum confirms that ${label(record.node)} still leads`;
   return infoOnce(logTracker, text, `${record.node} read waits`);
 }
 
@@ -121,7 +125,7 @@ function repeatedCommandSentence(from: NodeId, { record, label, logTracker }: Lo
     effect.type === 'send' && effect.message.type === 'client-reply' ? [effect.message.answers] : [],
   );
   if (answers.length === 0 || hasEffect(record, 'applied')) return null;
-  const text = `has executed this command of ${label(from)} before, so it only repeats the answer`;
+  const text = `has executed this command from ${label(from)} before, so it only repeats the answer`;
   return infoOnce(logTracker, text, `${record.node} repeats`, answers.join());
 }
 
@@ -133,7 +137,7 @@ function waitingSlotSentence({ record, logTracker }: LogSentenceContext): Senten
   );
   if (waiting.length === 0 || logTracker.lacksRule) return null;
   const slots = formatSlots(waiting);
-  const text = `cannot execute ${slots} yet: an earlier slot is not decided, and slots are executed in order`;
+  const text = `cannot execute ${slots} yet: slots are executed in order, and an earlier decision is missing`;
   return infoOnce(logTracker, text, `${record.node} waits for a hole`);
 }
 
@@ -160,9 +164,9 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
     case 'ignored':
       return leadershipSentence(effect, logContext);
     case 'suspect':
-      return warning(`suspects that ${label(effect.node)} is down: no message from it for a while`);
+      return warning(`suspects that ${label(effect.node)} is down, since that node has been silent for a while`);
     case 'failover': {
-      const text = `asks ${label(effect.to)} instead of ${label(effect.from)}, which does not answer`;
+      const text = `gets no answer from ${label(effect.from)}, so it asks ${label(effect.to)} instead`;
       return infoOnce(logTracker, text, `${record.node} failover`, `${effect.from} ${effect.to}`);
     }
     case 'invoke':
@@ -202,7 +206,7 @@ function clientReplySentence(
 
 /** Describes the answer to a read. For a leader's first read, the sentence also says why answering is safe. */
 function readServedSentence(index: Slot, { record, label, logTracker }: LogSentenceContext): Sentence {
-  const state = index === 0 ? 'using the initial state' : `using the state after slot ${index - 1}`;
+  const state = index === 0 ? 'from its initial data' : `from its data as of slot ${index - 1}`;
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
   const why = logTracker.lacksRule ? '' : `: a quorum has confirmed that ${label(record.node)} still leads`;
   return info(`answers a read ${state}${why}`);

@@ -237,7 +237,7 @@ class MessageFold implements MessagesView {
     const ballot = answeredBallot(message);
     const own = this.ballots.get(receiver);
     if (ballot === null || own === undefined || ballot.node !== receiver || own.decree !== message.decree) return null;
-    return compareBallots(ballot, own.ballot) < 0 ? `receiver is already at ${this.ballotText(own.ballot)}` : null;
+    return compareBallots(ballot, own.ballot) < 0 ? `receiver moved on to ${this.ballotText(own.ballot)}` : null;
   }
 
   #foldProcess(record: ProcessRecord): void {
@@ -331,7 +331,7 @@ class LateLogMessages {
     const own = this.own.get(node);
     if (ballot === null || own === undefined || nodeOfMemberId(ballot.node) !== node) return null;
     const order = compareBallots(ballot, own.ballot);
-    if (order < 0) return `receiver is already at ${ballotText(own.ballot)}`;
+    if (order < 0) return `receiver moved on to ${ballotText(own.ballot)}`;
     return order === 0 && own.isOver ? `ballot ${ballotText(own.ballot)} was pre-empted` : null;
   }
 }

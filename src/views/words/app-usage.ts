@@ -10,11 +10,11 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
     { syntax: 'put KEY VALUE', description: 'sets the value of KEY' },
     { syntax: 'get KEY', description: 'reads the value of KEY' },
     { syntax: 'delete KEY', description: 'removes KEY' },
-    { syntax: 'cas KEY OLD NEW', description: 'sets KEY to NEW if its value is OLD; type (none) for a missing key' },
+    { syntax: 'cas KEY OLD NEW', description: 'sets KEY to NEW if its value is OLD; for a new key, OLD is (none)' },
     { syntax: 'append KEY TEXT', description: 'adds TEXT to the end of the value' },
   ],
   chat: [
-    { syntax: 'say TEXT', description: 'sends a message (as does any line that is not a command)' },
+    { syntax: 'say TEXT', description: 'sends TEXT as a message; you may also just type the text' },
     { syntax: 'history COUNT', description: 'shows the latest messages (default: 10)' },
   ],
   bank: [
@@ -28,7 +28,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
   register: [
     { syntax: 'read', description: 'reads the value' },
     { syntax: 'write VALUE', description: 'sets the value' },
-    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; type (none) for an empty register' },
+    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; with no value yet, OLD is (none)' },
   ],
   custom: [],
 };
@@ -66,7 +66,7 @@ export function completeOperation(app: AppName, names: Iterable<string>, line: s
 /** The commands of a chat client besides /help and /quit. */
 export const chatCommands: readonly CommandUsage[] = [
   { syntax: '/history COUNT', description: 'shows the latest messages (default: 10)' },
-  { syntax: '/members ...', description: 'changes who votes, as in: /members remove 2' },
+  { syntax: '/members ...', description: 'adds or removes replicas, as in: /members remove 2' },
   { syntax: '/say TEXT', description: 'sends TEXT as a message, even if it looks like a command' },
 ];
 

@@ -49,9 +49,9 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'ballot',
     text:
-      'A numbered attempt to get a value accepted (many books say "proposal number"): 2.p1 is attempt 2 of ' +
-      'proposer p1, so no two proposers share a ballot. The higher attempt number wins, and the node number breaks ' +
-      'a tie, so 2.p1 beats 2.p0.',
+      'A numbered attempt to get a value accepted (many books say "proposal number"): 2.p1 is round 2 of ' +
+      'proposer p1, so no two proposers share a ballot. The higher round wins, and the node number breaks ' +
+      'a tie: 2.p1 beats 2.p0.',
     screenLocation: 'node table, column ballot',
     searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number, round or term',
   },
@@ -92,30 +92,30 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'accept',
     text:
       'In phase 2, a proposer asks the acceptors to accept (vote for) a value, which they do unless they have ' +
-      'promised a higher ballot. If the promises reported votes, the proposer must use the value with the highest ' +
-      'ballot; otherwise any value will do.',
+      'promised a higher ballot. If the promises reported accepted values, the proposer must use the one from the ' +
+      'highest ballot; otherwise any value will do.',
     screenLocation: 'node table, column accepted',
   },
   {
     word: 'quorum, majority',
     text:
       'Enough acceptors to choose a value: usually a majority, which is more than half, such as 2 of 3 or 3 ' +
-      'of 5. Any two quorums share a member, so a later ballot learns what an earlier one accepted.',
+      'of 5. Any two quorums share a member, so a later proposer always finds a value that was chosen earlier.',
     screenLocation: 'certificate of a decision (press y)',
     searchWords: 'how many votes are needed with five servers',
   },
   {
     word: 'pre-empted',
     text:
-      'A ballot is pre-empted when an acceptor rejects it because of a promise to a higher ballot. The proposer ' +
+      'A ballot is pre-empted when an acceptor rejects it, having promised a higher ballot. The proposer ' +
       'gives the ballot up, waits for a moment, and tries again with a higher number.',
     screenLocation: 'event log of the preset "duel"',
   },
   {
     word: 'chosen',
     text:
-      'A value is chosen once a quorum has accepted it in one ballot, and that never changes. It is chosen even if ' +
-      'nobody knows it yet: each acceptor knows only its own vote.',
+      'A value is chosen once a quorum has accepted it in the same ballot, and then it stays chosen. This holds ' +
+      'even if nobody knows it yet: each acceptor knows only its own vote.',
     screenLocation: 'header',
   },
   {
@@ -164,8 +164,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'acceptor',
     text:
-      'A node that promises and votes, and writes both to disk before it answers. If its disk is gone, it must ' +
-      'not vote again.',
+      'A node that promises ballots and votes for values, and saves each promise and vote to disk before it ' +
+      'answers. If it loses its disk, it must not vote again.',
     screenLocation: 'node table, names like a3',
   },
   {
@@ -178,8 +178,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'client',
     text:
-      'The program that wants something done: it sends a value or a command, and waits for the answer. It does not ' +
-      'vote.',
+      'The program that wants something done: it sends a value or a command, and waits for the answer. A client does ' +
+      'not vote.',
     screenLocation: 'node table, names like c9',
   },
   {
@@ -219,13 +219,13 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'snapshot',
     text:
-      'A copy of the data as of a certain slot, which lets a replica delete all slots up to that one. A replica that ' +
+      'A copy of the data after a certain slot, so that a replica can delete its log up to that slot. A replica that ' +
       'was down for a long time starts from a snapshot.',
     screenLocation: 'event log of a cluster of replicas',
   },
   {
     word: 'heartbeat',
-    text: 'A message that the leader sends regularly, so that the other nodes know that it is still running.',
+    text: 'A message that the leader sends regularly, so that the other nodes know that the leader is still running.',
     screenLocation: 'list of messages of a replicated log, after you type ":level debug"',
   },
   {
@@ -273,16 +273,16 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'incarnation',
     text:
-      "A node's start number: 1 at its first start, and one more after each restart. Each message carries " +
-      "its sender's number, which shows whether it was sent before or after a restart.",
+      'How often a node has started: 1 at its first start, and one more after each restart. Each message carries ' +
+      "its sender's incarnation, which shows whether the message was sent before or after a restart.",
     screenLocation: 'page of a node (press Enter)',
     runWords: 'an acceptor crashes and restarts',
   },
   {
     word: 'certificate',
     text:
-      'The votes that prove a decision: which acceptors accepted the value, in which ballot. It also shows ' +
-      'why no other value could be chosen.',
+      'The votes that prove a decision: which acceptors accepted the value, in which ballot. A certificate also ' +
+      'shows why no other value could be chosen.',
     screenLocation: 'press y',
   },
   {

@@ -125,7 +125,7 @@ export function parseRequest(workload: HostedSettings['workload'], text: string)
   const typed = parseJsonOrText(text);
   if (typeof typed === 'object' && typed !== null && !Array.isArray(typed)) {
     if ('type' in typed && typeof typed.type === 'string') return { ok: true, body: { ...typed } };
-    return requestRejected('The body of a request needs a "type", as in {"type": "read"}.');
+    return requestRejected('A request in JSON needs a "type" field, as in {"type": "read"}.');
   }
   const forms =
     requestSyntax(workload)
@@ -133,7 +133,7 @@ export function parseRequest(workload: HostedSettings['workload'], text: string)
       .join(' or ') || 'JSON with a "type"';
   const [type = '', ...words] = text.trim().split(/\s+/);
   const names = fieldsByRequest[workload][type];
-  if (type === '') return requestRejected(`A request is missing. Write ${forms}.`);
+  if (type === '') return requestRejected(`The request is empty. Write ${forms}.`);
   if (names === undefined) {
     return requestRejected(
       `"${type}" is not a request of the ${workload} workload` +
@@ -146,7 +146,9 @@ export function parseRequest(workload: HostedSettings['workload'], text: string)
     ...(names.length > 0 ? [words.slice(names.length - 1).join(' ')] : []),
   ];
   if (words.length < names.length || (names.length === 0 && words.length > 0)) {
-    return requestRejected(`Write it like this: ${[type, ...names.map((name) => name.toUpperCase())].join(' ')}.`);
+    return requestRejected(
+      `Write the request like this: ${[type, ...names.map((name) => name.toUpperCase())].join(' ')}.`,
+    );
   }
   return {
     ok: true,

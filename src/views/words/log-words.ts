@@ -99,14 +99,14 @@ export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): str
 export function firedTimerText(timer: Timer['type'], effects: readonly Effect[]): string {
   const missesLeader = timer === 'election-timeout' && effects.some(({ type }) => type === 'leader-changed');
   const hasActed = missesLeader || timer === 'pre-vote-timeout' || effects.some(({ type }) => type === 'send');
-  return hasActed ? firedTimerTexts[timer] : 'is woken by a timer, but has nothing to do this time';
+  return hasActed ? firedTimerTexts[timer] : 'has nothing to do when its timer goes off';
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   'token-resend': 'resends an election message, because the next node did not answer',
   'election-silence': 'has received no election message for a while and restarts the election',
-  'announce-resend': 'won the ring election, and resends the result to the nodes that have not confirmed it',
-  'start-query': 'asks whether the ring election is over, since Paxos starts only after it',
+  'announce-resend': 'resends the election result to the nodes that have not confirmed the result',
+  'start-query': 'asks whether the election is over; Paxos starts only after the election',
   'request-due': 'sends its request',
   'request-retry': 'got no answer and sends its request again',
   'phase-resend': 'is still missing answers and sends its message again',
@@ -120,7 +120,7 @@ const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   'pre-vote-timeout': 'stops waiting for the other replicas to say whether they have a leader',
   'catch-up': 'asks whether it has missed a decision',
   'snapshot-resend': 'got no answer and asks for the snapshot again',
-  'join-resend': 'got no answer and asks again to join',
+  'join-resend': 'got no answer and asks again to join the cluster',
   'operation-retry': 'got no answer and sends its request again',
   'lane-due': 'sends its next request',
   'submit-due': 'stops waiting for more input and submits the values that it has so far',
@@ -165,11 +165,11 @@ export function logEffectWords(
 ): string {
   switch (effect.type) {
     case 'scout':
-      return `campaigns at ${ballotText(effect.ballot)} from slot ${effect.from}`;
+      return `prepares ballot ${ballotText(effect.ballot)} for all slots from ${effect.from} on`;
     case 'adopted': {
       const promises = formatList(nodesOfMemberIds(effect.promises).map(label));
-      const leads = `leads with ballot ${ballotText(effect.ballot)} from slot ${effect.from} on`;
-      return `${leads}, with promises from ${promises}`;
+      const leads = `leads with ballot ${ballotText(effect.ballot)}`;
+      return `${leads}: ${promises} promised it for all slots from ${effect.from} on`;
     }
     case 'leader-changed':
       return effect.ballot === null ? 'hears no leader' : `follows ${ballotText(effect.ballot)}`;
@@ -181,7 +181,8 @@ export function logEffectWords(
       return `forgets the slots below ${effect.decree}`;
     case 'configured': {
       const { number, from, members } = effect.configuration;
-      return `knows configuration ${number} from slot ${from}: ${members.map(({ node }) => label(node)).join(', ')}`;
+      const names = members.map(({ node }) => label(node)).join(', ');
+      return `knows that from slot ${from} on, the members are ${names} (configuration ${number})`;
     }
     case 'blocked':
       return blockedReasonWords(effect, label);
@@ -221,7 +222,7 @@ export function recoveredLogWords(records: readonly LogRecord[], ballotText: Bal
   let [accepted, decided] = [-1, -1];
   for (const record of records.flatMap((each) => (each.type === 'checkpoint' ? each.records : [each]))) {
     if (record.type === 'log-promised') promised = `its promise for ballot ${ballotText(record.ballot)}`;
-    if (record.type === 'log-members') members = 'the members';
+    if (record.type === 'log-members') members = 'the list of members';
     if (record.type === 'log-snapshot') snapshot = `a snapshot of the slots below ${record.slot}`;
     if (record.type === 'log-accepted') {
       promised = `its promise for ballot ${ballotText(record.ballot)}`;
@@ -238,13 +239,13 @@ export function recoveredLogWords(records: readonly LogRecord[], ballotText: Bal
 }
 
 /**
- * Describes a workload, as in "16 at a time, 64 bytes each, 20 % reads" or "4 operations in 2 lanes". A lane is a list
- * of operations that run one after another.
+ * Describes a workload, as in "16 at a time, 64 bytes each, 20 % reads" or "4 operations in 2 sequences". The
+ * operations of a sequence (a lane) run one after another.
  */
 export function workloadWords(workload: Workload): string {
   if (workload.type === 'lanes') {
     const operations = workload.lanes.reduce((sum, lane) => sum + lane.length, 0);
-    return `${formatQuantity(operations, 'operation')} in ${formatQuantity(workload.lanes.length, 'lane')}`;
+    return `${formatQuantity(operations, 'operation')} in ${formatQuantity(workload.lanes.length, 'sequence')}`;
   }
   const { operations, outstanding, bytes, readsPercent } = workload;
   const many = operations === null ? '' : `${operations} operations, `;

@@ -251,23 +251,23 @@ export function broadcastTimerWords(timer: BroadcastTimer, ballotText: BallotFor
 // Texts for refused and ignored messages.
 
 const datagramRefusalTexts: { readonly [Reason in Exclude<DatagramRefusalReason, 'other version'>]: string } = {
-  garbage: 'it is not a valid message',
-  truncated: 'it is cut off',
-  'over-long': 'it is too long',
+  garbage: 'the message is not in a valid format',
+  truncated: 'the end of the message is missing',
+  'over-long': 'the message is too long',
   'other cluster': 'the sender belongs to another cluster',
-  'other configuration': 'the sender was started with other settings for the cluster',
+  'other configuration': 'the sender and this node were started with different cluster settings',
   'unknown sender': 'the sender is not a known node of this cluster',
-  'not for this disk': 'it is addressed to another node, or to a disk that this node no longer has',
-  'not the disk of that seat': 'the sending node lost its disk and may have forgotten what it promised',
-  'other key': "it is not signed with this cluster's key",
-  'earlier start': 'this node has restarted, and the datagram is addressed to its old process',
-  repeated: 'it is a copy of an earlier datagram',
+  'not for this disk': 'the message is meant for another node, or for this node before it lost its disk',
+  'not the disk of that seat': 'the sender lost its disk and may have forgotten promises, so its votes do not count',
+  'other key': "the message is not signed with this cluster's key",
+  'earlier start': 'this node has restarted, and the message is meant for its old process',
+  repeated: 'the message is a copy of an earlier one',
 };
 
 export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string {
   if (reason !== 'other version') return datagramRefusalTexts[reason];
   const detail = found === undefined ? '' : ` (${unknownPartWords(found)})`;
-  return `its sender runs another version${detail}, so start all nodes with the same version of paxos-tui`;
+  return `the sender runs another version of paxos-tui${detail}; start all nodes with the same version`;
 }
 
 /** Rewords an unknown datagram format ("datagrams 3") or an unknown message type ("message 41"). */

@@ -41,7 +41,7 @@ export function timerActionText(words: string): string {
     case 'request-retry':
       return 'submit the value again';
     case 'decision-resend':
-      return 'send the decision to those who did not acknowledge it';
+      return 'resend the decision to those who have not confirmed it';
     default:
       return words;
   }

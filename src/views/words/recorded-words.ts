@@ -19,7 +19,7 @@ function reword(text: string, rewordings: readonly Rewording[]): string {
 const membershipProblems: readonly Rewording[] = [
   [
     /^node (\d+) has not asked to join; start it, then ask again$/,
-    'node $1 has not asked to join yet. Start node $1 (it then asks by itself), and repeat this command',
+    'node $1 has not asked to join yet. Start node $1, which then asks automatically, and repeat this command',
   ],
   [
     /^node (\d+) is a member with another disk; remove it in the same command$/,
@@ -31,8 +31,8 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^quorums (\d+)\+(\d+) need not meet among (\d+) members$/,
-    'the quorum sizes $1+$2 are too small for $3 members. ' +
-      'Quorums of phase 1 and phase 2 must overlap, so the sum must be more than $3',
+    'the quorum sizes $1 (phase 1) and $2 (phase 2) are too small for $3 members. ' +
+      'The quorums of the two phases must overlap, so the sizes must add up to more than $3',
   ],
   [
     /^expected "members add NODE remove NODE quorums 2\+2", or some of these parts$/,
@@ -92,7 +92,7 @@ const stopped = 'so this replica stops; its disk must not be used again';
 const ignoredReasons: readonly Rewording[] = [
   [
     /^an? (prepare|accept) from a node that does not own its ballot$/,
-    'only the proposer that owns a ballot may send $1 messages for it, and the sender is not that proposer',
+    'this $1 message uses a ballot that does not belong to its sender',
   ],
   [
     /^(prepare|accept) (\S+) from a node that does not own this ballot$/,
@@ -100,7 +100,7 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^accept (\S+) with a second value in one ballot$/,
-    'it has already accepted a different value in ballot $1, and a ballot may have only one value',
+    'this acceptor has already accepted a different value in ballot $1, and a ballot may have only one value',
   ],
   [
     /^accept (\S+) with a second value in slot (\d+)$/,
@@ -112,7 +112,7 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^a vote for a second value in ballot (\S+)$/,
-    'ballot $1 may have only one value, but an earlier vote in it was for a different value',
+    'ballot $1 may have only one value, but an earlier vote in that ballot was for a different value',
   ],
   [/^a (promise|accepted|rejected) from a node that is not an acceptor$/, 'only acceptors may send $1 messages'],
   [/^a decision from a node that is neither learner nor proposer$/, 'only learners and proposers may send a decision'],
@@ -138,11 +138,11 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^this cluster hosts no programs$/,
-    'only programs started by paxos-tui host use such messages, but this cluster runs single-decree Paxos',
+    'this type of message is for programs that the host command runs, but this cluster runs basic Paxos',
   ],
   [
     /^(\S+): this cluster has no log$/,
-    '$1 messages belong to a replicated log or an atomic broadcast, but this cluster runs single-decree Paxos',
+    '$1 messages belong to a replicated log or an atomic broadcast, but this cluster runs basic Paxos',
   ],
   [/^(\S+): this cluster replicates a log$/, 'a replicated log does not use messages of the type "$1"'],
   [/^(\S+): clients have no log$/, '$1 messages are not meant for clients'],
@@ -167,10 +167,10 @@ const ignoredReasons: readonly Rewording[] = [
     /^a snapshot that cannot be read: saved session (\S+) has not mark and results$/,
     'the received snapshot cannot be read: its data about client session $1 is incomplete',
   ],
-  [/^a snapshot that cannot be read: (.*)$/, 'the snapshot that it received cannot be read ($1)'],
+  [/^a snapshot that cannot be read: (.*)$/, 'the received snapshot cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'this replica asked replica $1 to let it join, but only a member of the cluster can do that. ' +
+    'this replica cannot join through replica $1, which is not a member of the cluster itself. ' +
       'Start a replica that is a member. If no member is left, stop all replicas to begin a new log',
   ],
   [
@@ -181,11 +181,11 @@ const ignoredReasons: readonly Rewording[] = [
   [/^this replica stops, and its disk must not be used again: (.*)$/, `$1, ${stopped}`],
   [
     /^this session has ended; restart the client$/,
-    'this client has ended its session with the cluster, so it sends no more operations; restart it',
+    'this client has ended its session with the cluster, so it sends no more operations; restart the client',
   ],
   [
     /^there is no replica (\d+) in this cluster$/,
-    'the operation is not sent, since it adds replica $1, which does not exist in this cluster',
+    'the command is not sent: it would add replica $1, but this cluster has no such replica',
   ],
 ];
 

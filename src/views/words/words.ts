@@ -6,6 +6,10 @@ import { type QuorumSizes, quorumsIntersect } from '../../paxos/quorum.js';
 export const formatProposal = (proposal: Proposal, ballotText: BallotFormatter): string =>
   `${ballotText(proposal.ballot)} = ${proposal.value}`;
 
+/** Formats a proposal for use in a sentence, as in "55 in ballot 1.p0". */
+export const proposalWords = ({ ballot, value }: Proposal, ballotText: BallotFormatter): string =>
+  `${value} in ballot ${ballotText(ballot)}`;
+
 /** Formats a list, as in "a3", "a3 and a4" or "a3, a4 and a5". */
 export function formatList(words: readonly string[]): string {
   if (words.length < 2) return words[0] ?? '';
@@ -40,7 +44,7 @@ export const formatCount = (count: number, noun: string): string =>
 export function memberChangeBlockedText(operation: string, silent: readonly string[]): string {
   const isOne = silent.length === 1;
   const until = isOne ? `${silent[0]} answers` : `enough of ${formatList(silent)} answer`;
-  return `delays the command "${operation}" until ${until}; making this change now would leave no working quorum`;
+  return `delays the command "${operation}" until ${until}; too few of the new members are reachable for a quorum`;
 }
 
 /**

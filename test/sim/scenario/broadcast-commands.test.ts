@@ -48,7 +48,7 @@ describe('lead', () => {
   test('activates a configuration and runs the election, with only the named acceptors', () => {
     const said = lastSaid('lead p1 with a1,a3');
     expect(said[0]).toBe('a1 knows that configuration 0 of a1 a3 is active');
-    expect(said.at(-1)).toBe('p1 leads with ballot 1.p1 from slot 0 on, with promises from a1 and a3');
+    expect(said.at(-1)).toBe('p1 leads with ballot 1.p1: a1 and a3 promised it for all slots from 0 on');
     expect(said.some((line) => line.startsWith('a2'))).toBe(false);
     expect(lastSaid('lead p1 with a1,a3', 'in-flight')).toEqual(['(nothing)']);
   });
@@ -144,7 +144,9 @@ describe('nodes that start late', () => {
     expect(blocks[0]?.actualLines).toEqual([
       'r0, r1, c3 are running, but the cluster cannot form until all its members have started',
     ]);
-    expect(blocks.at(-1)?.actualLines).toContain('r0 knows configuration 0 from slot 0: r0, r1, r2');
+    expect(blocks.at(-1)?.actualLines).toContain(
+      'r0 knows that from slot 0 on, the members are r0, r1, r2 (configuration 0)',
+    );
   });
 
   test('must be nodes of the cluster', () => {

@@ -218,7 +218,8 @@ describe('commands for processes and disks', () => {
 
   test('a learner refuses the vote of an acceptor whose disk was wiped', () => {
     expect(lastSaid('restart a2 wiped', 'inject a2->l5 accepted 1.p0 = x', 'deliver a2->l5 accepted')).toEqual([
-      'l5 refuses a datagram from a2: the sending node lost its disk and may have forgotten what it promised',
+      'l5 refuses a datagram from a2: ' +
+        'the sender lost its disk and may have forgotten promises, so its votes do not count',
     ]);
   });
 

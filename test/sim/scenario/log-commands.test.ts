@@ -21,17 +21,17 @@ function failure(...commands: readonly string[]): string {
 describe('lead', () => {
   test('runs a whole election, and leaves none of its messages in flight', () => {
     expect(lastSaid('lead r0 with r1,r2')).toEqual([
-      'r0 campaigns at 1.r0 from slot 0',
+      'r0 prepares ballot 1.r0 for all slots from 0 on',
       'r1 follows 1.r0',
       'r2 follows 1.r0',
-      'r0 leads with ballot 1.r0 from slot 0 on, with promises from r0 and r1',
+      'r0 leads with ballot 1.r0: r0 and r1 promised it for all slots from 0 on',
     ]);
     expect(lastSaid('drop all', 'lead r0 with r1,r2', 'in-flight')).toEqual(['(nothing)']);
   });
 
   test('collects promises only from the named replicas, even if they followed a leader', () => {
     const said = lastSaid('lead r0', 'lead r2 with r1');
-    expect(said).toContain('r2 leads with ballot 2.r2 from slot 0 on, with promises from r2 and r1');
+    expect(said).toContain('r2 leads with ballot 2.r2: r2 and r1 promised it for all slots from 0 on');
     expect(said.filter((line) => line.startsWith('r0'))).toEqual([]);
   });
 
@@ -63,7 +63,7 @@ describe('lead', () => {
 });
 
 test('a replica other than the bootstrap seed may be the first to campaign', () => {
-  expect(lastSaid('campaign r1 with r0').at(-1)).toMatch(/^r1 campaigns at /);
+  expect(lastSaid('campaign r1 with r0').at(-1)).toMatch(/^r1 prepares ballot /);
 });
 
 test('campaign stops once the candidate has sent its prepare messages', () => {

@@ -34,7 +34,7 @@ test('the log shows the steps of the leader election in order', () => {
     /^p\d prepares ballot \d+\.p\d \(phase 1\): asks for promises that cover slot 0 and all later slots$/,
     /^a\d promises \d+\.p\d to p\d; had accepted nothing from slot 0 on$/,
     new RegExp(
-      /^p\d leads with ballot \d+\.p\d from slot 0 on, with promises from a\d(, a\d)? and a\d; /.source +
+      /^p\d leads with ballot \d+\.p\d: a\d(, a\d)? and a\d promised it for all slots from 0 on; /.source +
         'from now on each value needs only phase 2$',
     ),
   ];

@@ -47,13 +47,13 @@ test('a decision is logged in the terms of the Paxos paper', () => {
   expect(logOf(TraceScript.decided().records)).toEqual([
     'script: A trace written by hand',
     'c6 submits x to p0',
-    'p0 prepares 1.p0: asks a2, a3, a4 for promises',
+    'p0 prepares ballot 1.p0: asks a2, a3, a4 for promises',
     'a2 promises 1.p0 to p0; had accepted nothing',
     'a3 promises 1.p0 to p0; had accepted nothing',
-    'p0 has a quorum of promises for 1.p0 (a2, a3): none reports a value, so it proposes its own, x',
-    'a2 accepts 1.p0 = x',
-    'a3 accepts 1.p0 = x',
-    'p0 x is chosen in ballot 1.p0: accepted by a2, a3',
+    'p0 has a quorum of promises for 1.p0 (a2, a3): none reports a value, so it proposes its own value, x',
+    'a2 accepts x in ballot 1.p0',
+    'a3 accepts x in ballot 1.p0',
+    'p0 sees that x is chosen in ballot 1.p0: accepted by a2, a3',
     'l5 learns that x is decided in ballot 1.p0: accepted by a2, a3',
     'c6 learns the decision: x',
   ]);
@@ -72,12 +72,12 @@ test('a duel is logged in the terms of the Paxos paper', () => {
   script.proposes(promised, '2.1', 'x', '1.0');
   expect(logOf(script.records).slice(length)).toEqual([
     'c6 submits y to p1',
-    'p1 prepares 2.p1: asks a2, a3, a4 for promises',
-    'a3 promises 2.p1 to p1; had accepted 1.p0 = x',
-    'a3 rejects prepare 1.p0 of p0: it has promised 2.p1 to p1',
-    'p0 sees that 1.p0 is pre-empted by 2.p1; it waits, then tries a higher ballot',
+    'p1 prepares ballot 2.p1: asks a2, a3, a4 for promises',
+    'a3 promises 2.p1 to p1; had accepted x in ballot 1.p0',
+    'a3 rejects prepare 1.p0 from p0: it has promised the higher ballot 2.p1',
+    'p0 sees that its ballot 1.p0 is pre-empted by 2.p1; it will wait, then try a higher ballot',
     'a4 promises 2.p1 to p1; had accepted nothing',
-    'p1 has a quorum of promises for 2.p1 (a3, a4): must propose x, which a3 had accepted in 1.p0',
+    'p1 has a quorum of promises for 2.p1 (a3, a4): must propose x, which a3 had accepted in ballot 1.p0',
   ]);
 });
 
@@ -98,18 +98,18 @@ describe('the election', () => {
       send([p0], { type: 'role', election: 1, leader: l5, roles }),
     );
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
-      'l5 nominates itself to assign the roles, and sends the nomination (a "token") to its neighbour p0',
+      'l5 nominates itself as the node that assigns the roles, and sends this nomination (a "token") to p0',
       'p0 sends token-ack 5 of election 1 to l5',
       'p0 tells p1 that l5 is nominated to assign the roles; the node with the highest id will win',
-      'p0 nominates itself to assign the roles, and sends the nomination (a "token") to its neighbour p1',
+      'p0 nominates itself as the node that assigns the roles, and sends this nomination (a "token") to p1',
       'p1 does not pass on the nomination of p0, since p1 has a higher id and the highest id wins',
       'p1 sends token-ack 0 of election 1 to p0',
-      'p1 wins election 1: no node in the ring has a higher id',
+      'p1 wins election 1: it has the highest id of all nodes that answer',
       'p1 gives p0 their roles',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
       'p0 tells p1 that l5 is nominated to assign the roles; the node with the highest id will win',
-      'p1 wins election 1: no node in the ring has a higher id',
+      'p1 wins election 1: it has the highest id of all nodes that answer',
       'p1 gives p0 their roles',
     ]);
   });
@@ -128,7 +128,7 @@ describe('the election', () => {
   test('a skipped neighbour and a restarted election are logged', () => {
     const script = new TraceScript();
     script.acts(p0, { type: 'suspect', node: p1 });
-    expect(lastOf(script, 'warning')).toBe('p0 gets no answer from p1 during the ring election, and skips that node');
+    expect(lastOf(script, 'warning')).toBe('p0 gets no answer from p1, so the election goes on without that node');
     const timer = { type: 'election-silence', election: 1, heard: 0 } as const;
     script.step(p0, { type: 'timer', timer }, [setTimer(timer, singleDecreeTimerWaits.electionSilence, 0)], null);
     expect(logOf(script.records).length).toBe(2);
@@ -141,9 +141,9 @@ describe('resends and routine messages are logged only at level debug', () => {
   test.each([
     ['repeats prepare 1.p0 to a2', prepare('1.0')],
     ['repeats accept 1.p0 = x to a2', accept('1.0', 'x')],
-    ['tells a2 the decision: x', decision('1.0', 'x')],
+    ['tells a2 that x is decided', decision('1.0', 'x')],
     ['asks a2 what was decided', { type: 'query', decree }],
-    ['asks a2 whether the ring election is over; Paxos starts only after that', { type: 'start-query' }],
+    ['asks a2 whether the election is over; Paxos starts only after the election', { type: 'start-query' }],
   ] as const)('%s', (text, message) => {
     const script = new TraceScript();
     script.acts(p0, send([a2], message));
@@ -153,7 +153,7 @@ describe('resends and routine messages are logged only at level debug', () => {
 
   test.each([
     ['promises 1.p0 to a2; had accepted nothing', 'repeats promise 1.p0 to a2', promise('1.0', null)],
-    ['accepts 1.p0 = x', 'repeats accepted 1.p0 = x to a2', accepted('1.0', 'x')],
+    ['accepts x in ballot 1.p0', 'repeats accepted 1.p0 = x to a2', accepted('1.0', 'x')],
   ] as const)('the first reply is logged at info, even if it was not persisted: %s', (first, again, message) => {
     const script = new TraceScript();
     script.acts(p0, send([a2], message));
@@ -179,7 +179,7 @@ describe('restarts and exits', () => {
     script.restarts(a2, [{ type: 'round', decree, round: 3 }, onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     expect(lastOf(script)).toBe(
       'a2 restarts (its 2nd start); its disk held its last round number (3), ' +
-        'its promise for ballot 1.p0 and its vote for 1.p0 = x',
+        'its promise for ballot 1.p0 and its vote for x in ballot 1.p0',
     );
     script.restarts(a3, []);
     expect(lastOf(script)).toBe('a3 restarts (its 2nd start); its disk held nothing yet');
@@ -194,7 +194,18 @@ describe('restarts and exits', () => {
 
   test.each([
     ['info', 'has ended (SIGKILL)', {}],
-    ['warning', 'crashed as planned at before-persist', { crashPoint: 'before-persist' }],
+    ['warning', 'crashed as planned on receiving a message, before writing to disk', { crashPoint: 'before-persist' }],
+    [
+      'warning',
+      'crashed as planned on receiving the prepare message, before writing to disk',
+      { crashPoint: 'before-persist of slot-prepare number 1' },
+    ],
+    [
+      'warning',
+      'crashed as planned just before sending the promise message',
+      { crashPoint: 'planned crash: before-send of promise 2' },
+    ],
+    ['warning', 'crashed as planned at one of its crash points', { crashPoint: 'one of its crash points' }],
     [
       'warning',
       'exited with code 1: out of memory',
@@ -235,8 +246,8 @@ describe('users, faults and refusals', () => {
     [
       'the network delivers 10 % of all messages out of order; ' +
         'loses accept messages in bursts ' +
-        '(any message starts a burst with a chance of 5 %, and a burst lasts about 4 messages); ' +
-        'holds all prepare messages to a3 until you release them',
+        '(each message has a 5 % chance to start a burst; a burst lasts about 4 messages); ' +
+        'holds back all prepare messages to a3 until you release them',
       [
         { ...noFault, reorderRatio: 0.1 },
         { ...noFault, types: ['accept'], burst: { enterRatio: 0.05, leaveRatio: 0.25, lossRatio: 1 } },
@@ -257,11 +268,11 @@ describe('users, faults and refusals', () => {
     const newer = { ...details, reason: 'other version', found: 'message 41' } as const;
     script.records.push({ ...envelope, ...newer, datagrams: 1 });
     expect(logOf(script.records, 'warning')).toEqual([
-      'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: it is not a valid message',
-      'a2 refuses a datagram from 127.0.0.1:5000: it is not a valid message ' +
-        '(899 earlier datagrams had the same problem)',
-      'a2 refuses a datagram of 12 bytes from 127.0.0.1:5000: its sender runs another version ' +
-        '(unknown message type 41), so start all nodes with the same version of paxos-tui',
+      'a2 refuses a message (12 bytes) from 127.0.0.1:5000: the message is not in a valid format',
+      'a2 refuses a message from 127.0.0.1:5000: the message is not in a valid format ' +
+        '(899 earlier messages had the same problem)',
+      'a2 refuses a message (12 bytes) from 127.0.0.1:5000: the sender runs another version of paxos-tui ' +
+        '(unknown message type 41); start all nodes with the same version',
     ]);
   });
 
@@ -274,14 +285,18 @@ describe('users, faults and refusals', () => {
     script.supervisor({ kind: 'pace', pace: 'slow' }).supervisor({ kind: 'note', level: 'warning', text: 'look here' });
     script.supervisor({ kind: 'end', reason: 'stopped by the user' });
     expect(logOf(script.records).slice(1)).toEqual([
-      'c6 is asked to propose 7 at p1',
-      'c6 asks p1 instead of p0, which does not answer',
+      'c6 is asked to propose 7 through proposer p1',
+      'c6 gets no answer from p0, so it asks p1 instead',
       'c6 ignores a message from l5: this node knows that the decision is x, but the message names another value',
-      'decree 1 is open: the nodes can now agree on the next value',
+      'decree 1 begins: a new instance of Paxos, to agree on one more value',
       'the pace is slow',
       'look here',
       'the run is over: stopped by the user',
     ]);
+  });
+
+  test.each(['the simulation is over', 'the recording is cut short'])('"%s" is logged as it is', (reason) => {
+    expect(logOf(new TraceScript().supervisor({ kind: 'end', reason }).records).at(-1)).toBe(reason);
   });
 });
 

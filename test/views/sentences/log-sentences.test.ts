@@ -85,8 +85,8 @@ describe('a read', () => {
       script.acts(r0, { type: 'read-served', session: 77, sequence: 10, index: slotOf(3) });
     });
     expect(lines).toEqual([
-      "r0 holds c4's read (get x) until a quorum confirms that r0 still leads",
-      'r0 answers a read using the state after slot 2: a quorum has confirmed that r0 still leads',
+      "r0 delays c4's read (get x) until a quorum confirms that r0 still leads",
+      'r0 answers a read from its data as of slot 2: a quorum has confirmed that r0 still leads',
     ]);
   });
 
@@ -137,7 +137,7 @@ test('a join reply is worded differently for a joining node and for initial memb
     script.acts(r0, send([r3], welcome));
   });
   expect(lines).toEqual([
-    'r0 tells r1, r2 who the members are',
+    'r0 tells r1, r2 which replicas are members of the cluster',
     'r0 lets r3 join: r3 gets the log now, but may vote only once it is added as a member',
   ]);
 });
@@ -157,8 +157,8 @@ test('at trace level decisions a new leader is logged at info, and applied slots
     ],
   };
   const records = [...script.records, facts];
-  expect(linesOf(records).at(-1)).toBe('r1 leads with ballot 2.r1 from slot 4 on, with promises from r1 and r2');
-  expect(linesOf(records, ['debug']).at(-1)).toBe('r1 applies slots 4-5');
+  expect(linesOf(records).at(-1)).toBe('r1 leads with ballot 2.r1: r1 and r2 promised it for all slots from 4 on');
+  expect(linesOf(records, ['debug']).at(-1)).toBe('r1 executes slots 4-5');
 });
 
 test('an operation of a user is logged at level info, and one of a load is not', () => {
