@@ -127,7 +127,7 @@ async function replayed(file: string): Promise<Usage & { readonly shownMs: numbe
   };
   await shown('Thirty clients');
   const shownMs = performance.now() - startedAt;
-  await shown(' is over');
+  await shown('the recording is cut short');
   child.write(':time 100s\r');
   const jumpMs = await shown('E returns');
   child.write('q');
