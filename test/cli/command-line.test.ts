@@ -19,6 +19,9 @@ function file(name: string, text: string): string {
 const replicas = file('replicas.txt', 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');
 const badScenario = file('bad.txt', '# A slip.\ncluster friends=Amy,Ben\n\ndeliver Amy->Ben prepare\n');
 const emptyScenario = file('empty.txt', '# Nothing.\n');
+const runRecord = '{"node":null,"incarnation":1,"sequence":0,"atMs":0,"kind":"run"}\n';
+const recording = file('short.ndjson', runRecord);
+const longRecording = file('long.ndjson', runRecord.repeat(20_000));
 
 test.each<readonly [words: string, sentence: string]>([
   ['rnu2 --headless', 'there is no preset named "rnu2"; did you mean run2?'],
@@ -62,6 +65,12 @@ test.each<readonly [words: string, sentence: string]>([
   ['replay src', 'src: is a folder, not a recording'],
   ['scenario src', 'src: is a folder, not a scenario'],
   ['attach nowhere', '"nowhere" is not an address. A cluster\'s address looks like ws://127.0.0.1:PORT/?view=TOKEN'],
+  ...[recording, longRecording].flatMap((name) =>
+    ['scenario', 'play'].map(
+      (command) =>
+        [`${command} ${name}`, `${name}: this is a recording; open it with "paxos-tui replay ${name}"`] as const,
+    ),
+  ),
   ['sim run2 --seeds 9..1', '--seeds 9..1: expected a range such as 1..10000; see --help'],
   ['sim run2 --seeds 1..9 --seed 3', 'give --seed or --seeds, not both'],
   ['sim run2 --seeds 1..9 --record x', '--record needs one seed: use --seed instead of --seeds'],

@@ -43,12 +43,12 @@ describe('a file that is loaded as a preset', () => {
     [
       'run.ndjson',
       recording,
-      'run.ndjson: this file is the recording of a run. Open it with "paxos-tui replay run.ndjson"',
+      'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"',
     ],
     [
       'a long one.json',
       recording.padEnd(1024 * 1024 + 1, ' '),
-      /^a long one.json: this file is the recording of a run. Open it with "paxos-tui replay '.*a long one.json'"$/,
+      /^a long one.json: this is a recording; open it with "paxos-tui replay '.*a long one.json'"$/,
     ],
     [
       'mine.txt',
@@ -128,7 +128,7 @@ describe('a file that is given to nodes that are started by hand', () => {
       'run.ndjson',
       recording,
       config,
-      'run.ndjson: this file is the recording of a run. Open it with "paxos-tui replay run.ndjson"',
+      'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"',
     ],
     ['paxos.conf', libPaxos, config, libPaxosWords],
     ['paxos.conf', libPaxos, groups, libPaxosWords],

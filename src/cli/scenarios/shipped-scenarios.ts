@@ -2,11 +2,14 @@
  * Finds the scenarios that ship with paxos-tui by name, and lists them by topic. The list shows the rule that each
  * scenario demonstrates.
  */
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { wrapText } from '../../tui/terminal/width.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import { exitCodes } from '../basics/exit-codes.js';
+import { recordingAdvice } from '../../preset/foreign/file-kind.js';
 import { quote } from '../../preset/problem.js';
 import { decodeUserText } from '../../schema/user-text.js';
 import { errorReason } from '../../schema/system-reason.js';
@@ -106,9 +109,13 @@ export async function readScenarioText(file: string): Promise<ScenarioTextResult
     const stats = await stat(file);
     if (stats.isDirectory()) return { ok: false, isAbsent: false, reason: 'is a folder, not a scenario' };
     if (!stats.isFile()) return { ok: false, isAbsent: false, reason: 'is not a file' };
+    const bytes = await buffer(createReadStream(file, { end: fileBytesMax }));
+    // Checked before the size, since recordings often exceed the limit.
+    const advice = recordingAdvice(file, bytes.toString());
+    if (advice !== null) return { ok: false, isAbsent: false, reason: advice };
     if (stats.size > fileBytesMax)
       return { ok: false, isAbsent: false, reason: `expected at most 1 MiB, found ${stats.size} bytes` };
-    const decoded = decodeUserText(await readFile(file));
+    const decoded = decodeUserText(bytes);
     if (decoded === null) return { ok: false, isAbsent: false, reason: 'expected a text file, found binary data' };
     const guessed = decoded.windows1252Lines.find((line) => !line.startsWith('#'));
     if (guessed === undefined) return { ok: true, text: decoded.text };

@@ -54,15 +54,20 @@ function fileKindByContent(text: string): Exclude<FileKind, 'yaml'> | null {
 
 const libPaxosConfigPattern = /^[ \t]*(?:replica|acceptor|proposer|a|p)[ \t]+\d+[ \t]+\d+\.\d+\.\d+\.\d+[ \t]+(\d+)/im;
 
+/** Says which command opens the file, if its text begins like a recording. Otherwise returns null. */
+export const recordingAdvice = (file: string, text: string): string | null =>
+  /^\s*\{[^\n]*"kind"\s*:\s*"run"/.test(text)
+    ? `this is a recording; open it with "paxos-tui replay ${shellQuoted([file])}"`
+    : null;
+
 /**
  * Returns an error message if the file is of a known kind that cannot be used here, such as a recording. Otherwise
  * returns null.
  */
 function unsupportedFileReason(file: string, text: string): string | null {
   const name = shellQuoted([file]);
-  const first = text.trimStart();
-  if (/^\{[^\n]*"kind"\s*:\s*"run"/.test(first))
-    return `${file}: this file is the recording of a run. Open it with "paxos-tui replay ${name}"`;
+  const advice = recordingAdvice(file, text);
+  if (advice !== null) return `${file}: ${advice}`;
   if (/^(?:[ \t]*(?:#.*)?\n)*cluster\s/.test(text)) {
     return (
       `${file}: this file is a scenario (a list of steps). Run it with "paxos-tui scenario ${name}", ` +
