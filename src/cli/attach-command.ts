@@ -10,16 +10,16 @@ import { exitWithUsageError } from './basics/say.js';
 
 const helpText = `
 Without an argument, the dashboard connects to your running cluster. If you have
-several, they are listed. To connect to a specific cluster, give the address
-that its dashboard shows.
+several clusters, their addresses are listed: run the command again with one of
+these addresses.
 
-With --config, the dashboard shows the nodes that you started by hand with the
-same file. For a config.txt, these are replicas and their clients. For a
+With --config FILE, the dashboard shows the nodes that you started yourself with
+that FILE. With a config.txt, these nodes are replicas and their clients. With a
 paxos.conf, they are proposers, acceptors, learners and clients.
 
 You can start the nodes and the dashboard in any order. The nodes find the
-dashboard within a second or so, and keep running when you close it. With --key,
-nodes on other hosts can connect too, over TCP.
+dashboard within a second or so, and keep running when you close the dashboard.
+With --key, nodes on other hosts can connect too, over TCP.
 
 General options that also apply:
   --app <app>  with --config: the app that the replicas run (default: detected
@@ -51,19 +51,26 @@ export function addAttachCommand(
 ): void {
   program
     .command('attach')
-    .description('open a dashboard on a running cluster, or on nodes started by hand')
-    .argument('[url]', 'address of the cluster; press i in its dashboard to see it (default: your running cluster)')
+    .description('open a dashboard on a running cluster, or on nodes that you started yourself')
+    .argument(
+      '[url]',
+      'address of the cluster, shown when you press i in its dashboard (default: your running cluster)',
+    )
     .option('--config <file>', 'show the nodes that were started with this file: config.txt or paxos.conf')
     .option('--key <file>', 'file with the secret key of the cluster, if its replicas run on several hosts')
-    .option('--port <number>', 'TCP port for nodes on other hosts (default: a free one)', wholeNumberParser(1, 65_535))
+    .option(
+      '--port <number>',
+      'TCP port to which nodes on other hosts connect (default: any free port)',
+      wholeNumberParser(1, 65_535),
+    )
     .option(
       '--f <number>',
-      'number of failures that the cluster tolerates; use the number that you started the replicas with',
+      'how many replicas may fail; give the same number as when you started the replicas',
       wholeNumberParser(0, 999_999),
     )
     .option(
       '--acceptors <number>',
-      'with a paxos.conf: number of acceptors; use the number that you started the nodes with',
+      'with a paxos.conf: number of acceptors; give the same number as when you started the nodes',
       wholeNumberParser(1, idsPerGroup - 1),
       3,
     )

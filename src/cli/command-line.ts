@@ -32,23 +32,23 @@ import { sentenceLevels } from '../views/sentences/sentence.js';
 
 const helpText = `
 Examples:
-  paxos-tui                            choose from a menu: learn, run, break
+  paxos-tui                            open the main menu
   paxos-tui tour                       learn Paxos in ten minutes
   paxos-tui run2                       run the preset run2 (nineteen processes)
   paxos-tui run2 --set loss=20%        lose a fifth of all messages
   paxos-tui run2 --sim --seed 6        simulate it: pause, step, go back
   paxos-tui ./mine.yaml                run your own preset
-  paxos-tui ./run.sh                   read the cluster from a run script; the
-                                       script itself is not executed
+  paxos-tui ./run.sh                   start the nodes that this script lists,
+                                       without executing the script
   paxos-tui run3 --headless            print the log and a verdict
   paxos-tui run3 --json > run3.ndjson  save a recording, one event per line
 
 Exit codes:
   0 the run had the outcome that its preset expects, such as a decision
-  1 a property was violated
+  1 a property (a rule that Paxos must never break) was violated
   2 bad usage or input
   3 the run did not have the expected outcome
-  4 the verdict is unknown
+  4 the run could not be fully checked
   5 "paxos-tui check" repeated a recorded run and got different steps
   70 an internal error
   129, 130, 143 ended by a signal
@@ -91,7 +91,7 @@ export async function runCommandLine(words: readonly string[], installation: Ins
   addSimCommand(program, installation, setExitCode);
   addExploreCommand(program, setExitCode);
 
-  program.commandsGroup('Start nodes by hand, on one host or several:');
+  program.commandsGroup('Start nodes yourself, on one host or several:');
   addReplicaCommand(program, setExitCode);
   addClientCommand(program, installation, setExitCode);
   addHostsCommands(program, installation, setExitCode);
@@ -160,7 +160,11 @@ function createProgram(version: string): Command {
   const collect = (value: string, before: readonly string[]) => [...before, value];
   return new Command('paxos-tui')
     .description('A laboratory for Paxos in the terminal: run a real cluster, break it, and see why it stays safe.')
-    .argument('[preset]', "a preset's name, or a file: preset.yaml, run.sh, hosts.txt, config.txt or paxos.conf")
+    .argument(
+      '[preset]',
+      'the cluster to run: the name of a preset (see "paxos-tui presets"), ' +
+        'or a file such as preset.yaml, run.sh, hosts.txt, config.txt or paxos.conf',
+    )
     .option(
       '--headless',
       'no dashboard: print the log and a verdict. ' +
@@ -170,21 +174,22 @@ function createProgram(version: string): Command {
     .option('--set <key=value>', 'change a setting of the preset for this run; may be repeated', collect)
     .setOptionValueWithSource('set', [], 'default') // Set here, so that --help does not print this default.
     .addOption(new Option('--pace <pace>', 'speed of the run (default with --headless: full)').choices(paceNames))
-    .option('--sim', 'simulate the cluster in virtual time, without processes')
+    .option('--sim', 'simulate the cluster instead of starting real processes')
     .option(
       '--app <app>',
       `app that the replicas run: ${appNames.join(', ')}, or a file with your own state machine`,
       parseApp,
     )
-    .option('--seed <number>', 'seed of the random faults and timers', parseSeed)
-    .option('--record <file>', 'write the recording to this file')
+    .option('--seed <number>', 'number that fixes all random choices, such as faults and timeouts', parseSeed)
+    .option('--record <file>', 'save all events of the run to this file')
     .addOption(
-      new Option('--netem <where>', 'multicast only: let the kernel drop datagrams on all links (needs root)').choices([
-        'kernel',
-      ]),
+      new Option(
+        '--netem <where>',
+        'multicast only: the kernel, not paxos-tui, drops the messages that are to be lost (needs root)',
+      ).choices(['kernel']),
     )
     .addOption(
-      new Option('--log-level <level>', 'print log lines of this level and above')
+      new Option('--log-level <level>', 'print only log lines that are at least this important')
         .choices(sentenceLevels)
         .default('info'),
     )

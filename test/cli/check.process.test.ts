@@ -76,7 +76,7 @@ describe('a recording', () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/^.*whole\.ndjson: run3, seed 2, \d+ records of 9 nodes\ndecided: decree 0 = \d+\n\n/);
     expect(stdout.match(/^holds {5}\S+ +\S/gm)).toHaveLength(propertyCount);
-    expect(stdout).toMatch(/\n\nreplay: this version of paxos-tui reproduced \d+ steps of the recording\n\nsafety/);
+    expect(stdout).toMatch(/\n\nreplay: paxos-tui ran \d+ recorded steps again, with the same results\n\nsafety/);
     expect(stdout).toMatch(/\n\nsafety holds: no property was violated\n$/);
   });
 
@@ -85,7 +85,9 @@ describe('a recording', () => {
     expect(code).toBe(1);
     expect(stdout).toMatch(/^VIOLATED {2}learned-means-chosen {5}\S.*\n {12}\d+\.\d{3} s: .*\n {12}\d+\.\d{3} s: /m);
     expect(stdout).toMatch(/^safety is VIOLATED: \d+ violations?$/m);
-    expect(stdout).toMatch(/^replay: the first difference .* step of l\d at .*"incarnation":1 and "sequence":\d+\. /m);
+    expect(stdout).toMatch(
+      /^replay: .* The first difference .* step of l\d at .*"incarnation":1 and "sequence":\d+\. /m,
+    );
     expect(stdout).toMatch(/^ {2}- counts a quorum: .* is decided\n {2}\+ \(nothing\)$/m);
   });
 
@@ -153,7 +155,9 @@ describe('a recording with one harmless fact changed', () => {
     await change(true);
     const { code, stdout } = await run('check', file);
     expect(code).toBe(5);
-    expect(stdout).toMatch(/^replay: the first difference .*\. The same version of paxos-tui wrote the recording, so/m);
+    expect(stdout).toMatch(
+      /^replay: .* The first difference .*\. The same version of paxos-tui wrote the recording, so/m,
+    );
     expect(stdout).toMatch(/\nthe recording cannot be trusted: [^\n]*\n$/);
     const junit = await run('check', file, '--junit');
     expect(junit.code).toBe(5);
@@ -165,7 +169,7 @@ describe('a recording with one harmless fact changed', () => {
     const { code, stdout } = await runHere('check', file);
     expect(code).toBe(0);
     expect(stdout).toMatch(
-      /^replay: the first difference .*\. Another version of paxos-tui wrote the recording, which .*difference$/m,
+      /^replay: .* The first difference .*\. Another version of paxos-tui wrote the recording, which .*difference$/m,
     );
   });
 });

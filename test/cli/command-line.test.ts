@@ -42,18 +42,18 @@ test.each<readonly [words: string, sentence: string]>([
   ['run2 --headless --record .', '--record needs a file, but "." is a folder, a device, a pipe or a socket'],
   [
     'replicas --headless --set clients=[{}]',
-    'replicas: its clients wait for you to type a command, but this run has no dashboard; ' +
+    'the preset "replicas" needs you to type commands in the dashboard, but this run has no dashboard; ' +
       "give a client a list of commands to send, for example with --set 'clients.0.lanes=[[put A 9]]'",
   ],
   [
     'stress --headless --set clients=0',
-    'stress: the preset has no clients; ' +
+    'the preset "stress" has no clients; ' +
       "add a client with a list of commands to send, for example with --set 'clients.0.lanes=[[hello]]'",
   ],
   [
     'replicas --headless --set clients=[{load:{}}]',
-    'replicas: one of its clients sends requests forever; ' +
-      "set a limit, for example with --set 'clients=[{load: {operations: 1000}}]'",
+    'the preset "replicas" would never end, because one of its clients sends requests forever; ' +
+      "limit the requests, for example with --set 'clients=[{load: {operations: 1000}}]'",
   ],
   ['run2 --sim --set seed=3', 'in a simulation, use --seed instead of --set seed'],
   ['--sim --json', 'give a preset, such as run2; run "paxos-tui presets" for a list'],
@@ -88,17 +88,20 @@ test.each<readonly [words: string, sentence: string]>([
   ['sim rnu2', 'there is no preset named "rnu2"; did you mean run2?'],
   ['sim', 'give a preset, such as run2; run "paxos-tui presets" for a list'],
   ['explore --acceptors 0', '--acceptors 0: expected a whole number from 1 to 7; see --help'],
-  ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or any; see --help'],
+  ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or the word "any"; see --help'],
   [
     'explore --loss --duplicate any',
     'leave out --loss: with "--duplicate any", the search already includes lost messages',
   ],
   [
     'explore --quirk answers-before-sync',
-    '--quirk answers-before-sync cannot be explored: the search assumes that nodes sync their disks ' +
+    '--quirk answers-before-sync cannot be explored: the search assumes that nodes save their state to disk ' +
       'before they answer, and never lose a disk; see paxos-tui gallery answers-before-sync',
   ],
-  ['explore --quirk forgets-promis', 'there is no broken version "forgets-promis"; did you mean forgets-promise?'],
+  [
+    'explore --quirk forgets-promis',
+    'there is no broken version named "forgets-promis"; did you mean forgets-promise?',
+  ],
   ['explore --slots 2', '--slots needs --log'],
   [
     'explore --only safe-at --log',
@@ -110,10 +113,10 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --log --timers 1', 'leave out --timers: this option does not apply to a replicated log (--log)'],
   [
     'explore --quirk unites-runs',
-    '--quirk unites-runs breaks the atomic broadcast, which this command cannot check; ' +
+    '--quirk unites-runs is a bug of the atomic broadcast, and "explore" cannot check that protocol; ' +
       'see paxos-tui gallery unites-runs',
   ],
-  ['explore --quirk executes-again', '--quirk executes-again needs --log: it is a bug of replicated logs'],
+  ['explore --quirk executes-again', '--quirk executes-again is a bug of replicated logs; add --log to explore it'],
   ['explore --log --proposers 4', '--proposers 4: expected at most 3 for 5 replicas'],
   [
     'explore --log --quirk forgets-promise',
@@ -121,8 +124,9 @@ test.each<readonly [words: string, sentence: string]>([
   ],
   [
     'explore --log --quirk joiner-votes',
-    '--quirk joiner-votes breaks a feature that is not explored: ' +
-      'the search covers only ballots, votes and decisions; see paxos-tui gallery joiner-votes',
+    '--quirk joiner-votes cannot be explored: ' +
+      'the search covers only ballots, votes and decisions, and this bug is elsewhere; ' +
+      'see paxos-tui gallery joiner-votes',
   ],
   ['explore --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],
   ['explore run2', 'too many arguments: expected 0, found 1; see --help'],
@@ -169,7 +173,7 @@ test.each<readonly [words: string, part: string]>([
   ['client', 'missing --config: give the file that lists the replicas, such as config.txt'],
   ['client --config none.txt', 'none.txt: there is no such file'],
   ['attach --config nowhere.txt', 'nowhere.txt: there is no such file'],
-  ['client --config none.txt --timeout 0', 'expected seconds, such as 10 or 0.5'],
+  ['client --config none.txt --timeout 0', 'expected a number of seconds, such as 10 or 0.5'],
   ['client --config none.txt --name a:b', 'expected a name of at most 30 characters, without a colon'],
   ['client --config none.txt --app mail', 'expected one of kv, chat, bank, register'],
   ['grade course --only rain', '--only rain: expected one or more of run, run-1000, loss'],

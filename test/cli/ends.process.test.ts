@@ -227,7 +227,9 @@ describe('attach', () => {
     await viewer.waitFor(/submits/);
     owner.kill('SIGKILL');
     await viewer.exit;
-    expect(viewer.stdout()).toContain('safety is unknown: the connection was lost before the last records arrived');
+    expect(viewer.stdout()).toContain(
+      'safety is unknown: the connection to the cluster was lost before its last events arrived',
+    );
     await Promise.all([owner.nothingLeft(), viewer.nothingLeft()]);
   });
 

@@ -19,10 +19,12 @@ test('a small state space is explored completely, with the same result on one co
   const words = ['explore', '--proposers', '1', '--learners', '1', '--crash', '1'];
   const { code, stdout, stderr } = await run(...words, '--cores', '2');
   expect(code).toBe(0);
-  expect(stdout).toMatch(/^complete: [\d,]+ states, depth \d+; all properties hold within the bounds below\nbounds: /);
+  expect(stdout).toMatch(
+    /^complete: checked [\d,]+ states, up to \d+ steps? from the start; all properties hold .*\nbounds: /,
+  );
   expect(stdout).toContain(
     'bounds: 1 proposer, 3 acceptors, 1 learner, ballots up to round 1, no duplicates, 1 ' +
-      `crash, no retransmissions, ${bounds}`,
+      `crash, no message is resent, ${bounds}`,
   );
   expect(stderr).toMatch(
     // On a slow machine, progress lines come first.
@@ -37,11 +39,11 @@ test('a broken version is reported with the shortest scenario, which replays wit
   const { code, stdout } = await run(...words, '--out', file);
   expect(code).toBe(1);
   expect(stdout).toMatch(
-    /^the property "promise-monotone" is VIOLATED: a\d restarted and forgot it had promised \d\.p\d\n/,
+    /^the property "promise-monotone" is VIOLATED: a\d restarted and forgot that it had promised ballot \d\.p\d\n/,
   );
   expect(stdout).toContain('the shortest run to this violation has 3 steps');
-  expect(stdout).toMatch(/^the verdict on that run: promise-monotone is violated: /m);
-  expect(stdout).toContain(`see it: paxos-tui scenario ${file}\n`);
+  expect(stdout).toMatch(/^replaying that run gives this verdict: promise-monotone is violated: /m);
+  expect(stdout).toContain(`see that run: paxos-tui scenario ${file}\n`);
   const text = readFileSync(file, 'utf8');
   expect(text).toMatch(/^crash a\d$[\s\S]*^restart a\d$[\s\S]*^verdict$/m);
   // The headline names the acceptor that crashes in the scenario, although the search reorders the acceptors.
@@ -58,12 +60,14 @@ test('--log explores a replicated log, and its scenario replays with the same ou
   const words = ['explore', '--log', '--acceptors', '3', '--cores', '1'];
   const { code, stdout } = await run(...words, '--quirk', 'proposes-over-reports', '--out', file);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/^the verdict on that run: .* is violated: /m);
-  expect(stdout).toContain('bounds: 3 replicas, of which 2 may lead. ');
+  expect(stdout).toMatch(/^replaying that run gives this verdict: .* is violated: /m);
+  expect(stdout).toContain('bounds: 3 replicas, of which 2 may become leader. ');
   expect(stdout).toMatch(/Each run has [^.]+ and at most 1 slot\. /);
   const replayed = await run('scenario', file);
   expect(replayed).toMatchObject({ code: 0, stdout: readFileSync(file, 'utf8') });
-  expect((await run(...words)).stdout).toMatch(/^complete: [\d,]+ states, depth \d+; all properties hold/);
+  expect((await run(...words)).stdout).toMatch(
+    /^complete: checked [\d,]+ states, up to \d+ steps? from the start; all properties hold/,
+  );
 });
 
 test('--only checks one property, and --json prints one object', async () => {
@@ -79,7 +83,9 @@ test('--only checks one property, and --json prints one object', async () => {
 test('--states-max stops the search without a verdict, with exit code 4', async () => {
   const { code, stdout } = await run('explore', '--states-max', '1000');
   expect(code).toBe(4);
-  expect(stdout).toMatch(/^stopped at --states-max: [\d,]+ states, depth \d+; no violation so far\n/);
+  expect(stdout).toMatch(
+    /^stopped at --states-max: checked [\d,]+ states, up to \d+ steps? from the start; no violation so far\n/,
+  );
 });
 
 test('explore shows its progress, and Ctrl-C stops it and prints how many states it covered', async () => {
@@ -87,7 +93,9 @@ test('explore shows its progress, and Ctrl-C stops it and prints how many states
   await terminal.until(/[\d,]+ states, depth [1-9]\d*, [\d,]+ to explore/);
   terminal.press('\u0003');
   expect(await terminal.exited).toBe(130);
-  expect(terminal.screen().join('\n')).toMatch(/^interrupted: [\d,]+ states, depth \d+; no violation so far$/m);
+  expect(terminal.screen().join('\n')).toMatch(
+    /^interrupted: checked [\d,]+ states, up to \d+ steps? from the start; no violation so far$/m,
+  );
   await terminal.close();
 });
 

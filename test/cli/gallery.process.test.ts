@@ -52,7 +52,7 @@ describe('the gallery', () => {
     expect(await runHere('gallery', 'forgets-promises')).toEqual({
       code: 2,
       stdout: '',
-      stderr: 'paxos-tui: there is no broken version "forgets-promises"; did you mean forgets-promise?\n',
+      stderr: 'paxos-tui: there is no broken version named "forgets-promises"; did you mean forgets-promise?\n',
     });
   });
 });
@@ -74,7 +74,7 @@ describe('a simulation with a quirk', () => {
     const { code, stderr } = await runHere('sim', 'duel', '--quirk', 'adopt-first-report');
     expect(code).toBe(2);
     expect(stderr).toBe(
-      'paxos-tui: there is no broken version "adopt-first-report"; did you mean adopts-first-report?\n',
+      'paxos-tui: there is no broken version named "adopt-first-report"; did you mean adopts-first-report?\n',
     );
   });
 });

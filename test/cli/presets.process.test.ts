@@ -113,7 +113,8 @@ describe('users’ own files', () => {
       code: 2,
       stdout: '',
       stderr:
-        `paxos-tui: ${file}: its clients wait for you to type a value, but this run has no dashboard; ` +
+        `paxos-tui: the preset "${file}" needs you to type a value in the dashboard, ` +
+        'but this run has no dashboard; ' +
         'give a client a value with --set clients.0.value=55\n',
     });
     const given = await run(file, '--headless', '--set', 'clients[0].value=55');

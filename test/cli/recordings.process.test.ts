@@ -114,7 +114,8 @@ test.each([
   const { code, stdout } = await runHere('check', toldBy(trace));
   expect(code).toBe(0);
   expect(stdout).toContain(
-    `\ndecided values are not listed: this recording has only trace=${trace}; record again with --set trace=steps\n`,
+    `\ndecided values are not listed: this recording has too little detail (trace=${trace}); ` +
+      'record again with --set trace=steps\n',
   );
   expect(stdout.trimEnd().split('\n').at(-1)).toBe(closing);
 });
@@ -230,7 +231,7 @@ describe('an invalid request is refused in one sentence with exit code 2', () =>
       ['export', decided, '--as', 'text', '--width', '59'],
       '--width 59: expected a whole number from 60 to 9999; see --help',
     ],
-    [['export', decided, '--as', 'svg', '--from', '9s'], '--from 9s: the recording ends earlier, at 0.014 s'],
+    [['export', decided, '--as', 'svg', '--from', '9s'], '--from 9s: the recording ends before that time, at 0.014 s'],
     [
       ['export', decided, '--as', 'svg', '--from', '9ms', '--to', '8ms'],
       '--to 8ms: this must not be earlier than --from 9ms',

@@ -16,7 +16,7 @@ test.each(['gallery', 'presets', 'sim run2'])('%s fails if its output goes to a 
   const stderr = program.stderr();
   expect({ code, stderr }).toEqual({
     code: 2,
-    stderr: 'paxos-tui: standard output cannot be written (no space left on device)\n',
+    stderr: 'paxos-tui: cannot write to standard output (no space left on device)\n',
   });
 });
 

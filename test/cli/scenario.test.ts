@@ -41,7 +41,7 @@ describe('a scenario', () => {
         '  a1 receives prepare 1.p0 from p0\n    persists promised 1.p0\n' +
         '-   a1 -> p0 promise 2.p0\n+   a1 -> p0 promise 1.p0\n',
     );
-    expect(stderr).toContain('the answers to 1 of 12 commands differ from the file; use --write to update it');
+    expect(stderr).toContain('the answers to 1 of 12 commands differ from those in the file; use --write to save');
   });
 
   test('is rewritten by --write, and then passes', async () => {
@@ -59,7 +59,7 @@ describe('a scenario', () => {
     const played = await runHere('scenario', '--quiet', bare);
     expect(played).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining('the file has no expected output for 2 of 2 commands'),
+      stderr: expect.stringContaining('the file has no answer for 2 of 2 commands'),
     });
     expect((await runHere('scenario', '--quiet', '--write', bare)).stderr).toMatch(/: updated, \d+ answers added\n$/);
     expect(readFileSync(bare, 'utf8')).toContain('\n----\nc3 is asked to propose x\n');

@@ -45,7 +45,7 @@ test('--out writes the scenario to a file, and --json includes it in one object'
   const out = path.join(folder, 'shrunk.txt');
   expect(await shrunk({ out })).toMatchObject({
     code: 1,
-    stdout: expect.stringContaining(`written to ${out}; to replay it`),
+    stdout: expect.stringContaining(`saved in ${out}; to replay it`),
   });
   const { stdout } = await shrunk({ json: true });
   expect(JSON.parse(stdout)).toMatchObject({

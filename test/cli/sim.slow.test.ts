@@ -69,14 +69,14 @@ describe('one seed', () => {
     expect(sound).toEqual({
       code: 0,
       stdout:
-        'seed 6: every property held, so --shrink has no failing run to shorten\n' +
+        'seed 6: no property was violated, so --shrink has no failing run to shorten\n' +
         'to search for a failing seed, use --seeds 1..1000 instead of --shrink and --seed\n',
       stderr: '',
     });
     const stuck = await runHere('sim', 'run3', '--set', 'loss=100%', '--shrink');
     expect(stuck).toMatchObject({ code: 3, stderr: '' });
     expect(stuck.stdout).toMatch(
-      /^seed 1: every property held, so nothing was shortened; --shrink needs a safety violation\n/,
+      /^seed 1: this run failed, but violated no property; --shrink can shorten only a safety violation\n/,
     );
   });
 
@@ -94,7 +94,7 @@ describe('one seed', () => {
   test('shows its progress, and ctrl-c interrupts it', async () => {
     const file = operationsOf(5_000);
     const terminal = openInShell(`trap : INT; PAXOS_TUI sim ${file}; echo code $?`, { columns: 90, rows: 10 });
-    await terminal.until(/[\d,]+ records, at [\d.]+ s of virtual time/);
+    await terminal.until(/[\d,]+ records, at [\d.]+ s of simulated time/);
     terminal.press('\u0003');
     await terminal.until(/code 130/);
     await terminal.close();
@@ -102,8 +102,10 @@ describe('one seed', () => {
 
   test('with more operations than a simulation can do is refused before it begins', async () => {
     const file = operationsOf(10_000);
-    const sentence = "too many operations to simulate (300,000, the limit is 200,000); reduce the clients' load";
-    expect(await runHere('sim', file)).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${file}: ${sentence}\n` });
+    const sentence =
+      `the preset "${file}" has too many operations to simulate (300,000; the limit is 200,000); ` +
+      "reduce the clients' load";
+    expect(await runHere('sim', file)).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });
   });
 
   test('prints no error if the reader of stdout exits early', async () => {
@@ -119,8 +121,10 @@ describe('many seeds', () => {
     const { code, stdout, stderr } = await run('sim', 'run3', '--seeds', '1..4', '--cores', '2');
     expect(code).toBe(0);
     expect(stdout).toMatch(/^run3, seeds 1 to 4: 4 runs finished, no property was violated\n/);
-    expect(stdout).toMatch(/^[\d,]+ events, \d+ decrees; each seed ran twice, to check that it gives the same run\n/m);
-    expect(stdout).toMatch(/^\d+ of \d+ coverage goals \(situations worth testing\) reached/m);
+    expect(stdout).toMatch(
+      /^[\d,]+ events, \d+ decrees; each seed ran twice, to check that a seed always gives the same run\n/m,
+    );
+    expect(stdout).toMatch(/^\d+ of \d+ situations worth testing occurred in these runs/m);
     // On a slow machine, a progress line may precede this summary.
     expect(stderr).toMatch(/(^|\n)paxos-tui: [\d,]+ events of 4 seeds in [\d.]+ s, [\d,]+ events a second\n$/);
     expect((await run('sim', 'run3', '--seeds', '1..4', '--cores', '1')).stdout).toBe(stdout);
@@ -182,7 +186,7 @@ describe('seeds on many machines', () => {
     const missing = 'sim run3 --seeds 3..4 --report 3-4.json';
     expect(early.stderr).toBe(
       'paxos-tui: there are no results for 2 seeds (3..4); ' +
-        `run them with "paxos-tui ${missing}", then merge the new file too\n`,
+        `run these seeds with "paxos-tui ${missing}", then merge the new file too\n`,
     );
     const merged = await runHere('sim', '--merge', first, ...others, '--report', file('merged.json'));
     expect(merged).toMatchObject({ code: 0, stdout: whole.stdout, stderr: '' });

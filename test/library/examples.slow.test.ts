@@ -103,7 +103,7 @@ test('paxos.mjs holds under all faults, and is caught if it counts refusals as v
   const paxosTui = path.join('node_modules', 'paxos-tui', 'dist', 'main.js');
   for (const [release, node] of nodes) {
     const output = runIn(folder, node, paxosTui, 'sim', './paxos.mjs', '--seeds', '1..300');
-    expect({ release, output }).toMatchObject({ output: expect.stringContaining('every property held') });
+    expect({ release, output }).toMatchObject({ output: expect.stringContaining('no property was violated') });
   }
   const right = "type === 'accepted' && ballot";
   const text = exampleOf('paxos.mjs');

@@ -103,7 +103,7 @@ test('a node that sends to itself for ever does not stop virtual time', () => {
 
 test.each([
   [() => [{ sent: 1 }], 'message() threw an error: expected an effect'],
-  [() => [{ send: 1, to: 9 }], 'message() threw an error: "to" of a send effect: there is no node 9'],
+  [() => [{ send: 1, to: 9 }], 'message() threw an error: { send, to }: "to" names the node 9, which does not exist'],
   [() => 5, 'message() must return an array of effects'],
   [() => JSON.parse('{'), 'message() threw an error: '],
 ])('a mistake in %s is reported', (message, sentence) => {

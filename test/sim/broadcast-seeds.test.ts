@@ -32,7 +32,9 @@ test('with one of three acceptors, no decision is expected and none is made', as
   expect({ outcome, decrees }).toEqual({
     outcome: {
       state: 'held',
-      text: 'no decision was required in this run, since too few nodes were left or no client had a value',
+      text:
+        'no decision was required in this run, ' +
+        'since too few nodes were still running or no client had a value to propose',
     },
     decrees: 0,
   });

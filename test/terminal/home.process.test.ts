@@ -81,7 +81,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
 
   test('an unknown name shows a one-sentence error on the home screen', async () => {
     terminal.press(':gallery forgets-promises\r');
-    await terminal.until(/there is no broken version "forgets-promises"; did you mean forgets-promise\?/);
+    await terminal.until(/there is no broken version named "forgets-promises"; did you mean forgets-promise\?/);
     terminal.press('q');
     await terminal.until(/left with 0/);
     expectRestored(terminal);

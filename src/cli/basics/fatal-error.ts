@@ -84,6 +84,6 @@ export function exitAfterFlush(code: number): void {
 export function exitOnOutputError(problem: NodeJS.ErrnoException, codeUnread: number): void {
   if (problem.code === 'EIO' && process.stdout.isTTY) exitProcess(signalExitCodes.SIGHUP);
   if (problem.code === 'EPIPE') exitProcess(codeUnread);
-  process.once('exit', () => printNotice(`standard output cannot be written (${errorReason(problem)})`));
+  process.once('exit', () => printNotice(`cannot write to standard output (${errorReason(problem)})`));
   exitProcess(exitCodes.badInput);
 }

@@ -6,6 +6,7 @@ import type { AppName } from '../../paxos/app.js';
 import type { Preset } from '../../schema/preset.js';
 
 type MissingWorkload = {
+  /** Continues a sentence that begins with the preset's name. */
   readonly reason: string;
   readonly advice: string;
   /**
@@ -23,20 +24,23 @@ export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
     broadcast: () => missingBroadcastValues(preset),
   });
 
+const needsTypingReason = (input: string): string =>
+  `needs you to type ${input} in the dashboard, but this run has no dashboard`;
+
 function missingProposedValue({ clients, expect }: Preset): MissingWorkload | null {
   if (expect.outcome !== 'decided' || clients.some(({ value }) => value !== null)) return null;
   const suggestedOverride = 'clients.0.value=55';
   const action = clients.length === 0 ? 'add a client and its value' : 'give a client a value';
   const advice = `${action} with --set ${suggestedOverride}`;
   return clients.length === 0
-    ? { reason: 'the preset has no clients', advice, suggestedOverride: null }
-    : { reason: 'its clients wait for you to type a value, but this run has no dashboard', advice, suggestedOverride };
+    ? { reason: 'has no clients', advice, suggestedOverride: null }
+    : { reason: needsTypingReason('a value'), advice, suggestedOverride };
 }
 
 function missingBroadcastValues({ clients, expect }: Preset): MissingWorkload | null {
   const isSubmitted = clients.some(({ values }) => values !== undefined && values.given.length + values.count > 0);
   if (isSubmitted || expect.outcome === 'undecided') return null;
-  const reason = 'its clients wait for you to type a value, but this run has no dashboard';
+  const reason = needsTypingReason('values');
   return { reason, advice: 'add values with --set values=100', suggestedOverride: 'values=100' };
 }
 
@@ -50,18 +54,18 @@ const exampleCommands: { readonly [app in AppName]: string } = {
 
 function missingLogWorkload(clients: Preset['clients'], app: AppName): MissingWorkload | null {
   if (clients.some(({ workload }) => workload?.type === 'load' && workload.operations === null)) {
-    const advice = "set a limit, for example with --set 'clients=[{load: {operations: 1000}}]'";
-    return { reason: 'one of its clients sends requests forever', advice, suggestedOverride: null };
+    const advice = "limit the requests, for example with --set 'clients=[{load: {operations: 1000}}]'";
+    return {
+      reason: 'would never end, because one of its clients sends requests forever',
+      advice,
+      suggestedOverride: null,
+    };
   }
   if (clients.some(({ workload }) => workload !== undefined)) return null;
   const suggestedOverride = `clients.0.lanes=[[${exampleCommands[app]}]]`;
   const action = clients.length === 0 ? 'add a client with' : 'give a client';
   const advice = `${action} a list of commands to send, for example with --set '${suggestedOverride}'`;
   return clients.length === 0
-    ? { reason: 'the preset has no clients', advice, suggestedOverride: null }
-    : {
-        reason: 'its clients wait for you to type a command, but this run has no dashboard',
-        advice,
-        suggestedOverride,
-      };
+    ? { reason: 'has no clients', advice, suggestedOverride: null }
+    : { reason: needsTypingReason('commands'), advice, suggestedOverride };
 }

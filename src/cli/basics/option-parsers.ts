@@ -14,13 +14,13 @@ export const wholeNumberParser =
 
 export function parseSeconds(text: string): number {
   if (/^\d{1,6}(?:\.\d{1,3})?$/.test(text) && Number(text) > 0) return Number(text);
-  throw new InvalidArgumentError('expected seconds, such as 10 or 0.5');
+  throw new InvalidArgumentError('expected a number of seconds, such as 10 or 0.5');
 }
 
 export function parseRatio(text: string): number {
   const ratio = parseRatioText(text);
   if (ratio !== null) return ratio;
-  throw new InvalidArgumentError('expected a ratio, such as 5% or 0.05');
+  throw new InvalidArgumentError('expected a percentage such as 5%, or a fraction such as 0.05');
 }
 
 /** Parses "RUNNING/TOTAL" acceptors: "2/5" starts 2 out of 5. The total defaults to 3. */
@@ -28,5 +28,5 @@ export function parseAcceptors(text: string): { readonly running: number; readon
   const [, running, max = '3'] = /^(\d{1,2})(?:\/(\d{1,2}))?$/.exec(text) ?? [];
   const acceptors = { running: Number(running ?? Number.NaN), max: Number(max) };
   if (acceptors.running <= acceptors.max && acceptors.max > 0) return acceptors;
-  throw new InvalidArgumentError('expected a number of acceptors from 0 to 3, or a form such as 2/5 (2 of 5)');
+  throw new InvalidArgumentError('expected how many of the 3 acceptors run (0 to 3), or RUNNING/TOTAL such as 2/5');
 }

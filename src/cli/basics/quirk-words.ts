@@ -13,7 +13,7 @@ export function parseBugNames(names: readonly string[]): readonly BugName[] | st
 }
 
 export const unknownBugText = (name: string): string =>
-  `there is no broken version "${name}"${didYouMean(name, bugNames) || '; run "paxos-tui gallery" for a list'}`;
+  `there is no broken version named "${name}"${didYouMean(name, bugNames) || '; run "paxos-tui gallery" for a list'}`;
 
 /** Warns the user if the run has deliberate bugs switched on. */
 export function reportBugs({ quirks = [] }: Pick<Preset, 'quirks'>): void {

@@ -122,8 +122,8 @@ export function checkReportLines(report: CheckReport): readonly string[] {
 function seeItLines(file: string): readonly string[] {
   const page = `${file.replace(/^.*\//, '').replace(/\.\w+$/, '')}.html`;
   return [
-    `see it here: paxos-tui ${shellQuoted(['replay', file, '--evidence'])}`,
-    `see it in a browser: paxos-tui ${shellQuoted(['export', file, '--as', 'html', '--out', page])}`,
+    `see the violation in the dashboard: paxos-tui ${shellQuoted(['replay', file, '--evidence'])}`,
+    `see the violation in a browser: paxos-tui ${shellQuoted(['export', file, '--as', 'html', '--out', page])}`,
   ];
 }
 
@@ -142,13 +142,14 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   const rest =
     skipped === 0
       ? ''
-      : `. It skipped ${formatQuantity(skipped, 'step')}, since a gap in the recording leaves a node's state unknown`;
+      : `. ${formatQuantity(skipped, 'other step')} could not be repeated, because the recording has a gap`;
   if (difference === null) {
-    return [`replay: this version of paxos-tui reproduced ${formatQuantity(steps, 'step')} of the recording${rest}`];
+    return [`replay: paxos-tui ran ${formatQuantity(steps, 'recorded step')} again, with the same results${rest}`];
   }
   const { node, incarnation, sequence, atMs, recorded, now } = difference;
   return [
-    `replay: the first difference from the recording is a step of ${node} at ${(atMs / 1000).toFixed(3)} s. ` +
+    'replay: paxos-tui ran the recorded steps again, and got different results. ' +
+      `The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s. ` +
       `To find that step in the file, look for "incarnation":${incarnation} and "sequence":${sequence}. ` +
       (isSame
         ? coreMismatchText
@@ -167,7 +168,10 @@ const evidenceLines = ({ evidence }: Violation): readonly string[] =>
 
 function decidedValuesText({ decided, properties, trace }: CheckReport): string {
   if (trace !== 'steps') {
-    return `decided values are not listed: this recording has only trace=${trace}; record again with --set trace=steps`;
+    return (
+      `decided values are not listed: this recording has too little detail (trace=${trace}); ` +
+      'record again with --set trace=steps'
+    );
   }
   if (decided.length === 0) return 'nothing was decided';
   const isOfLog = properties.some(({ property }) => property === 'total-order');
@@ -181,7 +185,7 @@ function decidedValuesText({ decided, properties, trace }: CheckReport): string 
 
 function closingText({ state, violationCount, properties, core }: CheckReport): string {
   if (state !== 'violated' && hasReplayMismatch(core)) {
-    return 'the recording cannot be trusted: replaying its inputs gives different steps';
+    return 'the recording cannot be trusted: running its steps again gives different results';
   }
   if (properties.every((finding) => finding.state === 'not checked')) return nothingCheckedText;
   if (state === 'violated') return `safety is VIOLATED: ${formatQuantity(violationCount, 'violation')}`;

@@ -60,11 +60,11 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
 
 /** Returns the seed of a run of real processes. Unlike in a simulation, the seed does not fix the whole run. */
 export const liveSeedText = (seed: number): string =>
-  `${seed} (--seed ${seed} repeats the random choices, but real processes may be timed differently)`;
+  `${seed} (--seed ${seed} repeats the random choices, but the run may still differ, since timing varies)`;
 
 export const nothingCheckedText = 'safety was not checked: only statistics were recorded, not the events themselves';
 
-export const notCheckedReason = "the recording has too little detail, or the check does not support the replicas' app";
+export const notCheckedReason = "the recording has too little detail, or the check does not apply to the replicas' app";
 
 /**
  * Formats a check the way the course's own script does, as either OK or Failed. So a check without a clear result is

@@ -41,7 +41,7 @@ export function explorationSubject(
 ): Exploration['subject'] | string {
   const ofBroadcast = quirks.find(isBroadcastBug);
   if (ofBroadcast !== undefined) {
-    const reason = 'breaks the atomic broadcast, which this command cannot check';
+    const reason = 'is a bug of the atomic broadcast, and "explore" cannot check that protocol';
     return `--quirk ${ofBroadcast} ${reason}; see paxos-tui gallery ${ofBroadcast}`;
   }
   return options.log === true ? replicatedLogSubject(options, quirks) : singleDecreeSubject(options, quirks);
@@ -60,10 +60,10 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (loss === true && duplicate === 'any')
     return 'leave out --loss: with "--duplicate any", the search already includes lost messages';
   const ofLog = quirks.find(isLogBug);
-  if (ofLog !== undefined) return `--quirk ${ofLog} needs --log: it is a bug of replicated logs`;
+  if (ofLog !== undefined) return `--quirk ${ofLog} is a bug of replicated logs; add --log to explore it`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
   if (outside !== undefined) {
-    const reason = 'the search assumes that nodes sync their disks before they answer, and never lose a disk';
+    const reason = 'the search assumes that nodes save their state to disk before they answer, and never lose a disk';
     return `--quirk ${outside} cannot be explored: ${reason}; see paxos-tui gallery ${outside}`;
   }
   const counts = { proposers, acceptors, learners, rounds, timers };
@@ -93,7 +93,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   const outside = quirks.find((name) => !explorableLogBugs.includes(name));
   if (outside !== undefined) {
     const reason = isLogBug(outside)
-      ? 'breaks a feature that is not explored: the search covers only ballots, votes and decisions'
+      ? 'cannot be explored: the search covers only ballots, votes and decisions, and this bug is elsewhere'
       : 'does not affect replicated logs: leave out --log';
     return `--quirk ${outside} ${reason}; see paxos-tui gallery ${outside}`;
   }

@@ -97,11 +97,12 @@ function printExploration(
 ): void {
   const { states, depth, end } = result;
   const size = `${formatQuantity(states, 'state').replace(/^\d+/, (count) => formatThousands(Number(count)))}`;
-  const held = only === null ? 'all properties hold' : `${only} holds`;
+  const held = only === null ? 'all properties hold' : `the property "${only}" holds`;
+  const checked = `checked ${size}, up to ${formatQuantity(depth, 'step')} from the start`;
   const lines: string[] = [];
-  if (end.state === 'complete') lines.push(`complete: ${size}, depth ${depth}; ${held} within the bounds below`);
-  if (end.state === 'stopped') lines.push(`interrupted: ${size}, depth ${depth}; no violation so far`);
-  if (end.state === 'full') lines.push(`stopped at --states-max: ${size}, depth ${depth}; no violation so far`);
+  if (end.state === 'complete') lines.push(`complete: ${checked}; ${held} within the bounds below`);
+  if (end.state === 'stopped') lines.push(`interrupted: ${checked}; no violation so far`);
+  if (end.state === 'full') lines.push(`stopped at --states-max: ${checked}; no violation so far`);
   if (found !== null) lines.push(...violationLines(found, size, writtenTo));
   lines.push(`bounds: ${describeExplorationBounds(exploration)}`);
   process.stdout.write(`${lines.join('\n')}\n`);
@@ -115,9 +116,9 @@ function violationLines(
 ): readonly string[] {
   return [
     ...findings.map(({ property, text }) => `the property "${property}" is VIOLATED: ${text}`),
-    `the shortest run to this violation has ${formatQuantity(depth, 'step')}; ${size} visited`,
-    ...verdict.map((line) => `the verdict on that run: ${line}`),
-    ...(writtenTo === null ? [] : [`see it: paxos-tui ${shellQuoted(['scenario', writtenTo])}`]),
+    `the shortest run to this violation has ${formatQuantity(depth, 'step')}; the search checked ${size}`,
+    ...verdict.map((line) => `replaying that run gives this verdict: ${line}`),
+    ...(writtenTo === null ? [] : [`see that run: paxos-tui ${shellQuoted(['scenario', writtenTo])}`]),
   ];
 }
 

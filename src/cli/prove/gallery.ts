@@ -26,7 +26,7 @@ export function listGallery(options: RunOptions): number {
   printLines([
     ...lines,
     '',
-    `${formatQuantity(allBrokenVersions.length, 'broken version')}; run "paxos-tui gallery NAME" to see one`,
+    `${formatQuantity(allBrokenVersions.length, 'broken version')} of Paxos; run "paxos-tui gallery NAME" to see one`,
   ]);
   return exitCodes.success;
 }

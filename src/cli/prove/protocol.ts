@@ -56,7 +56,7 @@ export async function simulateProtocolFile(file: string, options: ProtocolOption
     return reportRun(file, tried, isRandom, shown.run, shown.faults, options);
   }
   progress.clear();
-  const text = `${file}: ${formatQuantity(last - first + 1, 'seed')} with random faults, every property held`;
+  const text = `${file}: no property was violated in ${formatQuantity(last - first + 1, 'run')} with random faults`;
   process.stdout.write(json === true ? `${JSON.stringify({ file, first, last, state: 'holds' })}\n` : `${text}\n`);
   return 0;
 }
@@ -105,5 +105,5 @@ const ruleWords = (rule: FaultRule): readonly string[] => [
   ...(rule.duplicateRatio > 0 ? [`${formatRatio(rule.duplicateRatio)} of the messages arrive twice`] : []),
   ...(rule.delayMaxMs > 0 ? [`messages are delayed by up to ${rule.delayMaxMs} ms`] : []),
   ...(rule.reorderRatio > 0 ? [`${formatRatio(rule.reorderRatio)} of the messages are overtaken by later ones`] : []),
-  ...(rule.burst === noFault.burst ? [] : ['messages are lost in bursts']),
+  ...(rule.burst === noFault.burst ? [] : ['several messages in a row may be lost']),
 ];

@@ -28,8 +28,8 @@ General options that also apply:
 Examples:
   paxos-tui sim run2 --seed 6          print every message, then the verdict
   paxos-tui sim run2 --seed 6 --swarm  the same cluster with random faults
-  paxos-tui sim run2 --seeds 1..10000  ten thousand seeds on all cores; stop at
-                                       the first failure
+  paxos-tui sim run2 --seeds 1..10000  ten thousand runs, one for each seed;
+                                       stop at the first failure
   paxos-tui sim run2 --seeds 1..99 --quirk skips-prepare
                                        find a seed that exposes this bug
   paxos-tui sim run2 --seed 1 --swarm --quirk skips-prepare --shrink
@@ -64,7 +64,7 @@ Exit codes:
   1 a property was violated
   2 bad usage or input
   3 the run did not end as expected; for example, nothing was decided in time
-  4 the verdict is unknown
+  4 the run could not be fully checked
   70 one seed gave two different runs
   129, 130, 143 ended by a signal
   141 the output pipe was closed
@@ -80,8 +80,8 @@ and then the answer, which says what the cluster did. Lines that begin with #
 are comments.
 
 paxos-tui runs the commands and compares each answer with the one in the file.
-If they differ, it prints the new answer and the line number. With --write, it
-saves new and missing answers in the file.
+If the two differ, paxos-tui prints the new answer and the line number. With
+--write, paxos-tui saves the new answers in the file.
 
 Examples:
   paxos-tui scenario                           list the scenarios by topic, each
@@ -90,17 +90,17 @@ Examples:
   paxos-tui scenario ./mine.txt --write        replay your own, and write the
                                                answers into it
 
-Commands for single-decree Paxos:
+Commands for single-decree Paxos (the nodes agree on one value):
   cluster proposers=1 acceptors=3 learners=1 clients=1
                            Creates the nodes. Add quirk=NAME to run a broken
                            version of Paxos (see "paxos-tui gallery").
-  propose c5 value=x       Client c5 asks for the value x.
+  propose c5 value=x       Client c5 asks the cluster to choose the value x.
   deliver c5->p0 request   Delivers one message. Give the sender, the receiver
                            and the first words of the message.
   deliver all prepare      Delivers every prepare message in flight.
-  verdict                  Checks the whole run.
+  verdict                  Says whether the run so far violated a property.
 
-Commands for a replicated log:
+Commands for a replicated log (replicas agree on a sequence of commands):
   cluster replicas=3 joiners=1 clients=1 app=kv
                            Creates a key-value store with three replicas. A
                            fourth replica may join later.
@@ -113,14 +113,14 @@ Commands for a replicated log:
                            its prepare messages.
   applied                  Shows how far each replica has executed the log.
 
-Commands for an atomic broadcast:
+Commands for an atomic broadcast (learners print values in the same order):
   cluster broadcast proposers=2 acceptors=3 learners=1 clients=1 late=l1
                            Creates the nodes. Learner l1 stays down until the
                            command "start l1".
   lead p1 with a1,a2       Makes p1 the leader, with promises from a1 and a2.
   submit c1 value=x        Client c1 sends x to all proposers.
   deliver p1->acceptors accept
-                           Delivers a message to a whole group.
+                           Delivers p1's accept message to all acceptors.
   start p1 again           Starts a second process with the same id as p1.
 
 Other commands:
@@ -144,14 +144,24 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .command('sim')
     .description('simulate a cluster: show each message of one run, or test many random runs on all cores')
     .argument('[preset]', "a preset's name or file, or a .js file with your own protocol")
-    .option('--seeds <range>', 'run a range of seeds, such as 1..10000, each with its own random faults', parseRange)
+    .option(
+      '--seeds <range>',
+      'simulate one run for each seed in a range, such as 1..10000; each run has its own random faults',
+      parseRange,
+    )
     .option('--swarm', `replace the preset's faults with random ones (see "Random faults" below)`)
-    .option('--strokes', 'test a replicated log or an atomic broadcast in random steps (see "Random walks" below)')
+    .option(
+      '--strokes',
+      'test a replicated log or an atomic broadcast by taking random steps (see "Random walks" below)',
+    )
     .option(
       '--small',
       'make a replicated log small (few replicas, commands and slots), so that rare cases happen sooner',
     )
-    .option('--shrink', 'if the run violates a property, reduce it to a scenario with as few commands as possible')
+    .option(
+      '--shrink',
+      'if the run violates a property, shorten the run to a scenario with as few commands as possible',
+    )
     .option('--out <file>', 'with --shrink: write the scenario to this file')
     .option('--quirk <name>', 'run a broken version of Paxos (see "paxos-tui gallery"); may be repeated', appendValue)
     .option('--keep-going', 'with --seeds: continue after a failure')
@@ -164,7 +174,7 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--shard <k/n>', 'with --seeds: split the seeds into n parts, one per machine, and run part k', parseShard)
     .option(
       '--report <file>',
-      'with --seeds: save the results to this file; if interrupted, the same command continues from there',
+      'with --seeds: save the results to this file; after an interruption, run the same command to continue',
     )
     .option('--merge <files...>', 'combine the --report files of several machines')
     .addHelpText('after', simHelpText)
@@ -181,7 +191,7 @@ export function addScenarioCommand(
 ): void {
   program
     .command('scenario')
-    .description('replay scenarios that show the rules of the protocol; list them if no name is given')
+    .description('replay scenarios (scripted runs that each show one rule of Paxos); list them if no name is given')
     .argument('[name...]', 'names of scenarios, or files of your own')
     .option('--write', "write the cluster's answer to each command into the file")
     .option('--quiet', 'print only the answers that differ from those saved in the file')
@@ -218,7 +228,7 @@ function parseShard(text: string): Shard {
 
 const galleryHelpText = `
 General options that also apply:
-  --headless  no dashboard: print the run and why a property is violated
+  --headless  no dashboard: print the run and why it violates a property
   --json      print the run, or the list of broken versions, as JSON
 
 Examples:
@@ -260,27 +270,27 @@ General options that also apply:
   --json  print one object: how the search ended, its bounds and counts, and the
           scenario of a violation
 
-This command is a model checker for the code that the nodes run. If it finds a
-violation, it prints a run that leads there in the fewest steps, since it
-searches breadth first. The depth in its report says how many steps from the
-start the search has come.
+This command is a model checker: it runs the nodes' real code, and tries every
+possible order of events. If a property can be violated, the command prints the
+shortest run that violates the property. While the search runs, "depth" shows
+how many steps from the start the search has come.
 
 Each proposer, round, learner, crash and duplicate multiplies the number of
 states, so you may want to set --states-max.
 
-What is explored for single-decree Paxos:
+What is explored for single-decree Paxos (the nodes agree on one value):
   - The nodes are proposers, acceptors and learners. The search skips the leader
     election at the start. Each proposer has one request with its own value.
   - Messages arrive in any order, and some never arrive. So the search includes
     lost messages, even without --loss.
   - A node that crashes restarts from its disk at once. It may also crash
-    between syncing its disk and sending its messages.
+    between saving to its disk and sending its messages.
   - States that differ only in the names of acceptors count once (symmetry
     reduction).
 
 What is explored with --log:
-  - The nodes are replicas of a log. --proposers sets how many of them may lead,
-    each with one client.
+  - The nodes are replicas of a log. --proposers sets how many replicas may
+    become leader. Each of these replicas has one client.
   - Messages from leaders and candidates may be delayed, duplicated or lost,
     without any limit.
   - Replies are simplified, to keep the search small:
@@ -301,7 +311,7 @@ Examples:
 
 Exit codes:
   0 every state was visited, and every property holds
-  1 a property is violated; a shortest run to it is printed
+  1 a property is violated; the shortest run that violates it is printed
   2 bad usage or input
   4 the search stopped at --states-max, without a violation
   70 an internal error
@@ -326,19 +336,24 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
       'number of learners (default: 0, since proposers count the votes themselves)',
       wholeNumberParser(0, learners),
     )
-    .option('--rounds <n>', 'highest round number that a ballot may have', wholeNumberParser(1, rounds), 1)
+    .option(
+      '--rounds <n>',
+      'highest round that a ballot may have (ballot 2.p0 has round 2)',
+      wholeNumberParser(1, rounds),
+      1,
+    )
     .option('--duplicate <n>', 'maximum number of duplicated messages per run, or "any" (default: 0)', parseDuplicates)
     .option('--crash <n>', 'maximum number of crashes per run', wholeNumberParser(0, crashes), 0)
     .option(
       '--timers <n>',
-      'how many times each retransmission timer may fire (default: 0)',
+      'how many times each timer may fire to resend a message (default: 0)',
       wholeNumberParser(0, timers),
     )
-    .option('--loss', 'make losing a message a step of its own; this adds states, but never changes the verdict')
+    .option('--loss', 'count the loss of a message as a separate step; this adds states, but never changes the verdict')
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(
       '--catch-up <n>',
-      'with --log: how many times a replica may ask another one for decisions (default: 1)',
+      'with --log: how many times a replica may ask another replica for missed decisions (default: 1)',
       wholeNumberParser(0, catchUps),
     )
     .addOption(
@@ -360,5 +375,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
 function parseDuplicates(text: string): number | 'any' {
   if (text === 'any') return text;
   if (/^\d{1,2}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError(`expected a whole number from 0 to ${singleDecreeBoundsMax.duplicates}, or any`);
+  throw new InvalidArgumentError(
+    `expected a whole number from 0 to ${singleDecreeBoundsMax.duplicates}, or the word "any"`,
+  );
 }

@@ -63,8 +63,10 @@ async function playScenario(
 
 function summaryOf(commands: number, unanswered: number, different: number): string {
   const all = formatQuantity(commands, 'command');
-  if (different > 0) return `the answers to ${different} of ${all} differ from the file; use --write to update it`;
-  if (unanswered > 0) return `the file has no expected output for ${unanswered} of ${all}; use --write to add it`;
+  if (different > 0)
+    return `the answers to ${different} of ${all} differ from those in the file; use --write to save the new answers`;
+  if (unanswered > 0)
+    return `the file has no answer for ${unanswered} of ${all}; use --write to add the cluster's answers`;
   return `${all}, every answer as expected`;
 }
 

@@ -153,7 +153,7 @@ const reportStartPattern = /^\s*\{\s*"format":\s*"paxos-tui seeds/;
  */
 const truncatedReportText = (file: string, text: string): string =>
   `${file}: ${text.trim() === '' ? 'the file is empty' : 'the end of the report is missing'}; ` +
-  'copy the file again, or delete it and repeat the "sim --seeds" command that wrote it';
+  'copy the file again, or delete the file and repeat your "sim --seeds" command';
 
 const notAReportText = (file: string): string =>
   `${file}: this is not a report written by "sim --seeds A..B --report FILE"`;
@@ -218,17 +218,17 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   return [
     `${name}, seeds ${first} to ${last}: ${runs} finished, ${held}`,
     `${formatThousands(events)} events, ${formatThousands(decrees)} ${slotWord}; ${repeatedSeedsText(seeds, repeated)}`,
-    `${sights.length - unseen.length} of ${sights.length} coverage goals (situations worth testing) reached${
-      unseen.length === 0 ? '' : `; not seen in any run: ${missing.join(', ')}${more}`
+    `${sights.length - unseen.length} of ${sights.length} situations worth testing occurred in these runs${
+      unseen.length === 0 ? '' : `; never occurred: ${missing.join(', ')}${more}`
     }`,
-    ...(isTame ? [`none of ${formatThousands(seeds)} seeds led to these situations; ${unreachableGoalHint}`] : []),
+    ...(isTame ? [`${formatThousands(seeds)} runs never led to these situations, so ${unreachableGoalHint}`] : []),
   ];
 }
 
 function repeatedSeedsText(seeds: number, repeated: number): string {
-  if (repeated === 0) return 'no seed ran twice';
+  if (repeated === 0) return 'no seed was repeated to check that it gives the same run';
   const which = repeated === seeds ? 'each seed' : `${formatThousands(repeated)} of the seeds`;
-  return `${which} ran twice, to check that it gives the same run`;
+  return `${which} ran twice, to check that a seed always gives the same run`;
 }
 
 /** Names the seeds that were not run yet. */

@@ -31,7 +31,7 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'safe') return printNothingToShrink(seed, outcome.seedResult);
   if (outcome.type === 'not-by-hand') {
     printNotice(
-      `seed ${seed} violates ${outcome.property}, but --shrink cannot shorten this run. ` +
+      `seed ${seed} violates "${outcome.property}", but --shrink cannot shorten this run. ` +
         'When --shrink replayed the run as a scenario, the violation did not occur again',
     );
     return exitCodes.propertyViolated;
@@ -50,7 +50,10 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
     return exitCodes.propertyViolated;
   }
   const lines = [headlineOf(seed, outcome), ...shrinkNotes(outcome)];
-  const shown = out === undefined ? `\n${text}` : `written to ${out}; to replay it, run: paxos-tui scenario ${out}\n`;
+  const shown =
+    out === undefined
+      ? `\n${text}`
+      : `the shortened run is saved in ${out}; to replay it, run: paxos-tui scenario ${out}\n`;
   process.stdout.write(`${lines.map(printable).join('\n')}\n${printableLines(shown)}`);
   return exitCodes.propertyViolated;
 }
@@ -67,14 +70,14 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   }
   if (outcome.state !== 'failed') {
     process.stdout.write(
-      `seed ${seed}: every property held, so --shrink has no failing run to shorten\n` +
+      `seed ${seed}: no property was violated, so --shrink has no failing run to shorten\n` +
         'to search for a failing seed, use --seeds 1..1000 instead of --shrink and --seed\n',
     );
     return exitCodes.success;
   }
   const why = stuck === null ? '' : `\nwhy: ${printable(stuck)}`;
   process.stdout.write(
-    `seed ${seed}: every property held, so nothing was shortened; --shrink needs a safety violation\n` +
+    `seed ${seed}: this run failed, but violated no property; --shrink can shorten only a safety violation\n` +
       `${printable(outcome.text)}${why}\n`,
   );
   return exitCodes.notInTime;
@@ -91,11 +94,11 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   if (keptPart === 'decrees')
     notes.push(
       'a single decree (instance of Paxos) was not enough to reproduce the violation, ' +
-        'so the scenario may contain several',
+        'so the scenario may contain several decrees',
     );
   if (keptPart === 'election')
     notes.push('the scenario includes the leader election, because the violation did not occur without it');
-  if (!isMinimal) notes.push('the search hit its limit, so a shorter scenario may exist');
+  if (!isMinimal) notes.push('--shrink reached its limit of attempts, so a shorter scenario may exist');
   return notes;
 }
 

@@ -86,11 +86,11 @@ async function loadSimulatedPreset(
   if (missing === null) return loaded;
   const { suggestedOverride, reason, advice } = missing;
   if (loaded.preset.clients.length === 0) {
-    return { ok: false, reason: `${nameOrPath}: ${reason}, so there is nothing to test; ${advice}` };
+    return { ok: false, reason: `the preset "${nameOrPath}" ${reason}, so there is nothing to test; ${advice}` };
   }
   if (suggestedOverride === null) return loaded;
   printNotice(
-    `${nameOrPath}: the clients have nothing to send. ` +
+    `the clients of the preset "${nameOrPath}" have nothing to send. ` +
       `This run gives them sample input, as if you had typed --set ${shellQuoted([suggestedOverride])}`,
   );
   return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
@@ -194,7 +194,8 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   if (mode === 'plain' && operations > operationsMax) {
     const [most, found] = [formatThousands(operationsMax), formatThousands(operations)];
     return exitWithUsageError(
-      `${preset.name}: too many operations to simulate (${found}, the limit is ${most}); reduce the clients' load`,
+      `the preset "${preset.name}" has too many operations to simulate (${found}; the limit is ${most}); ` +
+        "reduce the clients' load",
     );
   }
   const recording: TraceRecord[] = [];
@@ -204,7 +205,9 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   let records = 0;
   const onRecord = (record: TraceRecord): void => {
     records++;
-    progress.show(() => `${formatThousands(records)} records, at ${(record.atMs / 1000).toFixed(1)} s of virtual time`);
+    progress.show(
+      () => `${formatThousands(records)} records, at ${(record.atMs / 1000).toFixed(1)} s of simulated time`,
+    );
     if (options.record !== undefined) recording.push(record);
     if (options.json === true) lines.push(recordingLine(record));
     else if (mode !== 'strokes') lines.push(...traffic.formatRecord(record));

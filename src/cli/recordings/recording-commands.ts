@@ -50,7 +50,7 @@ Exit codes:
   0 every property holds
   1 a property is violated, or a check failed that was expected to pass
   2 bad usage or input
-  4 unknown: records are missing
+  4 unknown: events are missing from the recording
   5 a replay of the run differs from the recording, although the same version
     of paxos-tui recorded it
 `;
@@ -68,7 +68,7 @@ Examples:
 Exit codes:
   0 decided, or undecided as expected   1 a property is violated
   2 bad usage or input                  3 an expected decision was not reached
-  4 unknown: records are missing
+  4 unknown: events are missing from the recording
 `;
 
 const exportHelpText = `
@@ -102,7 +102,7 @@ export function addRecordingCommands(
     .command('replay')
     .description('open a recording in the dashboard')
     .argument('<file>', recordingArgument)
-    .option('--evidence', 'begin with the events that prove the first violation')
+    .option('--evidence', 'first show the events that prove that a property was violated')
     .addHelpText('after', replayHelpText)
     .action(async (file: string, own: { readonly evidence?: true }) => {
       const { replayRecording } = await import('./replay.js');
@@ -110,7 +110,7 @@ export function addRecordingCommands(
     });
   program
     .command('check')
-    .description("check that a recorded run was safe, or check learners' output files by the course's rules")
+    .description('check that a recorded run was safe; with --course, check the files that learners wrote')
     .argument('[file]', recordingArgument)
     .option('--junit', 'print a JUnit report in XML, with a test case for each property')
     .option('--course <file...>', 'check what the learners wrote: one file per learner, one value per line')
@@ -141,12 +141,12 @@ export function addRecordingCommands(
     });
   program
     .command('export')
-    .description('draw a recording as a space-time diagram')
+    .description('draw a recording as a diagram: a line for each node, an arrow for each message')
     .argument('<file>', recordingArgument)
     .addOption(new Option('--as <format>', 'format of the diagram').choices(exportFormats).makeOptionMandatory())
     .option('--from <time>', 'begin at this time, counted from the start of the run: 1.2s or 350ms')
     .option('--to <time>', 'end at this time')
-    .option('--node <label...>', 'draw only these nodes and their messages to each other, such as p0 a3 a4')
+    .option('--node <label...>', 'draw only these nodes (such as p0 a3 a4) and the messages between them')
     .option(
       '--width <columns>',
       'with --as text: width in columns, at least 60 (default: terminal width, or 120)',

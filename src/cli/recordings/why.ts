@@ -58,7 +58,7 @@ function explanationProblem({ preset }: RunStartRecord): string | null {
   if (isHosted(preset.configuration)) {
     return (
       ': this is a run of external programs, and paxos-tui cannot see how they decide; ' +
-      '"paxos-tui check" verifies what their clients saw'
+      'use "paxos-tui check" to check the answers that the clients got'
     );
   }
   const { trace = 'steps' } = preset;

@@ -21,7 +21,7 @@ export async function attachToOwnCluster(options: RunOptions, installation: Inst
   if (clusters.length === 1) return attachToUrl(only.url, options, installation);
   if (isHeadless(options)) {
     return exitWithUsageError(
-      `you have ${clusters.length} running clusters; give one of these addresses: ` +
+      `you have ${clusters.length} running clusters; run "paxos-tui attach" with one of these addresses: ` +
         clusters.map(({ url }) => url).join(' '),
     );
   }
@@ -59,7 +59,7 @@ export async function followSession(
   return reportResult(
     watch,
     options,
-    watch.isOver() ? null : 'the connection was lost before the last records arrived',
+    watch.isOver() ? null : 'the connection to the cluster was lost before its last events arrived',
   );
 }
 

@@ -95,7 +95,9 @@ async function judgeCluster(
   watch.flush();
   if (keptPath !== null) {
     const names = new Set(watch.verdict().violations.map(({ property }) => property));
-    printNotice(`violated: ${formatList([...names])}; recording saved to ${keptPath}`);
+    printNotice(
+      `this run violated ${formatList([...names].map((name) => `"${name}"`))}; its recording is saved in ${keptPath}`,
+    );
   }
   const signal = interruption.receivedSignal();
   if (signal !== null) return reportInterruption(signal);
@@ -127,7 +129,7 @@ export async function runPresetHeadless(
   const loaded = await loadPreset(nameOrPath, { ...installation, overrides });
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const missing = missingWorkloadOf(loaded.preset);
-  if (missing !== null) return exitWithUsageError(`${nameOrPath}: ${missing.reason}; ${missing.advice}`);
+  if (missing !== null) return exitWithUsageError(`the preset "${nameOrPath}" ${missing.reason}; ${missing.advice}`);
   const isPaced = overrides.some((override) => override.startsWith('pace='));
   const { pace, headlessPace = 'full' } = loaded.preset;
   return runHeadless(loaded.preset, isPaced ? pace : headlessPace, options, installation);

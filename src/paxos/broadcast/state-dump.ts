@@ -114,14 +114,14 @@ export function pendingWorkOfClient({ inFlight, waitingValues, waitingHead }: Br
 
 export function pendingWorkOfProposer({ leadership }: Proposer): readonly string[] {
   if (leadership === null) return [];
-  if (leadership.type === 'candidacy') return ['it campaigns'];
+  if (leadership.type === 'candidacy') return ['it is still trying to become the leader'];
   const { queue, inFlight, decidedAbove, proposalsToAdopt, sessions, nextSlot, decidedBelow } = leadership;
   const open = [...sessions.values()].filter(
     ({ receivedRanges, decidedRanges: done }) => receivedRanges.join(' ') !== done.join(' '),
   );
   return trueSentences([
-    [inFlight.size > 0, `${inFlight.size} slots are in flight`],
-    [nextSlot > decidedBelow, `it has used the slots up to ${nextSlot - 1}, but slot ${decidedBelow} is undecided`],
+    [inFlight.size > 0, `${inFlight.size} of its proposals are still undecided`],
+    [nextSlot > decidedBelow, `it has proposed up to slot ${nextSlot - 1}, but slot ${decidedBelow} is undecided`],
     [nextSlot < decidedBelow, `it would propose in slot ${nextSlot} next, but that slot is already decided`],
     [decidedAbove.size > 0, `${decidedAbove.size} decided slots wait for an earlier slot to be decided`],
     [
@@ -154,7 +154,7 @@ export function pendingWorkOfAcceptor({
     ],
     [
       persistedDecidedBelow !== decidedBelow,
-      `it knows of ${decidedBelow} decided slots, but its disk records ${persistedDecidedBelow}`,
+      `it knows of ${decidedBelow} decided slots, but the count on its disk is ${persistedDecidedBelow}`,
     ],
   ]);
 }

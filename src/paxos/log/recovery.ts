@@ -128,13 +128,13 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
   const { leader, learner, snapshots, leadership, membership } = replica;
   const { appliedBelow, peersDecidedBelow, decided } = learner;
   return trueSentences([
-    [membership === null, 'it has yet to find out who the members are'],
+    [membership === null, 'it does not know yet which replicas are members of the cluster'],
     [
       appliedBelow < peersDecidedBelow,
-      `it has not yet applied slot ${appliedBelow}, although the log is decided up to slot ${peersDecidedBelow - 1}`,
+      `it has not executed slot ${appliedBelow}, although the log is decided up to slot ${peersDecidedBelow - 1}`,
     ],
-    [decided.has(appliedBelow), `it knows the decision for slot ${appliedBelow}, but has not applied it`],
-    [snapshots.snapshotFetch !== null, 'it is fetching a snapshot'],
+    [decided.has(appliedBelow), `it knows the decision for slot ${appliedBelow}, but has not executed that slot`],
+    [snapshots.snapshotFetch !== null, 'it is still fetching a snapshot'],
     [
       leadership.preVote?.isAwaitingReplies === true,
       'it is still waiting to hear whether the other replicas have a leader',
@@ -142,9 +142,9 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
     ...(leader === null
       ? []
       : ([
-          [leader.commanders.size > 0, `${leader.commanders.size} slots are in flight`],
-          [leader.pendingChange !== null, 'a membership change is pending'],
-          [leader.pendingReads.length > 0, `${leader.pendingReads.length} reads are pending`],
+          [leader.commanders.size > 0, `${leader.commanders.size} of its proposals are still undecided`],
+          [leader.pendingChange !== null, 'a membership change is not complete'],
+          [leader.pendingReads.length > 0, `${leader.pendingReads.length} reads are still unanswered`],
           [leader.queue.commandCount !== 0, `${leader.queue.commandCount} commands are still queued`],
           [
             leader.queue.characterCount !== 0,

@@ -111,13 +111,13 @@ function toEffect(effect: unknown, self: NodeId, nodes: readonly number[], timer
     const to = [given.to].flat();
     const unknown = to.find((node) => !nodes.includes(node as number));
     if (unknown !== undefined || to.length === 0)
-      throw new Error(`"to" of a send effect: there is no node ${String(unknown ?? given.to)}`);
+      throw new Error(`{ send, to }: "to" names the node ${String(unknown ?? given.to)}, which does not exist`);
     return { type: 'send', to: to as NodeId[], message: { type: 'json', body: JSON.stringify(given.send) ?? 'null' } };
   }
   if ('timer' in given) {
     const [name, ms] = [String(given.timer), Number(given.afterMs)];
     if (!(ms >= 0))
-      throw new Error(`timer ${name}: expected milliseconds in "afterMs", found ${String(given.afterMs)}`);
+      throw new Error(`timer ${name}: expected a number of milliseconds in "afterMs", found ${String(given.afterMs)}`);
     if (!timerNames.includes(name)) timerNames.push(name);
     return { type: 'set-timer', timer: { type: 'lane-due', lane: timerNames.indexOf(name) }, minMs: ms, maxMs: ms };
   }

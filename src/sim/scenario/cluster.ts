@@ -25,8 +25,10 @@ const clusterUsage =
   'late=NODE, quirk=NAME or crash=PLAN. Other kinds of cluster are "cluster replicas=3" and "cluster broadcast"';
 const broadcastClusterUsage =
   'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N, window=N or batch=N';
-const crashUsage = 'to crash a2 before it sends its first promise, write "crash=a2:before-send:promise:1"';
-const invalidSettingReason = (text: string, usage: string): string => `"${text}" is not valid for a cluster; ${usage}`;
+const crashUsage =
+  'expected crash=NODE:POINT:MESSAGE-TYPE:COUNT. For example, "crash=a2:before-send:promise:1" crashes a2 ' +
+  'just before a2 sends its first promise';
+const invalidSettingReason = (text: string, usage: string): string => `"${text}" is not valid; ${usage}`;
 const namedNodesMax = 20;
 /** The allowed node names. The pattern keeps a name from being confused with other words of a scenario command. */
 const nodeNamePattern = /^\p{L}[\p{L}\p{M}\d_-]{0,11}$/u;
@@ -71,7 +73,10 @@ export function parseCluster(words: readonly string[]): ({ readonly ok: true } &
   const nodes = new Map(allNodes(seated.value).map((node) => [labelOf(seated.value, node), node]));
   const stranger = lateNodeNames.find((name) => !nodes.has(name));
   if (stranger !== undefined) {
-    return { ok: false, reason: `unknown node "${stranger}" in late=, expected ${[...nodes.keys()].join(', ')}` };
+    return {
+      ok: false,
+      reason: `unknown node "${stranger}" in "late="; expected one of ${[...nodes.keys()].join(', ')}`,
+    };
   }
   const events = lateNodeNames.flatMap((name) => nodes.get(name) ?? []).map(lateStartEventOf);
   return { ok: true, preset: { ...preset, events }, isStandalone };
@@ -161,7 +166,7 @@ function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): Par
     return { ok: false, reason: `expected names of up to 12 letters after "friends=", found "${odd}"` };
   }
   const twice = names.find((name, place) => names.findIndex((other) => isSameName(other, name)) < place);
-  if (twice !== undefined) return { ok: false, reason: `the name "${twice}" appears twice in friends=` };
+  if (twice !== undefined) return { ok: false, reason: `the name "${twice}" appears twice in "friends="` };
   if (names.length > namedNodesMax) {
     return { ok: false, reason: `expected at most ${namedNodesMax} names after "friends=", found ${names.length}` };
   }
@@ -326,7 +331,8 @@ function parseBroadcastLayout(words: readonly string[]): ParseResult<ClusterLayo
     if (word === 'broadcast') continue;
     const [name = '', value = ''] = word.split('=');
     if (!isBroadcastOptionName(name)) return invalid(word, broadcastClusterUsage);
-    if (!/^[1-9]\d{0,4}$/.test(value)) return invalid(word, `expected a small positive number, as in "${name}=3"`);
+    if (!/^[1-9]\d{0,4}$/.test(value))
+      return invalid(word, `expected a whole number from 1 to 99999, as in "${name}=3"`);
     draft[name] = Number(value);
   }
   const acceptorsMax = draft['acceptors-max'] === 0 ? draft.acceptors : draft['acceptors-max'];

@@ -145,7 +145,7 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
     runWithNode(cluster, name, (node) =>
       completeHeldSync(cluster.world, node)
         ? describeNewRecords(scenario, cluster)
-        : requestRejected(`${name} has no pending disk sync`),
+        : requestRejected(`${name} is not waiting for a write to its disk, so there is nothing to sync`),
     ),
   state: (_stage, cluster, [name]) =>
     runWithNode(cluster, name, (node) => commandSucceeded([describeDiskState(cluster, node)])),
@@ -190,7 +190,9 @@ export function playCommand(scenario: ScenarioState, line: string): CommandResul
     );
   }
   if (scenario.cluster === null)
-    return requestRejected(`"${name}" needs a cluster: begin with "cluster proposers=1 acceptors=3 ..."`);
+    return requestRejected(
+      `"${name}" needs a cluster, but there is none yet; begin the scenario with "cluster proposers=1 acceptors=3 ..."`,
+    );
   scenario.cluster.world.clockMs++;
   const answer = command(scenario, scenario.cluster, words);
   const played = answer.ok ? commandSucceeded(orNothing(answer.lines)) : answer;
@@ -286,7 +288,7 @@ function timerCommand(
       )[nth - 1];
       if (timer === undefined) {
         const set = own.map((pending) => formatTimer(pending.timer, cluster.ballotText)).join('; ');
-        const timers = own.length === 0 ? 'it has no timer set' : `its timers: ${set}`;
+        const timers = own.length === 0 ? `${name} has no timer running` : `its timers: ${set}`;
         return requestRejected(`no timer of ${name} matches "${words.join(' ')}"; ${timers}`);
       }
       expirePendingTimer(cluster.world, timer);
@@ -349,7 +351,8 @@ function waitCommand(
   [time = '', ...more]: readonly string[],
 ): CommandResult {
   const [, seconds] = /^(\d{1,3}(?:\.\d)?)s$/.exec(time) ?? [];
-  if (!(Number(seconds) > 0) || more.length > 0) return requestRejected('expected seconds, as in "wait 10s"');
+  if (!(Number(seconds) > 0) || more.length > 0)
+    return requestRejected('expected a number of seconds, as in "wait 10s"');
   const { world } = cluster;
   const untilMs = world.clockMs + Number(seconds) * 1000;
   const lines: string[] = [];

@@ -168,7 +168,7 @@ function releaseCommand(
   }
   const [datagram] = selection.datagrams;
   if (datagram === undefined || !releaseMessage(world, datagram, how))
-    return requestRejected('the receiver of this message is paused or down');
+    return requestRejected('cannot release this message, because its receiver is paused or down');
   const lines = takeRecordLines(scenario, cluster);
   if (how === 'deliver') return commandSucceeded(lines);
   return commandSucceeded([`${describeDatagram(cluster, datagram)} is ${how === 'drop' ? 'lost' : 'held twice'}`]);

@@ -89,7 +89,8 @@ function electionCommand(
   play: (electionSteps: ElectionSteps, election: ScenarioElection) => string | null,
 ): CommandResult {
   const electionSteps = electionStepsOf(cluster);
-  if (electionSteps === null) return requestRejected('this command does not exist in a single-decree cluster');
+  if (electionSteps === null)
+    return requestRejected('this command works only in a replicated log or an atomic broadcast');
   const candidate = cluster.nodesByName.get(name);
   if (candidate === undefined) return requestRejected(unknownNodeReason(cluster, name));
   const named = preposition === 'with' ? (list ?? '').split(',') : null;
@@ -114,7 +115,7 @@ function campaign(election: ScenarioElection): string | null {
   for (const voter of voters) {
     const before = new Set(inFlight);
     if (!expireElectionTimer(cluster, voter, () => hasNoLeader(cluster, voter)))
-      return `${cluster.label(voter)} hears a leader`;
+      return `${cluster.label(voter)} still hears from a leader, so it will not help to elect a new one`;
     // The timeout made the voter send pre-vote requests of its own. Drop them, so that the voter cannot become a rival
     // candidate.
     dropMessages(cluster, (datagram) => !before.has(datagram));
@@ -223,7 +224,8 @@ function campaignInBroadcast(election: ScenarioElection): string | null {
   for (const voter of voters) {
     for (let words = 0; words < acceptorStatusesMax && !hasNoLeader(cluster, voter); words++)
       expireTimerOfType(cluster, voter, 'acceptor-status');
-    if (!hasNoLeader(cluster, voter)) return `${cluster.label(voter)} hears a leader`;
+    if (!hasNoLeader(cluster, voter))
+      return `${cluster.label(voter)} still hears from a leader, so it will not help to elect a new one`;
   }
   dropNewMessages(election, inFlight, discoveryMessageTypes);
   for (let rolls = 0; rolls < acceptorProbesMax && !hasEffect(election, 'scout'); rolls++) {

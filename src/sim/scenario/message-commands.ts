@@ -81,7 +81,8 @@ export function deliverEverything(
   const isAmong = preposition === 'among' && more.length === 0 && !members.includes(undefined);
   if (preposition !== undefined && !isAmong) {
     return requestRejected(
-      'expected "deliver everything", or "deliver everything among NODE,NODE" for the messages between these nodes',
+      'expected "deliver everything" or "deliver everything among NODE,NODE". ' +
+        'The second form delivers only the messages between the listed nodes',
     );
   }
   const isMeant = ({ from, to }: Datagram): boolean => !isAmong || (members.includes(from) && members.includes(to));
@@ -91,7 +92,7 @@ export function deliverEverything(
     if (first === undefined) return commandSucceeded(orNothing(lines));
     lines.push(...deliverAndDescribe(first, scenario, cluster));
   }
-  return requestRejected(`messages are still in flight after ${deliveriesMax} deliveries`);
+  return requestRejected(`gave up after delivering ${deliveriesMax} messages: there are still more in flight`);
 }
 
 type MessageParser = {

@@ -53,6 +53,8 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     /leads at (\S+) from slot (\d+) by the promises of (.+)$/,
     'leads with ballot $1: $3 promised it for all slots from $2 on',
   ],
+  [/starts under (\S+) of election /, 'starts its work, now that $1 has won election '],
+  [/moves on from (\S+) to /, 'gives up on $1 and tries '],
   [/is told that (\S+) = (.*) in slot (\d+) is decided$/, 'is told the decision for slot $3: $2 (ballot $1)'],
   [' a snapshot to slot ', ' a snapshot of the slots below '],
   [' of its chat log', ' to its copy of the chat'],
@@ -76,6 +78,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/(knows that configuration .+) is in force$/, '$1 is active'],
   [/ holds back (.+) no more$/, ' no longer delays $1'],
   [' holds back ', ' delays '],
+  [' know the first members', ' know which replicas the cluster starts with'],
   ['answers the change of the members', 'completes the membership change'],
   [
     /does not answer the change until the log is at (.+)$/,
@@ -88,6 +91,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
 
   // Verdicts, and explanations of why nothing is decided:
   [/ \([RAC]\d(?:, [RAC]\d)?\)$/, ''],
+  [/^not everything is known: /, 'the check is incomplete: '],
   ['nobody leads yet: ', 'there is no leader yet: '],
   ['nobody leads yet, and START was not heard: the ring election goes on', 'the ring election has no winner yet'],
   ['nobody knows the members of the log yet', 'no replica knows yet which replicas belong to the cluster'],
@@ -132,8 +136,8 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
 
 /** Matches the verdicts that quote the value of a slot. Earlier versions wrote the value without quotes. */
 const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
-  log: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|validity|not everything)/,
-  broadcast: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|not everything)/,
+  log: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|validity|the check is)/,
+  broadcast: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|the check is)/,
 };
 
 /**
@@ -146,7 +150,7 @@ const withPlainSlotValues = (sentence: string): string =>
     .replace(/(?:".*"|no-op|an invalid batch|value \w+) for slot \d+ in ballot /, '= $&')
     .replaceAll('"', '');
 
-const judgedSentencePattern = /^(\S+ is violated: |not everything is known: |(?:\S+| ) refuses [^:]+: )(.*)$/u;
+const judgedSentencePattern = /^(\S+ is violated: |the check is incomplete: |(?:\S+| ) refuses [^:]+: )(.*)$/u;
 
 /**
  * Reduces a sentence to the parts that survive rewording: node names, numbers, ballots, proposed values and quoted

@@ -159,7 +159,7 @@ function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids:
     ]);
   }
   bootstrapCluster(cluster.world);
-  return reportClusterStarted(scenario, cluster, ids, 'know the first members');
+  return reportClusterStarted(scenario, cluster, ids, 'know which replicas the cluster starts with');
 }
 
 /**

@@ -236,7 +236,7 @@ export function describeEffect(
     case 'elected':
       return `is elected in election ${effect.election}`;
     case 'started':
-      return `starts under ${label(effect.leader)} of election ${effect.election}`;
+      return `starts its work, now that ${label(effect.leader)} has won election ${effect.election}`;
     case 'suspect':
       return `skips ${label(effect.node)}`;
     case 'preempted': {
@@ -256,7 +256,7 @@ export function describeEffect(
     case 'submit':
       return `submits ${effect.value} to ${label(effect.proposer)}${decree}`;
     case 'failover':
-      return `moves on from ${label(effect.from)} to ${label(effect.to)}${decree}`;
+      return `gives up on ${label(effect.from)} and tries ${label(effect.to)}${decree}`;
     case 'ignored':
       return `refuses ${label(effect.from)}: ${ignoredReasonWords(effect.reason, ballotText)}`;
     case 'print':

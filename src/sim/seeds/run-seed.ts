@@ -136,7 +136,8 @@ function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   if (hasFailed(outcome)) return { state: 'failed', text: `${unfinishedWork}; this was checked ${whenText}` };
   if (unfinishedWork === null)
     return { state: 'held', text: `${finishedWork}; the cluster finished its work ${whenText}` };
-  const text = 'no decision was required in this run, since too few nodes were left or no client had a value';
+  const text =
+    'no decision was required in this run, since too few nodes were still running or no client had a value to propose';
   return { state: 'held', text };
 }
 
@@ -192,7 +193,7 @@ const emptyVerdict: Verdict = {
 function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): ExpectationState {
   const after = `after ${stepDescriptions.length} random steps and some time to recover`;
   if (pendingWork !== null) return { state: 'failed', text: `${after}, ${pendingWork}` };
-  return { state: 'held', text: `${after}, no node had work left` };
+  return { state: 'held', text: `${after}, every node had finished its work` };
 }
 
 /**

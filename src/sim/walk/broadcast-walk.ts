@@ -130,7 +130,7 @@ function continueLeadingAs(
     turns++;
     walk.deliverAll({ lostTypes });
   }
-  return turns === 0 ? null : `${node.name} continues${lostTypesText(lostTypes)}`;
+  return turns === 0 ? null : `${node.name} continues its work${lostTypesText(lostTypes)}`;
 }
 
 const lostTypesText = (types: readonly MessageType[]): string =>
@@ -223,7 +223,7 @@ const requestMissingValues: BroadcastWalkStep = ({ walk, learners }) => {
   const node = walk.pick(learners);
   const isAsked = walk.expireTimer(node, 'learn');
   walk.deliverAll();
-  return isAsked ? `${node.name} asks for missing values` : null;
+  return isAsked ? `${node.name} asks for the decided values that it missed` : null;
 };
 
 const resendSubmission: BroadcastWalkStep = ({ walk, clients }) => {
@@ -346,7 +346,7 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
   walk.setConnectivity((from, to) => from === leader || to === leader || left.includes(from) || left.includes(to));
   const next = walk.pick(proposers.filter((node) => node !== leader));
   walk.stepDescriptions.push(
-    `${runCampaignOf(broadcastWalk, next, {}, true)} in the new run`,
+    `${runCampaignOf(broadcastWalk, next, {}, true)} after the restart`,
     submitValueTo(broadcastWalk, next, false, []),
   );
   walk.setConnectivity(() => false);
@@ -449,7 +449,7 @@ const restartAfterFailover: RareSituation = (broadcastWalk) => {
   walk.cluster.stopProcess(leader);
   runCampaignOf(broadcastWalk, next, { lostTypes: ['heartbeat', 'slot-accept'] }, true);
   walk.stepDescriptions.push(
-    `${next.name} replaces ${leader.name}, whose heartbeats were lost`,
+    `${next.name} replaces ${leader.name} as leader, because the heartbeats of ${leader.name} were lost`,
     `${restartAcceptors(broadcastWalk)}`,
   );
   for (const node of broadcastWalk.learners) walk.cluster.restartProcess(node, true);
@@ -483,7 +483,9 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   if (walk.chanceOneIn(2)) hearPast(['acceptor-status']);
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);
-  walk.stepDescriptions.push(`${learner.name} receives ${past.length} messages from the previous run`);
+  walk.stepDescriptions.push(
+    `${learner.name} receives ${past.length} old messages, sent before the whole cluster restarted`,
+  );
   runCampaignOf(broadcastWalk, leader, {}, true);
   if (walk.expireTimer(learner, 'learn')) walk.deliverAll();
   submitFromClient(broadcastWalk, walk.pick(broadcastWalk.clients));

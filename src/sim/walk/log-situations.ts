@@ -211,7 +211,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));
   walk.stepDescriptions.push(
-    `${reader.name} sends a read to ${node.name}; before the reply, ${leaver.name} is removed and added again`,
+    `${reader.name} sends a read to ${node.name}; ` +
+      `before ${node.name} replies, ${leaver.name} is removed from the cluster and added again`,
   );
   return true;
 }

@@ -118,7 +118,8 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
   const isFar = walk.chanceOneIn(2);
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
   walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: (inFlight) => isFar && isOfPast(inFlight) });
-  return `${node.name} asks for decisions${isFar ? ', even over cut links' : ''}`;
+  const note = isFar ? '; for this step only, cut links work again' : '';
+  return `${node.name} asks for any decisions that it missed${note}`;
 };
 
 /** Makes a replica ask every other replica for decisions, ignoring cut links. */
@@ -238,7 +239,7 @@ function decideOnStoppingReplicas(
   const names = processNamesOf(gone);
   const detail = isTold
     ? `but cannot reach ${names}. Afterwards, ${names} ${gone.length > 1 ? 'ask' : 'asks'} for the missed decisions`
-    : 'but its heartbeats are lost. So the followers may not learn that these commands were decided';
+    : 'but its heartbeats are lost. So the other replicas may not learn that these commands were decided';
   walk.stepDescriptions.push(`${leader.name} leads and proposes more commands, ${detail}`);
 }
 
@@ -286,7 +287,7 @@ const endSession: LogWalkStep = ({ walk, clients, clientsWithoutSession }, node)
   const client = walk.pick(others);
   if (clientsWithoutSession.delete(client)) {
     walk.cluster.restartProcess(client);
-    return `${client.name} restarts with a new session`;
+    return `${client.name} restarts, and now counts as a new client`;
   }
   clientsWithoutSession.add(client);
   walk.cluster.handleInput(client, { type: 'propose', decree: firstDecree, value: 'end-session', proposer: node.node });
@@ -302,7 +303,7 @@ const slowDownDisk: LogWalkStep = (_, node) => {
 const requestToJoin: LogWalkStep = ({ walk }, node) => {
   const isAsked = walk.expireTimer(node, 'join-resend');
   walk.deliverAll({ isDelivered: ({ message }) => message.type === 'join' || message.type === 'join-reply' });
-  return isAsked ? `${node.name} asks who the members are` : null;
+  return isAsked ? `${node.name} asks which replicas are members of the cluster` : null;
 };
 
 /** The steps of a walk. A step with a higher weight is chosen more often. */

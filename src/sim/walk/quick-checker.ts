@@ -136,12 +136,17 @@ export class QuickChecker {
         return this.#checkDecision(record, effect.decree, effect.proposal);
       case 'applied':
         return (
-          checkSlotHash(this.#digests, effect.decree, effect.digest, 'two values are applied') ??
+          checkSlotHash(
+            this.#digests,
+            effect.decree,
+            effect.digest,
+            'replicas executed different commands in the same slot',
+          ) ??
           checkSlotHash(
             this.#histories,
             (effect.decree + 1) as Slot,
             effect.history,
-            'replicas have executed different histories',
+            'replicas have executed different sequences of commands',
           )
         );
       case 'snapshot':
@@ -195,7 +200,8 @@ export class QuickChecker {
   #checkVote(slot: Slot, { ballot, value }: Proposal, disk: string): FindingInStep | null {
     const facts = this.#factsOf(slot);
     const known = votesAtBallot(facts, ballot, value);
-    if (known.value !== value) return { text: `two values are accepted at ballot ${this.#ballotText(ballot)}`, slot };
+    if (known.value !== value)
+      return { text: `two different values are accepted in the same ballot ${this.#ballotText(ballot)}`, slot };
     if (contradictsChosenProposal(facts, { ballot, value }))
       return { text: contradictionText(facts, ballot, 'accepted', this.#ballotText), slot };
     known.voters.add(disk);
@@ -209,7 +215,7 @@ export class QuickChecker {
     const { chosenProposal } = facts;
     if (chosenProposal !== null && chosenProposal.value !== proposal.value) {
       return {
-        text: `two values are chosen, at ballots ${twoBallotsText(chosenProposal, proposal, this.#ballotText)}`,
+        text: `different values are chosen in ballots ${twoBallotsText(chosenProposal, proposal, this.#ballotText)}`,
         slot,
       };
     }
@@ -236,12 +242,12 @@ export class QuickChecker {
     const name = formatBallot(ballot);
     this.#proposed.set(name, (this.#proposed.get(name) ?? new Map<Slot, string>()).set(slot, value));
     if (votesAtBallot(facts, ballot, value).value !== value) {
-      return { text: `two values are proposed at ballot ${this.#ballotText(ballot)}`, slot };
+      return { text: `two different values are proposed in the same ballot ${this.#ballotText(ballot)}`, slot };
     }
     if (facts.chosenProposal?.value !== value && facts.processesWithDecision.has(`${node}.${incarnation}`)) {
       return {
         text:
-          `a node proposes a value at ballot ${this.#ballotText(ballot)}, ` +
+          `a node proposes a value in ballot ${this.#ballotText(ballot)}, ` +
           'although it knows that another value is decided',
         slot,
       };
@@ -278,7 +284,7 @@ export class QuickChecker {
     const { chosenProposal } = facts;
     if (chosenProposal !== null && chosenProposal.value !== proposal.value) {
       return {
-        text: `two values are decided, at ballots ${twoBallotsText(chosenProposal, proposal, this.#ballotText)}`,
+        text: `different values are decided in ballots ${twoBallotsText(chosenProposal, proposal, this.#ballotText)}`,
         slot,
       };
     }
@@ -306,7 +312,10 @@ export class QuickChecker {
       // result depends on how many slots the replica has applied by then.
       const before = this.#slotsByCommand.has(key) ? (this.#answers.get(key) ?? result) : result;
       if (before !== result)
-        return { text: `command ${sequence} has two results, "${before}" and "${result}"`, slot: null };
+        return {
+          text: `a client's request number ${sequence} got two different answers, "${before}" and "${result}"`,
+          slot: null,
+        };
       this.#answers.set(key, result);
     }
     return null;
@@ -365,7 +374,7 @@ function contradictionText(
   ballotText: BallotFormatter,
 ): string {
   const at = chosenProposal === null ? 'none' : ballotText(chosenProposal.ballot);
-  return `a value is ${how} at ballot ${ballotText(ballot)}, although a different value was chosen at ${at}`;
+  return `a value is ${how} in ballot ${ballotText(ballot)}, although a different value was chosen in ballot ${at}`;
 }
 
 function checkSlotHash(known: Map<Slot, number>, slot: Slot, found: number, text: string): FindingInStep | null {

@@ -382,7 +382,7 @@ function nextTimer(manualProcesses: readonly ManualProcess[]) {
 function firstPendingWork(manualProcesses: readonly ManualProcess[]): string | null {
   for (const { name, machine } of manualProcesses) {
     const [first] = machine?.pendingWork?.() ?? [];
-    if (first !== undefined) return `${name} still has work left. ${first.charAt(0).toUpperCase()}${first.slice(1)}`;
+    if (first !== undefined) return `${name} failed to finish its work: ${first}`;
   }
   return null;
 }

@@ -70,7 +70,9 @@ describe('lead', () => {
       'p1 could not reach a quorum of acceptors, so it could not start phase 1',
     );
     expect(failure(cluster, 'lead a1')).toBe('a1 is not a proposer');
-    expect(failure(cluster, 'lead p1', 'pause a3', 'lead p2 with a2,a3')).toBe('a3 hears a leader');
+    expect(failure(cluster, 'lead p1', 'pause a3', 'lead p2 with a2,a3')).toBe(
+      'a3 still hears from a leader, so it will not help to elect a new one',
+    );
   });
 });
 
@@ -150,7 +152,9 @@ describe('nodes that start late', () => {
   });
 
   test('must be nodes of the cluster', () => {
-    expect(failure('cluster broadcast late=a9')).toBe('unknown node "a9" in late=, expected c1, p1, a1, a2, a3, l1');
+    expect(failure('cluster broadcast late=a9')).toBe(
+      'unknown node "a9" in "late="; expected one of c1, p1, a1, a2, a3, l1',
+    );
   });
 });
 
@@ -176,11 +180,11 @@ test('inject sends messages of a broadcast, and refuses invalid ones', () => {
 
 test.each([
   ['replicas=3', 'replicas=3', 'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N,'],
-  ['window=0', 'window=0', 'expected a small positive number, as in "window=3"'],
+  ['window=0', 'window=0', 'expected a whole number from 1 to 99999, as in "window=3"'],
   ['acceptors=3 acceptors-max=2', 'broadcast acceptors=3 acceptors-max=2', 'acceptors-max must be at least 3,'],
   ['proposers=20', 'broadcast proposers=20', 'each role can have at most 19 nodes'],
 ])('cluster broadcast %s is refused', (settings, quoted, reason) => {
-  const start = `"${quoted}" is not valid for a cluster; ${reason}`;
+  const start = `"${quoted}" is not valid; ${reason}`;
   expect(failure(`cluster broadcast ${settings}`).startsWith(start)).toBe(true);
 });
 
@@ -196,7 +200,7 @@ describe('wait', () => {
   });
 
   test('needs a number of seconds', () =>
-    expect(failure(cluster, 'wait long')).toBe('expected seconds, as in "wait 10s"'));
+    expect(failure(cluster, 'wait long')).toBe('expected a number of seconds, as in "wait 10s"'));
 });
 
 test('the command "found" activates a configuration without electing a leader', () => {
@@ -219,5 +223,5 @@ test('"deliver everything among" leaves the messages to other nodes in flight', 
     'p1 -> a2, a3 acceptor-probe who is there?',
     'a1 -> p2 status hears no leader, no configuration',
   ]);
-  expect(failure(cluster, 'deliver everything among p1,x9')).toMatch(/^expected "deliver everything", or /);
+  expect(failure(cluster, 'deliver everything among p1,x9')).toMatch(/^expected "deliver everything" or /);
 });

@@ -119,7 +119,7 @@ describe('the verdict command', () => {
 
   test('reports missing events if a delivered message was injected', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
-      'not everything is known: 2 recorded events were caused by events that are missing from the recording',
+      'the check is incomplete: 2 recorded events were caused by events that are missing from the recording',
     ]);
   });
 
@@ -201,7 +201,9 @@ describe('commands for processes and disks', () => {
       '  persists promised 1.p0',
       '  a2 -> p0 promise 1.p0',
     ]);
-    expect(failure(...held, 'crash a2', 'sync a2').reason).toBe('a2 has no pending disk sync');
+    expect(failure(...held, 'crash a2', 'sync a2').reason).toBe(
+      'a2 is not waiting for a write to its disk, so there is nothing to sync',
+    );
   });
 
   test('a paused node reads its socket when it is resumed', () => {
@@ -277,7 +279,7 @@ describe('an invalid command fails with its line number', () => {
     ['deliver p0 prepare', 'expected "FROM->TO" or "all", got "p0"'],
     ['deliver all from=a9', 'no node is called "a9"'],
     ['drop all', 'no message matches "all"'],
-    ['timer p0 back-off', 'no timer of p0 matches "back-off"; it has no timer set'],
+    ['timer p0 back-off', 'no timer of p0 matches "back-off"; p0 has no timer running'],
     ['crash a9', 'no node is called "a9", expected one of p0, p1, '],
     ['crash a2 softly', 'expected "crash a2" or "crash a2 written"'],
     ['propose c6 value=x at=p0', 'expected "propose CLIENT value=VALUE"'],
@@ -289,18 +291,21 @@ describe('an invalid command fails with its line number', () => {
     ['open-decree next', 'expected "open-decree NUMBER"'],
     [
       'cluster observers=5',
-      '"observers=5" is not valid for a cluster; expected proposers=N, ' +
+      '"observers=5" is not valid; expected proposers=N, ' +
         'acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N, storage=memory|disk, ' +
         'late=NODE, quirk=NAME or crash=PLAN. Other kinds of cluster are "cluster replicas=3" and "cluster broadcast"',
     ],
     ['cluster friends=5', 'expected names of up to 12 letters after "friends=", found "5"'],
-    ['cluster friends=Amy,Ben,amy', 'the name "amy" appears twice in friends='],
+    ['cluster friends=Amy,Ben,amy', 'the name "amy" appears twice in "friends="'],
     ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3, but friends= names only 2'],
     [
       'cluster friends=Amy crash=Ben:before-send:promise:1',
-      '"crash=Ben:before-send:promise:1" is not valid for a cluster; to crash a2 before it sends',
+      '"crash=Ben:before-send:promise:1" is not valid; expected crash=NODE:POINT:MESSAGE-TYPE:COUNT.',
     ],
-    ['cluster crash=a2:now:promise:1', '"crash=a2:now:promise:1" is not valid for a cluster; to crash a2 before'],
+    [
+      'cluster crash=a2:now:promise:1',
+      '"crash=a2:now:promise:1" is not valid; expected crash=NODE:POINT:MESSAGE-TYPE:COUNT.',
+    ],
   ])('%s', (command, reason) => {
     const { line, reason: told } = failure(command);
     expect(line).toBe(3);

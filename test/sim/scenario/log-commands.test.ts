@@ -44,7 +44,9 @@ describe('lead', () => {
   });
 
   test('fails if the replica cannot be elected, or the command is malformed', () => {
-    expect(failure('lead r0', 'pause r2', 'lead r1 with r2')).toBe('r2 hears a leader');
+    expect(failure('lead r0', 'pause r2', 'lead r1 with r2')).toBe(
+      'r2 still hears from a leader, so it will not help to elect a new one',
+    );
     expect(failure('crash r1', 'lead r0 with r1')).toBe(
       'r0 could not start phase 1: it first asked the members whether a new leader is needed, ' +
         'and fewer than a quorum said yes',
@@ -58,7 +60,10 @@ describe('lead', () => {
 
   test('fails in a single-decree cluster', () => {
     const replay = replayScenario('cluster proposers=1 acceptors=3\n\nlead p0', createMachine);
-    expect(replay).toMatchObject({ ok: false, reason: 'this command does not exist in a single-decree cluster' });
+    expect(replay).toMatchObject({
+      ok: false,
+      reason: 'this command works only in a replicated log or an atomic broadcast',
+    });
   });
 });
 

@@ -81,7 +81,7 @@ export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, 
   const atMost = (count: number, noun: string, nouns = `${noun}s`): string =>
     count === 0 ? `no ${nouns}` : `at most ${count} ${count === 1 ? noun : nouns}`;
   return [
-    `${formatQuantity(replicas, 'replica')}, of which ${leaders} may lead`,
+    `${formatQuantity(replicas, 'replica')}, of which ${leaders} may become leader`,
     `Ballots go up to round ${rounds}`,
     `Each run has ${atMost(crashes, 'crash', 'crashes')} and ${atMost(slots, 'slot')}`,
     catchUps === 0

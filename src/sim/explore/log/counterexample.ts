@@ -59,7 +59,7 @@ type LogViolationTrace = {
 function logCounterexampleOf({ core, bounds, quirks, findings, moves }: LogViolationTrace): Counterexample {
   const { replicas, leaders } = bounds;
   const comments = [
-    `# Shortest way to a violation: ${formatQuantity(moves.length, 'step')}.`,
+    `# The shortest run to a violation has ${formatQuantity(moves.length, 'step')}.`,
     `# ${describeLogBounds(bounds)}.`,
     ...findings.map(({ property, text }) => `# ${property}: ${text}.`),
   ].join('\n');

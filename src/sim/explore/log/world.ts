@@ -282,7 +282,7 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
     // value, so the same quorum must still hold it.
     if (holding >= phase2) continue;
     const voters = holding === 0 ? 'no acceptor' : `only ${formatQuantity(holding, 'acceptor')}`;
-    const text = `${what}, but ${voters} accepted it, and a quorum needs ${phase2}`;
+    const text = `${what}, but ${voters} accepted that value, and a quorum needs ${phase2}`;
     findings.push({ property: 'learned-means-chosen', text });
   }
   return findings;

@@ -67,7 +67,7 @@ export function counterexampleOf({
     'verdict',
   ];
   const comments = [
-    `# Shortest way to a violation: ${formatStepCount(steps.length)}, not counting the client requests.`,
+    `# The shortest run to a violation has ${formatStepCount(steps.length)}, not counting the client requests.`,
     `# ${describeSingleDecreeBounds(bounds)}.`,
     ...findings.map(({ property, text }) => `# ${property}: ${text}.`),
   ];

@@ -13,7 +13,7 @@ import {
 import { type Effect, isSingleDecreeRecord, type PersistRecord } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
 import type { PropertyName } from '../../../checker/verdict/verdict.js';
-import { formatProposal, formatQuantity } from '../../../views/words/words.js';
+import { formatQuantity } from '../../../views/words/words.js';
 import { type ClusterLayout, labelOf } from '../../../paxos/configuration.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
 
@@ -65,10 +65,15 @@ export function findingsOfRestart(
   const last = votes.at(-1);
   const property = 'promise-monotone';
   if (isLowerBallot(disk.promised, promised)) {
-    return [{ property, text: `restarted and forgot it had promised ${optionalBallotText(promised, ballotText)}` }];
+    return [
+      {
+        property,
+        text: `restarted and forgot that it had promised ballot ${optionalBallotText(promised, ballotText)}`,
+      },
+    ];
   }
   if (last === undefined || !isLowerBallot(disk.accepted, last.ballot)) return [];
-  return [{ property, text: `restarted and forgot it had accepted ${formatProposal(last, ballotText)}` }];
+  return [{ property, text: `restarted and forgot that it had accepted ${proposalText(last, ballotText)}` }];
 }
 
 /** The highest ballots that a disk holds as promised and as accepted. */
@@ -100,7 +105,7 @@ function historyAfterPersist(
       const { proposal } = record;
       if (isLowerBallot(proposal.ballot, facts.promised)) {
         const promised = optionalBallotText(facts.promised, ballotText);
-        const text = `accepts ${formatProposal(proposal, ballotText)} after it promised ${promised}`;
+        const text = `accepts ${proposalText(proposal, ballotText)}, despite its promise for ballot ${promised}`;
         findings.push({ property: 'accept-respects-promise', text });
       }
       const promised = isLowerBallot(proposal.ballot, facts.promised) ? facts.promised : proposal.ballot;
@@ -136,10 +141,10 @@ function historyAfterSend(
     last === null || message.accepted === null ? last === message.accepted : isSameProposal(last, message.accepted);
   if (!isTrue) {
     const [report, held] = [message.accepted, last].map((each) =>
-      each === null ? 'nothing' : formatProposal(each, ballotText),
+      each === null ? 'nothing' : proposalText(each, ballotText),
     );
-    const risk = 'so a proposer may overwrite a chosen value';
-    const text = `reports ${report} in its promise, although it accepted ${held}, ${risk}`;
+    const risk = 'So a proposer may overwrite a chosen value';
+    const text = `reports ${report} in its promise, although it last accepted ${held}. ${risk}`;
     findings.push({ property: 'safe-at', text });
   }
   return historyAfterPromise(facts, message.ballot, findings, ballotText);
@@ -154,7 +159,9 @@ function historyAfterPromise(
   if (!isLowerBallot(ballot, facts.promised)) return { ...facts, promised: ballot };
   findings.push({
     property: 'promise-monotone',
-    text: `promises ${ballotText(ballot)} after it promised ${optionalBallotText(facts.promised, ballotText)}`,
+    text:
+      `promises ballot ${ballotText(ballot)}, ` +
+      `although it had promised the higher ballot ${optionalBallotText(facts.promised, ballotText)}`,
   });
   return facts;
 }
@@ -162,7 +169,10 @@ function historyAfterPromise(
 function historyAfterDecision(facts: NodeHistory, proposal: Proposal, findings: Finding[]): NodeHistory {
   const other = facts.decisions.find(({ value }) => value !== proposal.value);
   if (other !== undefined) {
-    findings.push({ property: 'integrity', text: `decides ${proposal.value} after it decided ${other.value}` });
+    findings.push({
+      property: 'integrity',
+      text: `decides ${proposal.value}, although it had already decided ${other.value}`,
+    });
   }
   return { ...facts, decisions: withProposal(facts.decisions, proposal) };
 }
@@ -177,6 +187,9 @@ const isLowerBallot = (a: Ballot | null, b: Ballot | null): boolean =>
 
 const isSameProposal = (a: Proposal, b: Proposal): boolean =>
   compareBallots(a.ballot, b.ballot) === 0 && a.value === b.value;
+
+const proposalText = ({ value, ballot }: Proposal, ballotText: BallotFormatter): string =>
+  `${value} in ballot ${ballotText(ballot)}`;
 
 const optionalBallotText = (ballot: Ballot | null, ballotText: BallotFormatter): string =>
   ballot === null ? 'nothing' : ballotText(ballot);
@@ -207,7 +220,7 @@ function checkAgreement({ configuration }: PropertyContext, nodes: readonly Hist
   const other = decisions.find(({ value }) => value !== first?.value);
   if (first === undefined || other === undefined) return null;
   const who = [first, other].map(({ node, value }) => `${labelOf(configuration, node)} decided ${value}`);
-  return { property: 'agreement', text: `two values are decided: ${who.join(', ')}` };
+  return { property: 'agreement', text: `two different values are decided: ${who.join(', but ')}` };
 }
 
 /** Checks that every value that is proposed, accepted or decided was submitted. */
@@ -219,8 +232,8 @@ function checkValidity(
     const all = [...history.proposals, ...history.votes, ...history.decisions];
     const made = all.find(({ value }) => !submittedValues.includes(value));
     if (made === undefined) continue;
-    const what = `${labelOf(configuration, node)} uses ${formatProposal(made, ballotText)}`;
-    const text = `${what}, which no client submitted`;
+    const what = `${labelOf(configuration, node)} uses ${proposalText(made, ballotText)}`;
+    const text = `${what}, but no client submitted that value`;
     return { property: 'validity', text };
   }
   return null;
@@ -234,7 +247,10 @@ function checkOneValuePerBallot({ ballotText }: PropertyContext, nodes: readonly
       const key = ballotText(ballot);
       const known = values.get(key) ?? value;
       if (known !== value) {
-        return { property: 'one-value-per-ballot', text: `ballot ${key} carries two values: ${known} and ${value}` };
+        return {
+          property: 'one-value-per-ballot',
+          text: `ballot ${key} is used for two different values: ${known} and ${value}`,
+        };
       }
       values.set(key, value);
     }
@@ -261,7 +277,7 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       // votes. The other lower ballots are blocked once a quorum has promised the proposal's ballot.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
-      const what = `${proposal.value} at ballot ${ballotText(proposal.ballot)}`;
+      const what = proposalText(proposal, ballotText);
       const risk = 'a lower ballot may have chosen another value, or may still choose one';
       const text = `${labelOf(configuration, node)} proposes ${what}. This is not safe, because ${risk}`;
       return { property: 'safe-at', text };
@@ -284,9 +300,9 @@ function checkChosenMeansQuorum(
       ).length;
       if (votes >= phase2) continue;
       const isProposer = configuration.proposers.includes(node);
-      const what = `${labelOf(configuration, node)} treats ${formatProposal(decision, ballotText)} as chosen`;
+      const what = `${labelOf(configuration, node)} treats ${proposalText(decision, ballotText)} as chosen`;
       const voters = votes === 0 ? 'no acceptor' : `only ${formatQuantity(votes, 'acceptor')}`;
-      const text = `${what}, but ${voters} accepted it, and a quorum needs ${phase2}`;
+      const text = `${what}, but ${voters} accepted that proposal, and a quorum needs ${phase2}`;
       return { property: isProposer ? 'chosen-means-quorum' : 'learned-means-chosen', text };
     }
   }

@@ -215,7 +215,8 @@ function unfinishedWorkIn(
 ): string | null {
   if (hasConverged(progress, clients, replicas)) return null;
   const waiting = clients.find((client) => progress.unansweredOperationCount(client) > 0);
-  if (waiting !== undefined) return `client ${waiting} waits for ${progress.unansweredOperationCount(waiting)} answers`;
+  if (waiting !== undefined)
+    return `client ${waiting} never got an answer to ${progress.unansweredOperationCount(waiting)} of its requests`;
   const told = replicas.map((node) => {
     const { slot, historyHash } = progress.appliedStateOf(node);
     const hash = historyHash === null ? '' : ` (hash ${historyHash.toString(16)})`;
