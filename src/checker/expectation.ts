@@ -96,7 +96,7 @@ export function undecidedReason(
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;
-  return { state: 'unknown', text: `the recording stops too early. At that point, ${inTime.text}` };
+  return { state: 'unknown', text: `the recording stops too early. At its end, ${inTime.text}` };
 }
 
 /**
@@ -108,10 +108,14 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
   if (chosenProposal !== null && decidedNodesCount === decisionReceiversCount && hasLiveLearner(view)) {
     return {
       state: 'held',
-      text: `${chosenProposal.value} is decided, and all ${decidedNodesCount} running learners and clients know it`,
+      text:
+        `${chosenProposal.value} is decided, ` +
+        `and all ${decidedNodesCount} learners and clients that are up have learned it`,
     };
   }
-  const known = `${decidedNodesCount} of ${decisionReceiversCount} running learners and clients know a decision`;
+  const known =
+    `${decidedNodesCount} of the ${decisionReceiversCount} learners and clients that are up have learned a ` +
+    'decided value';
   if (elapsedMs < withinMs) return { state: 'open', text: known };
   return { state: 'failed', text: `after ${secondsText(withinMs)}, ${known}` };
 }
@@ -126,12 +130,12 @@ function undecidedExpectationState(
     const value =
       view.chosenProposal?.value ??
       (view.logView?.lastDecidedSlot == null ? 'a value' : `slot ${view.logView.lastDecidedSlot}`);
-    return { state: 'failed', text: `${value} is decided, though no decision was expected` };
+    return { state: 'failed', text: `${value} is decided, but the preset expects that nothing is decided` };
   }
   if (elapsedMs < withinMs)
     return {
       state: 'open',
-      text: `nothing is decided so far; the preset expects no decision for ${secondsText(withinMs)}`,
+      text: `nothing is decided so far; the preset expects this to last for ${secondsText(withinMs)}`,
     };
   return { state: 'held', text: `nothing was decided for ${secondsText(withinMs)}, as expected` };
 }
@@ -162,7 +166,10 @@ export function learnedExpectationState(view: ClusterView, elapsedMs: number, wi
 function unproposedValueText({ learnedValues }: ClusterView): string | null {
   const count = learnedValues?.unproposedValues.count ?? 0;
   if (count === 0) return null;
-  return `${formatQuantity(count, 'learned value')} still cannot be traced to any client`;
+  return (
+    `${formatQuantity(count, 'value')} ${count === 1 ? 'was' : 'were'} learned that no client is known to ` +
+    'have submitted'
+  );
 }
 
 function allLearnedText(view: ClusterView): string {
@@ -172,7 +179,7 @@ function allLearnedText(view: ClusterView): string {
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;
   if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
-  const excuse = 'The missing values are not required, because their clients exited before getting an answer';
+  const excuse = 'That is fine: the clients that submitted the other values exited before getting an answer';
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 
@@ -263,7 +270,7 @@ class LogAnswerTracker {
     if (first !== undefined) {
       const sum = (pick: 'answered' | 'asked'): number => open.reduce((total, each) => total + each[pick], 0);
       const who = open.length === 1 ? labelOf(view, first.node) : formatQuantity(open.length, 'client');
-      return `${sum('answered')} of ${formatQuantity(sum('asked'), 'operation')} from ${who} have been answered`;
+      return `${who} got answers to ${sum('answered')} of ${formatQuantity(sum('asked'), 'operation')}`;
     }
     if (!this.#tellsSlots) return null;
     const live = [...view.nodes.values()].filter((node) => node.roles.includes('replica') && isLive(view, node.node));
@@ -271,14 +278,14 @@ class LogAnswerTracker {
     const silent = live.filter(({ node }) => this.#isLate(node));
     if (silent.length > 0) {
       const who = formatList(silent.map((node) => node.label));
-      return `every operation is answered, but the check is still waiting for ${who} to report the latest slots`;
+      return `every operation is answered, but ${who} must still report how much of the log is applied`;
     }
     const top = Math.max(0, ...this.#applied.values());
     const behind = live.filter(({ node }) => (this.#applied.get(node) ?? 0) < top);
     if (behind.length === 0) return null;
     const who = formatList(behind.map((node) => node.label));
     const have = behind.length === 1 ? 'has' : 'have';
-    return `every operation is answered, but ${who} ${have} not yet executed all slots up to ${top - 1}`;
+    return `every operation is answered, but ${who} ${have} not yet applied the log up to slot ${top - 1}`;
   }
 
   /**
@@ -296,7 +303,7 @@ class LogAnswerTracker {
     const top = Math.max(0, ...this.#applied.values());
     const live = [...view.nodes.values()].filter((node) => node.roles.includes('replica') && isLive(view, node.node));
     const slots = this.#tellsSlots
-      ? `, and all ${live.length} live replicas applied ${formatQuantity(top, 'slot')}`
+      ? `, and all ${live.length} running replicas applied ${formatQuantity(top, 'slot')}`
       : '';
     return `${formatQuantity(answered, 'operation')} answered${slots}`;
   }

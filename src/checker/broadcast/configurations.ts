@@ -87,10 +87,10 @@ export class ConfigurationChecker {
       (isInForce && configuration.number === before.configuration.number);
     if (left.length === 0 && isLater) return;
     const label = this.violations.label(acceptor.node);
-    const why = left.length === 0 ? 'which is not newer' : `which lacks ${this.#names(left)}`;
+    const why = left.length === 0 ? 'that is not newer' : `that leaves out ${this.#names(left)}`;
     const text =
-      `${label} replaces configuration ${before.configuration.number} with configuration ` +
-      `${configuration.number}, ${why}`;
+      `${label} replaces its list of acceptors (configuration ${before.configuration.number}) ` +
+      `with a list (configuration ${configuration.number}) ${why}`;
     const first = configurationEvidence(this.violations, before.origin, `${label} had stored`, before.configuration);
     this.violations.addViolation(
       'membership',
@@ -115,7 +115,7 @@ export class ConfigurationChecker {
       `${this.violations.label(node)} has started to use configuration ${configuration.number}`,
     );
     const charge = (flaw: string): void => {
-      const what = `configuration ${configuration.number} is invalid: ${flaw}`;
+      const what = `the list of acceptors (configuration ${configuration.number}) is invalid: ${flaw}`;
       this.violations.addViolation(
         'membership',
         what,
@@ -161,9 +161,9 @@ export class ConfigurationChecker {
       return `it has ${members.length} members, and at most ${this.#acceptorsMax} are allowed`;
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
-      const sizes = `its quorums are too small (${quorumAnswersText(quorums)})`;
+      const sizes = `its quorums are too small (a decision needs only ${quorumAnswersText(quorums)})`;
       const rule = `Each quorum must contain more than half of the ${this.#acceptorsMax} acceptors`;
-      return `${sizes}. ${rule}, or else two quorums might not overlap`;
+      return `${sizes}. ${rule}, or else two quorums might have no acceptor in common`;
     }
     if (from !== 0)
       return `it lets its acceptors vote only from slot ${from} on. In a broadcast, they must vote in all slots`;
@@ -178,8 +178,8 @@ export class ConfigurationChecker {
       return !writers.has(acceptor) && !acceptor.mayHaveLostReports;
     });
     if (members.length - missing.length >= quorums.phase1) return;
-    const who = `${this.#names(missing)} had not stored it`;
-    const text = `configuration ${number} is used although ${who}`;
+    const who = `${this.#names(missing)} had not stored the list`;
+    const text = `a list of acceptors (configuration ${number}) is used before a quorum has stored it: ${who}`;
     this.violations.addMissingEvent(
       'membership',
       text,

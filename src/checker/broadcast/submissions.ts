@@ -77,7 +77,7 @@ export class SubmittedValues {
     const label = this.violations.label(submission.client);
     const value = quoteBytes(submission.value);
     const text = `${label} was told that ${value} is decided, but no slot of the log contains this value`;
-    const first = evidence(submission.origin, `${label} submitted ${value} with sequence number ${sequence}`);
+    const first = evidence(submission.origin, `${label} submitted ${value} as its request number ${sequence}`);
     this.violations.addMissingEvent(
       'acknowledged-not-lost',
       text,
@@ -95,7 +95,8 @@ export class SubmittedValues {
       const text = `${found}, which no client submitted`;
       const first = evidence(
         origin,
-        `the value is labelled as request ${sequence} of client session ${session}, but no client sent that request`,
+        `the value claims to be request ${sequence} of the client with session id ${session}, ` +
+          'but no client sent that request',
       );
       this.violations.addMissingEvent('validity', text, first, told);
       return;
@@ -104,7 +105,7 @@ export class SubmittedValues {
       const label = this.violations.label(submission.client);
       const theirs = quoteBytes(submission.value);
       const text = `slot ${slot} contains ${quoteBytes(value)}, but the client submitted ${theirs}`;
-      const first = evidence(submission.origin, `${label} submitted ${theirs} with sequence number ${sequence}`);
+      const first = evidence(submission.origin, `${label} submitted ${theirs} as its request number ${sequence}`);
       this.violations.addViolation('validity', text, first, told);
     }
     submission.isDelivered = true;

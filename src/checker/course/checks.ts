@@ -143,7 +143,7 @@ export function findOrderDifference(one: ValueFile, other: ValueFile): CourseFin
   }
   if (one.isTorn === other.isTorn) return null;
   const [torn, whole] = one.isTorn ? [one, other] : [other, one];
-  const text = `line ${index}: ${whole.name} ends with a line break, but ${torn.name} does not`;
+  const text = `line ${index} ends with a line break in ${whole.name}, but not in ${torn.name}`;
   return { file: torn.name, line: index, value: torn.values.at(-1) ?? null, text };
 }
 
@@ -153,8 +153,8 @@ function prefixFinding(short: ValueFile, long: ValueFile): CourseFinding {
   const more = formatQuantity(long.values.length - at, 'more line');
   const text =
     at === 0
-      ? `${short.name} is empty, ${long.name} has ${formatQuantity(long.values.length, 'line')}`
-      : `${short.name} ends after line ${at}; ${long.name} has ${more}, beginning with ${quoteBytes(value)}`;
+      ? `${short.name} is empty, but ${long.name} has ${formatQuantity(long.values.length, 'line')}`
+      : `${short.name} ends after line ${at}, but ${long.name} has ${more}, beginning with ${quoteBytes(value)}`;
   return { file: short.name, line: at + 1, value, text };
 }
 
@@ -194,7 +194,10 @@ function describeOrderDifference(one: ValueFile, other: ValueFile, first: number
     last = index;
   }
   if (count === 2) return `lines ${first + 1} and ${last + 1} are swapped`;
-  return `both have the same values, but in a different order (${count} lines differ; the last is line ${last + 1})`;
+  return (
+    `both files have the same values, but in a different order (${count} lines differ; ` +
+    `the last difference is in line ${last + 1})`
+  );
 }
 
 type MissingLines = {
@@ -313,7 +316,8 @@ function checkOnlyProposed({ learned, proposed }: CheckedFiles): CourseCheck {
   const findings = new Findings();
   for (const { file } of learned) findUnproposedLines(file, proposed, findings);
   const size = learned.reduce((sum, { file }) => sum + file.values.length, 0);
-  const good = size === 0 ? 'nothing was learned' : `every learned line was proposed (${formatQuantity(size, 'line')})`;
+  const good =
+    size === 0 ? 'nothing was learned' : `every learned value was proposed (${formatQuantity(size, 'line')} checked)`;
   return createCheck(
     'only-proposed',
     2,
@@ -358,14 +362,14 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   const findings = new Findings();
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
-  const good = `each value was learned exactly as often as proposed, ${lines} in all`;
+  const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
   // Fails this check if a value is missing or was never proposed, but does not list such values. The course's checks 2
   // and 3 already list them.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const others = 'some values were not learned as often as they were proposed; see checks 2 and 3';
   const bad =
     `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} learned ` +
-    'more often or less often than proposed';
+    'too many or too few times';
   const found = createCheck('as-often', null, findings, good, findings.count === 0 ? others : bad);
   return hasOthers && findings.count === 0 ? { ...found, state: 'Failed', text: others } : found;
 }

@@ -119,7 +119,7 @@ export class CourseRunChecker {
     const other = this.violations.label(expected.origin.node ?? learner);
     const label = this.violations.label(learner);
     const [mine, theirs] = [quoteBytes(line.value), quoteBytes(expected.value)];
-    const text = `line ${index + 1} of ${label} is ${mine}, but line ${index + 1} of ${other} is ${theirs}`;
+    const text = `${label} printed ${mine} as line ${index + 1}, but ${other} printed ${theirs} as line ${index + 1}`;
     this.violations.addViolation(
       'one-order',
       text,
@@ -147,7 +147,7 @@ export class CourseRunChecker {
     if (times > value.submittedCount) {
       if (!this.#isFirstReport('often', learner)) return;
       const often = `${label} printed ${quoteBytes(text)} ${timesText(times)}`;
-      const sentence = `${often}, but it was submitted ${timesText(value.submittedCount)}`;
+      const sentence = `${often}, but clients submitted that value only ${timesText(value.submittedCount)}`;
       this.violations.addViolation('once-each', sentence, submitted, printed);
     } else if (
       times > value.countWithQuorum &&

@@ -4,13 +4,14 @@ import type { ValueFile } from './checks.js';
 
 /** Frequent mistakes in printed lines, each with advice. The first pattern that matches is used. */
 const outputMistakePatterns: readonly (readonly [RegExp, string])[] = [
-  [/^b(?:'(.*)'|"(.*)")\r?$/, 'which is a Python bytes object: print value.decode() instead'],
-  [/^(?:'(.*)'|"(.*)")\r?$/, 'with quotes around the value: print the value without quotes'],
-  [/^([^\r]*)\r$/, 'with a Windows line ending: end lines with \\n alone'],
-  [/^\s*(\S+)\s*$/, 'with spaces around the value: print the value without spaces'],
+  [/^b(?:'(.*)'|"(.*)")\r?$/, 'which is a Python bytes object. Make your learner print value.decode() instead'],
+  [/^(?:'(.*)'|"(.*)")\r?$/, 'with quotes around the value. Make your learner print the value without quotes'],
+  [/^([^\r]*)\r$/, 'with a Windows line ending (\\r\\n). Make your learner end each line with just \\n'],
+  [/^\s*(\S+)\s*$/, 'with spaces around the value. Make your learner print the value without spaces'],
   [
     /(\S+)\s*$/,
-    'with extra text next to the value: print only values on standard output, and everything else on standard error',
+    'with extra text next to the value. Make your learner print only values on standard output, ' +
+      'and everything else on standard error',
   ],
 ];
 
@@ -36,33 +37,35 @@ const formatProblems: readonly FormatProblem[] = [
   {
     appliesTo: (values) => values.some((value) => value.endsWith('\r')),
     describe: (names, isOne) =>
-      `${names} ${isOne ? 'has' : 'have'} Windows line endings, so each value ends in \\r: ` +
-      'end lines with \\n alone',
+      `${names} ${isOne ? 'has' : 'have'} Windows line endings, so each value ends in \\r. ` +
+      'End each line with just \\n',
   },
   {
     appliesTo: ([first = '']) => first.startsWith('\u00ef\u00bb\u00bf'),
     describe: (names, isOne) =>
-      `${names} ${isOne ? 'begins' : 'begin'} with a byte-order mark, which ` +
-      'becomes part of the first value: save the file without this mark',
+      `${names} ${isOne ? 'begins' : 'begin'} with an invisible byte-order mark (BOM), which ` +
+      'becomes part of the first value. Save as UTF-8 without BOM',
   },
   {
     appliesTo: ([first = '']) => /^(?:\u00ff\u00fe|\u00fe\u00ff)/.test(first),
-    describe: (names, isOne) => `${names} ${isOne ? 'is' : 'are'} in UTF-16: save as UTF-8, or as plain ASCII`,
+    describe: (names, isOne) =>
+      `${names} ${isOne ? 'is' : 'are'} encoded in UTF-16. Save as UTF-8 or plain ASCII instead`,
   },
   {
     appliesTo: (values) => mostValuesMatch(values, /^b(?:'.*'|".*")\r?$/),
     describe: (names, isOne) =>
-      `${names} ${isOne ? 'has' : 'have'} Python bytes objects, such as b'1' for 1: print value.decode() instead`,
+      `${names} ${isOne ? 'has' : 'have'} Python bytes objects, such as b'1' instead of 1. ` +
+      'Print value.decode() to get the plain value',
   },
   {
     appliesTo: (values) => mostValuesMatch(values, /^(?:'.*'|".*")\r?$/),
     describe: (names, isOne) =>
-      `${names} ${isOne ? 'has' : 'have'} quotes around the values: print the values without quotes`,
+      `${names} ${isOne ? 'has' : 'have'} quotes around the values. Print the values without quotes`,
   },
   {
     appliesTo: (values) => mostValuesMatch(values, /^\s|[ \t]\r?$/),
     describe: (names, isOne) =>
-      `${names} ${isOne ? 'has' : 'have'} spaces around the values: print the values without spaces`,
+      `${names} ${isOne ? 'has' : 'have'} spaces around the values. Print the values without spaces`,
   },
 ];
 

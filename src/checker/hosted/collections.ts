@@ -58,12 +58,16 @@ abstract class FinalReadChecker implements WorkloadChecker {
         this.violations.addUnknownReason(text); // A timeout is no proof of data loss: the node may just be slow.
         continue;
       }
-      const last = evidence(read.completion?.origin ?? read.callOrigin, `the final read at ${label(read.node)}`, {
-        nodes: [read.node],
-      });
+      const last = evidence(
+        read.completion?.origin ?? read.callOrigin,
+        `a client read the data of ${label(read.node)} at the end of the run`,
+        {
+          nodes: [read.node],
+        },
+      );
       const before =
         other === null
-          ? evidence(read.callOrigin, `${label(read.client)} asked ${label(read.node)} for it`)
+          ? evidence(read.callOrigin, `${label(read.client)} asked ${label(read.node)} for its data`)
           : evidence(
               other.completion?.origin ?? other.callOrigin,
               `${label(other.node)} acknowledged ${shortenedText(canonicalJson(other.request))}`,
@@ -163,7 +167,9 @@ export class ElementSetChecker extends FinalReadChecker {
       const share = `${lost.length} of ${formatQuantity(this.#acknowledged.size, 'value')} that clients had added`;
       const reader = this.violations.label(read.node);
       const example = `${lost.length === 1 ? 'namely' : 'for example'} ${shortenedText(element)}`;
-      const text = `at the end of the run, ${reader} is missing ${share}, ${example}, which ${who} had acknowledged`;
+      const text =
+        `at the end of the run, ${reader} is missing ${share}, ${example}. ` +
+        `But ${who} had confirmed storing that value`;
       return [{ read, acknowledgedOperation: other, text }];
     });
     return [...lacking, ...this.missingFinalReads()];
@@ -224,7 +230,7 @@ export class CounterChecker extends FinalReadChecker {
     else
       this.reportInventedValue(
         operation,
-        `returned ${value}, but the amounts that clients have added cannot sum to that`,
+        `returned the counter value ${value}, but the amounts that clients have added cannot give that sum`,
       );
   }
 
@@ -236,9 +242,10 @@ export class CounterChecker extends FinalReadChecker {
       const open =
         this.#open.size === 0
           ? ''
-          : `. The ${formatQuantity(this.#open.size, 'addition')} with an unknown outcome cannot explain the gap`;
+          : `. The ${formatQuantity(this.#open.size, 'addition')} that may or may not have taken effect cannot ` +
+            'explain the difference';
       const who = this.violations.label(read.node);
-      const sum = `the acknowledged additions sum to ${this.#acknowledged}`;
+      const sum = `the additions that the nodes confirmed add up to ${this.#acknowledged}`;
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;
       return [{ read, text, acknowledgedOperation: this.#last }];
     });

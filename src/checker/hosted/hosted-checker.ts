@@ -158,11 +158,12 @@ export class HostedRunChecker {
     const origin = compactEvidence(record);
     this.violations.addViolation(
       'well-formed',
-      `${who} printed a line on standard output that is not a message`,
+      `${who} printed a line on standard output that is not a valid JSON message`,
       evidence(origin, `${who}: ${text}`),
       evidence(
         origin,
-        'expected a JSON object with "src", "dest" and "body" in each line; print everything else on standard error',
+        'each line on standard output must be a JSON object with "src", "dest" and "body". ' +
+          'Make your program print all other text on standard error',
       ),
     );
   }

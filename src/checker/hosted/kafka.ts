@@ -67,11 +67,16 @@ export class KafkaChecker implements WorkloadChecker {
     const logs = [...this.#logs.values()];
     const acknowledged = logs.flatMap((log) => log.acknowledged);
     const unread = logs.flatMap((log) => log.acknowledged.filter(({ offset }) => offset > log.lastPolled));
-    const what = `${unread.length} of ${formatQuantity(acknowledged.length, 'acknowledged message')}`;
+    const what = `${unread.length} of ${formatQuantity(acknowledged.length, 'confirmed message')}`;
     const occasions = formatQuantity(this.#rewindCount, 'occasion');
     const rewound = `on ${occasions}, a client's saved reading position (committed offset) moved backwards`;
     this.violations.limits = [
-      ...(unread.length === 0 ? [] : [`${what} ${unread.length === 1 ? 'was' : 'were'} never polled`]),
+      ...(unread.length === 0
+        ? []
+        : [
+            `${what} ${unread.length === 1 ? 'was' : 'were'} never read by a client, ` +
+              'so a loss there would go unnoticed',
+          ]),
       ...(this.#rewindCount === 0 ? [] : [`${rewound}, so some messages might be read twice`]),
     ];
   }
@@ -162,7 +167,8 @@ export class KafkaChecker implements WorkloadChecker {
       const offset = offsets.get(key) ?? -1;
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
-        const known = `no client had marked anything${highestCommit < 0 ? '' : ` past position ${highestCommit}`}`;
+        const known =
+          'no client had marked ' + `anything${highestCommit < 0 ? '' : ` past position ${highestCommit}`} as read`;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
@@ -208,14 +214,14 @@ export class KafkaChecker implements WorkloadChecker {
     const [who, where] = [this.#label(client), this.#label(node)];
     switch (request.type) {
       case 'send':
-        return `${where} acknowledges ${who}'s message ${message} at offset ${answer.offset}`;
+        return `${where} confirms that it stored ${who}'s message ${message} at position ${answer.offset}`;
       case 'poll':
         return (
-          `${who} reads the log from offset ${part(request.offsets)} on, ` +
-          `and ${where} returns these [offset, message] pairs: ${part(answer.msgs)}`
+          `${who} reads the log from position ${part(request.offsets)} on, ` +
+          `and ${where} returns these [position, message] pairs: ${part(answer.msgs)}`
         );
       case 'commit_offsets':
-        return `${where} acknowledges ${who}'s commit of offset ${part(request.offsets)}`;
+        return `${who} marks the log as read up to position ${part(request.offsets)}, and ${where} confirms this`;
       default:
         return `${where} tells ${who} that ${committedOffsetText(key, part(answer.offsets))}`;
     }

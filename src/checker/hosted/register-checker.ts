@@ -83,7 +83,7 @@ export class RegisterChecker implements WorkloadChecker {
     const finding = withOlder === 'fits' ? first : withOlder;
     if (finding === 'unknown') {
       this.violations.addUnknownReason(
-        `key ${shortenedText(name)} had so many concurrent operations that their order could not be checked`,
+        `key ${shortenedText(name)} had so many operations at the same time that their order could not be checked`,
       );
       return;
     }
@@ -154,7 +154,12 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   const contrary = before.findLast(
     (access) => valueAfter(access) !== null && valueAfter(access) !== seen && access.operation.callIndex > writtenAt,
   );
-  if (contrary !== undefined) return `${what} after ${describePastAccess(contrary, label)}`;
+  if (contrary !== undefined) {
+    const value = valueText(valueAfter(contrary));
+    const done = contrary.writtenValue === null ? 'read' : 'finished writing';
+    const why = `${label(contrary.operation.client)} had already ${done} the value ${value}`;
+    return `${what}. But ${why}, so the key should have held ${value} or a newer value`;
+  }
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
   if (refused !== undefined && seen !== null) {
     const cas = `${label(refused.operation.client)}'s compare-and-set`;
@@ -174,8 +179,8 @@ function describeAccess(access: Access, label: NodeLabel): string {
   const { operation, observedValue, failedCasExpected, writtenValue } = access;
   const who = label(operation.client);
   const since = `(request sent to ${label(operation.node)} at ${(operation.callOrigin.atMs / 1000).toFixed(3)} s)`;
-  if (outcomeOf(operation) === 'open') return `${who} ${describeAttempt(access)}, which is never answered ${since}`;
-  if (writtenValue !== null) return `${who} ${describeAttempt(access)}, which is acknowledged ${since}`;
+  if (outcomeOf(operation) === 'open') return `${who} ${describeAttempt(access)}, and never gets an answer ${since}`;
+  if (writtenValue !== null) return `${who} ${describeAttempt(access)}, and gets a confirmation ${since}`;
   if (failedCasExpected !== null)
     return `${who}'s compare-and-set fails because the value is not ${valueText(failedCasExpected)} ${since}`;
   return `${who} reads ${valueText(observedValue)} ${since}`;
@@ -193,28 +198,23 @@ const changedSameValue = (one: Access, other: Access): boolean =>
 
 const describeAttempt = ({ operation: { request }, writtenValue }: Access): string =>
   request.type === 'cas'
-    ? `changes ${shortenedText(canonicalJson(request.from))} to ${valueText(writtenValue)}`
-    : `writes ${valueText(writtenValue)}`;
+    ? `asks to change the value from ${shortenedText(canonicalJson(request.from))} to ${valueText(writtenValue)}`
+    : `asks to write the value ${valueText(writtenValue)}`;
 
 function describeResult(access: Access, key: string, label: NodeLabel): string {
   const { operation, observedValue, failedCasExpected, writtenValue } = access;
   const who = label(operation.client);
   if (failedCasExpected !== null)
-    return `${who}'s compare-and-set reported that key ${key} did not hold ${valueText(failedCasExpected)}`;
-  if (observedValue === null) return `${who} wrote ${valueText(writtenValue)} to key ${key}`;
+    return `${who}'s compare-and-set reported that key ${key} did not hold the value ${valueText(failedCasExpected)}`;
+  if (observedValue === null) return `${who} wrote the value ${valueText(writtenValue)} to key ${key}`;
   if (writtenValue !== null)
-    return `${who} changed ${valueText(observedValue)} to ${valueText(writtenValue)} at key ${key}`;
+    return (
+      `${who} found ${observedValue === noValue ? '' : 'the value '}${valueText(observedValue)} at key ${key} ` +
+      `and changed it to ${valueText(writtenValue)}`
+    );
   return observedValue === noValue
     ? `${who} found no value at key ${key}`
-    : `${who} read ${valueText(observedValue)} from key ${key}`;
-}
-
-function describePastAccess(access: Access, label: NodeLabel): string {
-  const { writtenValue, operation } = access;
-  const who = label(operation.client);
-  if (writtenValue === null) return `${who} had read ${valueText(valueAfter(access))}`;
-  const what = operation.request.type === 'cas' ? 'change to' : 'write of';
-  return `${who}'s ${what} ${valueText(writtenValue)} was acknowledged`;
+    : `${who} read the value ${valueText(observedValue)} from key ${key}`;
 }
 
 /** Returns the value of the register after the operation. Null if the value is unknown or missing. */

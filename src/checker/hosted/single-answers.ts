@@ -66,7 +66,7 @@ export class UniqueIdChecker extends AnswerChecker {
     const who = first.node === operation.node ? `${one} twice` : `${one} and by ${other}`;
     this.violations.addViolation(
       'unique-ids',
-      `the id ${shortenedText(id)} was handed out by ${who}`,
+      `ids must be unique, but the id ${shortenedText(id)} was handed out by ${who}`,
       evidence(first.completion.origin, `${one} gave it to ${this.label(first.client)}`),
       evidence(operation.completion.origin, `${other} gave it to ${this.label(operation.client)}`),
     );

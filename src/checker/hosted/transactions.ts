@@ -186,7 +186,7 @@ export class TransactionChecker implements WorkloadChecker {
         known.add(key);
       }
     }
-    const what = `${unordered} of ${formatQuantity(all, 'write')} could not be put in order`;
+    const what = `the order of ${unordered} of ${formatQuantity(all, 'write')} could not be checked`;
     const why =
       'If a transaction writes a key without reading it first, the checker cannot tell which value was overwritten';
     return unordered === 0 ? [] : [`${what}. ${why}`];
@@ -226,7 +226,7 @@ export class TransactionChecker implements WorkloadChecker {
       if (isExpected) return step;
       const list = `${before.isWhole ? 'the list' : 'a list ending in'} ${listText(expected)}`;
       const known = this.hasLists ? list : (expected[0] ?? 'nothing');
-      return { ...step, contradiction: `but its own earlier reads and writes imply ${known}` };
+      return { ...step, contradiction: `but after its own earlier reads and writes, T1 should have got ${known}` };
     });
   }
 
@@ -239,9 +239,10 @@ export class TransactionChecker implements WorkloadChecker {
   #recordRead(reader: Transaction, key: KeyHistory, values: readonly string[]): void {
     const invented = values.find((value) => !key.writers.has(value));
     if (invented !== undefined) {
-      const what = `read ${shortenedText(invented)} from key ${key.name}, but nobody had written that value yet`;
+      const what =
+        `read the value ${shortenedText(invented)} from key ${key.name}, ` + 'but nobody had written that value yet';
       // A read of 0 gets a hint, since it is a common mistake: in many languages, a map returns 0 for a missing key.
-      const hint = invented === '0' ? ': reading a key that has no value must return null' : '';
+      const hint = invented === '0' ? '. If a key has no value, your program must return null, not 0' : '';
       this.#reportWrongRead(reader, `${what}${hint}`);
       return;
     }
@@ -310,7 +311,7 @@ export class TransactionChecker implements WorkloadChecker {
     });
     const result = { done: 'acknowledged', failed: 'aborted', open: 'never answered' }[outcome];
     const route = `from ${this.violations.label(client)} to ${this.violations.label(node)}`;
-    return `(a transaction sent ${route}) ${told.join(', then ')}; it is ${result}`;
+    return `(a transaction sent ${route}) ${told.join(', then ')}; the transaction is ${result}`;
   }
 
   /** Describes the result of a read. For a list, `value` is only the last element. */
@@ -485,7 +486,8 @@ export class TransactionChecker implements WorkloadChecker {
         if (writer.outcome === 'failed') report('read-committed', key, abortedReadText(shown, key), writer, reader);
         const last = writer.steps.findLast((step) => step.isWrite && step.key === key);
         const what =
-          `transaction T1 wrote ${shown} and later ${last?.value} to key ${key.name}, but T2 saw only the ${shown} ` +
+          `transaction T1 wrote ${shown} and later ${last?.value} to key ${key.name}, ` +
+          `but T2 saw the half-finished state, with only the value ${shown} ` +
           anomalyReference('an intermediate read', 'G1b');
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
       }
@@ -529,7 +531,7 @@ export class TransactionChecker implements WorkloadChecker {
     const isCommitted = one.slice(0, other.length).some((element, place) => element !== other[place]);
     const place = key.order.findIndex(({ element }, index) => element !== elements[index]);
     const first = key.order[place];
-    const where = `at position ${place + 1} of key ${key.name}`;
+    const where = `at position ${place + 1} of the list in key ${key.name}`;
     const what = `T1 read ${first?.element} ${where}, but T2 read ${elements[place]}`;
     report(isCommitted ? 'read-uncommitted' : 'read-committed', key, what, first?.reader ?? reader, reader);
   }
@@ -558,7 +560,7 @@ export class TransactionChecker implements WorkloadChecker {
       told.push(`But ${one} was answered before ${other} began`);
     }
     const facts = `${told.join('. ')}${isBackInTime ? '' : ` ${anomalyName(cycle)}`}`;
-    const sentence = `these transactions cannot be put in any order. ${facts}`;
+    const sentence = `no order of these transactions explains their results. ${facts}`;
     const transactions = places.flatMap((place) => this.#transactions[place] ?? []);
     return { model, sentence, transactions, keys: new Set(cycle.flatMap(({ key }) => keys[key] ?? [])) };
   }
@@ -575,7 +577,7 @@ type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Depen
 
 /** Names an anomaly, also by its code in Adya's classification. */
 const anomalyReference = (name: string, code: string): string =>
-  `(this is called ${name}, or ${code}; see docs/hosting.md)`;
+  `(this error is called ${name}, or ${code}; see docs/hosting.md)`;
 
 /** Names the cycle's anomaly in parentheses, such as "(this is called write skew, or G2; ...)". */
 function anomalyName(cycle: readonly Dependency[]): string {

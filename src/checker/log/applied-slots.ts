@@ -97,7 +97,7 @@ export class AppliedSlots {
       const applied = `${next < slot ? 'only' : 'already'} applied the slots below ${next}`;
       const text = `${label} ${verb} a snapshot of the slots below ${slot}, but it has ${applied}`;
       const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
-      const second = evidence(origin, `its snapshot covers the slots below ${slot}`);
+      const second = evidence(origin, `the snapshot covers the slots below ${slot}`);
       this.violations.addMissingEvent(installed ? 'total-order' : 'snapshot-keeps-slots', text, first, second);
     }
     if (installed) this.#byNode.set(node, { nextSlot: slot, origin });
@@ -105,7 +105,9 @@ export class AppliedSlots {
     const known = this.slots.historyHashBelow(slot);
     if (known !== null && known !== history) {
       const who = this.violations.label(node);
-      const text = `${who} has a snapshot of the slots below ${slot} that differs from the decided log`;
+      const text =
+        `${who} has a snapshot of the slots below ${slot}, ` +
+        'but the snapshot does not match the values decided in those slots';
       const before = this.slots.findHistory(slot - 1);
       const first = evidence(
         before?.historyOrigin ?? origin,
@@ -145,7 +147,9 @@ export class AppliedSlots {
     const { digest, text: own } = told.value;
     if (told.origin.node !== null && own !== null && digestOfText(own) !== digest) {
       const who = this.violations.label(told.origin.node);
-      const text = `${who} has a snapshot of the slots below ${slot} that does not match the checksum it reported`;
+      const text =
+        `${who} has a snapshot of the slots below ${slot}, ` +
+        `but the snapshot's content does not match the checksum that ${who} reported`;
       const first = evidence(told.origin, `the snapshot's content has the checksum ${hexDigest(digestOfText(own))}`);
       const second = evidence(told.origin, `${who} reported the checksum ${hexDigest(digest)}`);
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);
@@ -172,7 +176,8 @@ export class AppliedSlots {
       return `the snapshot ${whose} has the checksum ${hexDigest(value.digest)}`;
     };
     const [first, second] = [evidence(known.origin, words(known)), evidence(told.origin, words(told))];
-    const text = `two snapshots of the slots below ${slot} differ${determinismHint(this.app)}`;
+    const text =
+      'two snapshots differ, ' + `although both cover exactly the slots below ${slot}${determinismHint(this.app)}`;
     this.violations.addViolation('snapshot-keeps-slots', text, first, second);
   }
 
@@ -181,7 +186,7 @@ export class AppliedSlots {
     const next = replica?.nextSlot ?? slot;
     if (replica !== undefined && next !== slot) {
       const label = this.violations.label(node);
-      const text = `${label} applies slot ${slot}, but should apply slot ${next} next`;
+      const text = `${label} applies slot ${slot} out of order: its next slot should be slot ${next}`;
       const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
       this.violations.addMissingEvent(
         'total-order',
@@ -205,7 +210,8 @@ export class AppliedSlots {
     }
     if (firstAppliedBy.digest === digest) return;
     const words = (each: number): string => batchOrDigestText(each, valueTextOf(known, each));
-    const text = `two values are applied in slot ${slot}: ${words(firstAppliedBy.digest)} and ${words(digest)}`;
+    const text =
+      `two different values are applied in slot ${slot}: ` + `${words(firstAppliedBy.digest)} and ${words(digest)}`;
     const first = evidence(
       firstAppliedBy.origin,
       `${this.violations.label(firstAppliedBy.node)} applied ${words(firstAppliedBy.digest)}`,
@@ -245,7 +251,7 @@ export class AppliedSlots {
     if (remains === null) return;
     if (remains.digest !== digest) {
       const [known, other] = [batchOrDigestText(remains.digest, null), batchOrDigestText(digest, null)];
-      const text = `two values are applied in slot ${slot}: ${known} and ${other}`;
+      const text = `two different values are applied in slot ${slot}: ${known} and ${other}`;
       const first = evidence(
         origin,
         `other nodes had applied ${known} in this slot (the checker no longer has the value itself)`,

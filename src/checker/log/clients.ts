@@ -42,7 +42,8 @@ const answersWithoutSlotMax = 100_000;
 
 const unknownPositionText = 'the recording does not show where in the log the operation took effect';
 
-const requestText = (session: number, sequence: number): string => `request ${sequence} of client session ${session}`;
+const requestText = (session: number, sequence: number): string =>
+  `request ${sequence} of the client with session id ${session}`;
 
 export class ClientChecker {
   readonly #realTime: RealTimeOrder;
@@ -162,7 +163,7 @@ export class ClientChecker {
 
   /** Reports a slot whose text is not a batch of commands. No client can have sent such a value. */
   reportMalformedSlot(slot: number, origin: EvidenceRecord): void {
-    const text = `slot ${slot} does not contain a valid batch of commands`;
+    const text = `the value in slot ${slot} is not a valid list of commands`;
     const first = evidence(origin, 'the value cannot be read as a list of commands, so no client can have sent it');
     this.violations.addViolation(
       'validity',
@@ -183,7 +184,9 @@ export class ClientChecker {
     // two leaders may have seen different disks. So one request can be decided twice with different ids.
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
-    const text = `slot ${slot} contains "${now}", but the client had already used that request number for "${then}"`;
+    const text =
+      `slot ${slot} contains "${now}", ` +
+      `but the same client request appeared earlier as a different command, "${then}"`;
     const request = requestText(session, sequence);
     const first = evidence(origin, `${request} was "${then}"`);
     this.violations.addViolation(
@@ -242,7 +245,9 @@ export class ClientChecker {
     if (result !== answer.result) {
       const what = `"${command.operation}"`;
       const label = this.violations.label(asked.client);
-      const wrong = `${label} got "${answer.result}" for ${what}, but executing it in slot ${slot} gives "${result}"`;
+      const wrong =
+        `${label} got the answer "${answer.result}" to ${what}, ` +
+        `but executing that command in slot ${slot} gives "${result}"`;
       const text = `${wrong}${determinismHint(this.app)}`;
       const first = evidence(executed.origin, `the command was executed in slot ${slot} with the result "${result}"`, {
         slot,
@@ -281,12 +286,12 @@ export class ClientChecker {
       );
       return;
     }
-    const what = `"${answer.result}" for "${asked.operation}"`;
+    const what = `the answer "${answer.result}" to "${asked.operation}"`;
     const label = this.violations.label(asked.client);
     const applied = `the replica had applied all slots below ${first.slot}`;
     const text =
-      `${label} got ${what}. The replica answered after applying everything before slot ${first.slot}. ` +
-      `At that point, the correct result was "${results[0]}"`;
+      `${label} got ${what}, but the correct answer was "${results[0]}". ` +
+      `The replica that answered had applied all slots below ${first.slot}`;
     const before = evidence(first.origin, `when it answered the read, ${applied}`, { slot: first.slot });
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
@@ -326,8 +331,8 @@ export class ClientChecker {
     this.#forget(asked);
     const words = shortenedText(asked.operation);
     const result = shortenedText(answer.result);
-    const text = `${label} got "${result}" for "${words}", but no slot contains that command`;
-    const first = evidence(asked.origin, `${label} invoked ${words}`);
+    const text = `${label} got the answer "${result}" to "${words}", but no slot of the log contains that command`;
+    const first = evidence(asked.origin, `${label} sent the request "${words}"`);
     this.violations.addNeverReportedEvent('acknowledged-not-lost', text, first, this.#answeredEvidence(asked, answer));
   }
 
@@ -354,7 +359,7 @@ export class ClientChecker {
     }
     const text = `slot ${slot} contains "${command.operation}", which no client sent`;
     const request = requestText(command.session, command.sequence);
-    const first = evidence(executed.origin, `the command is labelled as ${request}, but no client sent that request`);
+    const first = evidence(executed.origin, `the command claims to be ${request}, but no client sent that request`);
     this.violations.addMissingEvent('validity', text, first, this.#appliedEvidence(executed));
   }
 
@@ -368,7 +373,9 @@ export class ClientChecker {
     const before = this.#total ?? this.replay.initialBankTotal;
     this.#total = total;
     if (before === total) return;
-    const text = `slot ${executed.slot} changes the sum of all balances from ${before} to ${total}`;
+    const text =
+      'the total of all bank accounts must never change, ' +
+      `but a command in slot ${executed.slot} changes it from ${before} to ${total}`;
     const first = evidence(executed.origin, `the balances of all bank accounts added up to ${before}`);
     this.violations.addViolation('bank-total', text, first, this.#appliedEvidence(executed));
   }
@@ -515,8 +522,8 @@ export class ReadsOfKilledReplicas {
     if (wasReadable === null || !isTold) return 'unknown';
     const label = this.violations.label(client);
     const text =
-      `${label} got "${answer.result}" for "${operation}", ` +
-      `but the data never matched this answer while ${label} was waiting`;
+      `${label} got the answer "${answer.result}" to "${operation}", ` +
+      `but that answer was not correct at any moment while ${label} was waiting`;
     const first = evidence(
       origin,
       `${label} sent the request "${operation}". ` +

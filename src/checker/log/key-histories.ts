@@ -147,7 +147,9 @@ export class KeyHistories {
 
   #charge(key: string, event: HistoryEvent, origin: EvidenceRecord): void {
     const result = event.type === 'answer' ? shortenedText(event.result) : '';
-    const text = `no possible order of the operations on key "${key}" explains the answer "${result}"`;
+    const text =
+      `a client got the answer "${result}", ` +
+      `but no possible order of the operations on key "${key}" gives that answer`;
     const first = evidence(origin, `before this moment, the answers for key "${key}" did not contradict each other`);
     if (!this.isLogTold() || !this.clocks.clockOf(origin.node, origin.incarnation).isMonotonic) return;
     this.violations.addNeverReportedEvent(

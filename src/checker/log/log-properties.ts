@@ -205,7 +205,7 @@ export class LogProperties {
     const label = this.violations.label(node);
     const text =
       `${label} deletes the slots below ${slot} from its log, but its snapshot covers ` +
-      `only those below ${acceptor.snapshotBelow}`;
+      `only the slots below ${acceptor.snapshotBelow}`;
     const first = evidence(
       origin,
       `the recording does not show that ${label} had a snapshot of the slots below ${slot}`,
@@ -279,8 +279,8 @@ export class LogProperties {
   #reportVoteOfNonMember(acceptor: Acceptor, slot: Slot, words: string, origin: EvidenceRecord): void {
     const label = this.violations.label(acceptor.node);
     const text =
-      `${label} accepts ${words}, but it is not a member. ` +
-      'Either it was never added as a member, or its disk was replaced. A node with a new disk must be added again';
+      `${label} accepts ${words}, but is not a member of the cluster, so it must not vote. ` +
+      `Either ${label} was never added, or it got a new disk and was not added again`;
     const first = evidence(
       origin,
       'a node may vote only if the cluster has registered its disk. ' +
@@ -312,7 +312,8 @@ export class LogProperties {
     const text = `${label} accepts ${what}, but ${label} is not among the members that may vote on this slot`;
     const first = evidence(
       origin,
-      `the members of configuration ${configuration.number} vote on slot ${history.slot}, and ${label} is not a member`,
+      `${label} is not in the list of members that may vote on slot ${history.slot} (configuration ` +
+        `${configuration.number})`,
       { slot: history.slot, nodes: [acceptor.node] },
     );
     this.violations.addViolation('membership', text, first, evidence(origin, `${label} accepted ${what}`));
@@ -338,7 +339,7 @@ export class LogProperties {
     const who = formatList(wanted.map((each) => this.violations.label(each)));
     const first = evidence(
       origin,
-      `the preset asks for the members ${who}, with quorums of ${quorumAnswersText(sizes)}`,
+      `the preset asks for the members ${who}, and for ${quorumAnswersText(sizes)} per decision`,
       { nodes: wanted },
     );
     this.violations.addViolation(

@@ -136,11 +136,16 @@ export class PromiseCrossCheck {
   #charge({ leader, ballot, acceptor, origin }: CountedPromise): void {
     const [who, whose] = [this.violations.label(leader), this.violations.label(acceptor.node)];
     const ballotText = this.violations.ballotText(ballot);
-    const text = `${who} leads in ballot ${ballotText}, counting a promise that ${whose} never gave`;
-    const first = evidence(origin, `the recording does not show that ${whose} promised ${ballotText}`, {
+    const text = `${who} becomes leader in ballot ${ballotText} by counting a promise that ${whose} never gave`;
+    const first = evidence(origin, `the recording does not show that ${whose} promised ballot ${ballotText}`, {
       nodes: [acceptor.node],
     });
-    this.violations.addNeverReportedEvent('safe-at', text, first, evidence(origin, `${who} counted it`));
+    this.violations.addNeverReportedEvent(
+      'safe-at',
+      text,
+      first,
+      evidence(origin, `${who} counted a promise from ${whose}`),
+    );
   }
 }
 
@@ -265,7 +270,10 @@ export class PendingQuorums {
   #doubt({ history }: PendingQuorum, why: string): void {
     const { slot } = history;
     if (this.#unproven.has(slot)) return;
-    this.#unproven.set(slot, `slot ${slot} was applied, but its quorum cannot be verified: ${why}`);
+    this.#unproven.set(
+      slot,
+      `slot ${slot} was applied, but the checker cannot tell whether a quorum accepted its value: ${why}`,
+    );
     this.changeCount++;
   }
 
@@ -289,17 +297,19 @@ export class PendingQuorums {
         : this.choices.quorumEvidence(history, leading);
     if (outside === undefined) {
       const few = `${best === 0 ? '' : 'only '}${formatQuantity(best, 'member')}`;
-      const text = `${label} applies ${value} in slot ${slot}, but ${few} accepted it, and a quorum needs ${phase2}`;
+      const text =
+        `${label} applies ${value} in slot ${slot}, but ${few} accepted that value, ` + `and a quorum needs ${phase2}`;
       this.violations.addNeverReportedEvent('learned-means-chosen', text, first, second);
       return;
     }
     const strangers = outside.voters.filter((voter) => !isMemberOf(configuration, voter));
     const who = formatList(strangers.map((voter) => this.violations.label(voter.node)));
     const notMembers = strangers.length === 1 ? 'is not a member' : 'are not members';
-    const seats = `${who} voted, but ${notMembers} of configuration ${configuration.number}`;
+    const seats =
+      `${who} voted, ` + `but ${notMembers} of the cluster for that slot (configuration ${configuration.number})`;
     this.violations.addNeverReportedEvent(
       'membership',
-      `slot ${slot} was applied without a quorum of members: ${seats}`,
+      `slot ${slot} was applied with too few valid votes: ${seats}`,
       first,
       second,
     );

@@ -141,17 +141,23 @@ function judgeDurableState(
   // higher promise.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
-    const text = `${label} restarts, and its disk has lost the record of promise ${violations.ballotText(before)}`;
-    const first = evidence(origin, `${label} had written its promise ${violations.ballotText(before)} to its disk`);
-    const second = evidence(origin, 'at the restart, the disk did not contain this record');
+    const text = `${label} restarts, and its disk has lost its promise for ballot ${violations.ballotText(before)}`;
+    const first = evidence(
+      origin,
+      `${label} had written its promise for ballot ${violations.ballotText(before)} to its disk`,
+    );
+    const second = evidence(origin, 'at the restart, the disk did not contain this promise');
     violations.addViolation('promise-monotone', text, first, second);
   }
   const { configurations } = durableState;
   if (configurations === null || held.latestSnapshot !== null) return;
   if (held.configurations.has(JSON.stringify(configurations))) return;
   const text = `${label} restarts, and its disk has lost the latest list of members that it had stored`;
-  const first = evidence(origin, `${label} had stored configuration ${configurations.at(-1)?.number}`);
-  const second = evidence(origin, 'at the restart, the disk did not contain this record');
+  const first = evidence(
+    origin,
+    `${label} had stored a list of members (configuration ${configurations.at(-1)?.number})`,
+  );
+  const second = evidence(origin, 'at the restart, the disk did not contain this list');
   violations.addViolation('membership', text, first, second);
 }
 
@@ -170,18 +176,18 @@ export function judgeCheckpoint(
   if (promised !== null && (held.promised === null || compareBallots(held.promised, promised.value) < 0)) {
     const label = logProperties.violations.label(node);
     const ballot = logProperties.violations.ballotText(promised.value);
-    const text = `${label} rewrites its disk and forgets that it promised ${ballot}`;
-    const first = evidence(promised.origin, `${label} promised ${ballot}`);
+    const text = `${label} rewrites the data on its disk and forgets that it promised ballot ${ballot}`;
+    const first = evidence(promised.origin, `${label} promised ballot ${ballot}`);
     logProperties.violations.addViolation(
       'promise-monotone',
       text,
       first,
-      evidence(origin, `${label} rewrote its disk, but saved neither that promise nor a higher one`),
+      evidence(origin, `${label} rewrote the data on its disk, but saved neither that promise nor a higher one`),
     );
   }
   acceptor.durableState = held.durableState;
   acceptor.snapshotBelow = Math.max(acceptor.snapshotBelow, held.snapshotBelow);
-  judgeVotesOnDisk(logProperties, acceptor, held, 'rewrites its disk and forgets', origin);
+  judgeVotesOnDisk(logProperties, acceptor, held, 'rewrites the data on its disk and forgets', origin);
 }
 
 function judgeVotesOnDisk(
@@ -228,9 +234,9 @@ function reportWrongDecision(
   told: string,
   origin: EvidenceRecord,
 ): void {
-  const words = `${batchOrDigestText(0, told)} as decided in slot ${history.slot}`;
+  const words = `${batchOrDigestText(0, told)} as the decision for slot ${history.slot}`;
   const right = batchOrDigestText(chosen.digest, valueTextOf(history, chosen.digest));
-  const text = `${violations.label(node)} stores ${words}, but ${right} is chosen`;
+  const text = `${violations.label(node)} stores ${words}, but ${right} was chosen`;
   const second = evidence(origin, `its disk contained ${words}`, { slot: history.slot });
   violations.addViolation('agreement', text, chosenValues.quorumEvidence(history, chosen), second);
 }

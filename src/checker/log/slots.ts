@@ -231,7 +231,8 @@ export class ChosenValues {
     }
     if (known.digest === digest) return known;
     const words = `${this.#words(history, known.digest)} and ${this.#words(history, digest)}`;
-    const text = `ballot ${this.violations.ballotText(ballot)} carries two values in slot ${history.slot}: ${words}`;
+    const text =
+      `ballot ${this.violations.ballotText(ballot)} is used for two values in slot ` + `${history.slot}: ${words}`;
     const first = this.#proposalEvidence(history, known);
     const second = this.#proposalEvidence(history, { ballot, digest, origin });
     this.violations.addViolation('one-value-per-ballot', text, first, second);
@@ -263,7 +264,7 @@ export class ChosenValues {
     } else if (chosen.digest !== candidate.digest && candidate.isConflictReported !== true) {
       candidate.isConflictReported = true;
       const words = `${this.#words(history, chosen.digest)} and ${this.#words(history, candidate.digest)}`;
-      const text = `two values are chosen in slot ${slot}: ${words}`;
+      const text = `two different values are chosen in slot ${slot}: ${words}`;
       const [first, second] = [this.quorumEvidence(history, chosen), this.quorumEvidence(history, candidate)];
       this.violations.addViolation('agreement', text, first, second);
     }
@@ -318,7 +319,7 @@ export class ChosenValues {
     history: SlotHistory,
     { ballot, digest, origin }: Pick<Candidate, 'ballot' | 'digest' | 'origin'>,
   ): Evidence {
-    const what = `ballot ${this.violations.ballotText(ballot)} carried ${this.#words(history, digest)}`;
+    const what = `ballot ${this.violations.ballotText(ballot)} was used for ${this.#words(history, digest)}`;
     return evidence(origin, `${what} in slot ${history.slot}`, { slot: history.slot });
   }
 

@@ -162,10 +162,10 @@ function judgePromiseSent(
   if (promised === null || compareBallots(promised.value, message.ballot) !== 0) {
     const held = promised === null ? 'nothing' : violations.ballotText(promised.value);
     const stored = promised === null ? 'no promise' : `a promise for ballot ${held}`;
-    const text = `${label} sends a promise for ballot ${ballot}, but has stored ${stored}`;
+    const text = `${label} sends a promise for ballot ${ballot}, but its disk contains ${stored}`;
     const first = evidence(promised?.origin ?? record, `${label} had promised ${held}`);
     const property = 'promise-monotone';
-    const second = evidence(record, `${label} sent promise ${ballot}`);
+    const second = evidence(record, `${label} sent a promise for ballot ${ballot}`);
     if (promised !== null && compareBallots(promised.value, message.ballot) > 0) {
       violations.addViolation(property, text, first, second);
     } else violations.addMissingEvent(property, text, first, second);
@@ -201,7 +201,7 @@ function judgePromiseReport(
       violations.ballotText(proposal.ballot),
     );
     const promisedBallot = violations.ballotText(ballot);
-    const text = `${label} never accepted ${what}, but reports that vote in its promise for ballot ${promisedBallot}`;
+    const text = `${label} never accepted ${what}, but its promise for ballot ${promisedBallot} says that it did`;
     violations.addMissingEvent(
       'safe-at',
       text,
@@ -259,7 +259,8 @@ function judgeHiddenVotes(
       const acceptedBallot = logProperties.violations.ballotText(candidate.ballot);
       const what = slotProposalText(batchOrDigestText(candidate.digest, history.valueText), slot, acceptedBallot);
       const promisedBallot = logProperties.violations.ballotText(ballot);
-      const text = `${label} accepted ${what}, but fails to report this in its promise for ballot ${promisedBallot}`;
+      const text =
+        `${label} accepted ${what}, ` + `but does not report this vote in its promise for ballot ${promisedBallot}`;
       const first = evidence(candidate.origin, `${label} had accepted ${what}`, { slot, nodes: [acceptor.node] });
       logProperties.violations.addViolation('safe-at', text, first, sent);
       return;
@@ -301,10 +302,11 @@ function judgeVoteSent(
     const isOfValue = digests[index] === undefined || digests[index] === candidate?.digest;
     if (candidate?.voters.includes(acceptor) === true && isOfValue) continue;
     const label = violations.label(record.node);
-    const claim = `${label} announces that it accepted ballot ${violations.ballotText(ballot)} in slot ${slot}`;
+    const claim =
+      `${label} announces that it accepted a value for slot ${slot} in ballot ` + `${violations.ballotText(ballot)}`;
     const text = `${claim}, but has not stored this vote on its disk`;
     const before = evidence(record, `the recording does not show that ${label} stored this vote`, { slot });
-    const after = evidence(record, `${label} voted for ${violations.ballotText(ballot)} in slot ${slot}`);
+    const after = evidence(record, `${label} sent a vote for slot ${slot} in ballot ${violations.ballotText(ballot)}`);
     violations.addMissingEvent('accept-respects-promise', text, before, after);
     return;
   }

@@ -200,8 +200,8 @@ export function judgePromiseSent(
     violations.addViolation('promise-monotone', text, before, sent);
   } else {
     const text =
-      `${labelOfOrigin(violations, origin)} promises ${violations.ballotText(ballot)} ` +
-      'without having stored the promise';
+      `${labelOfOrigin(violations, origin)} promises ballot ${violations.ballotText(ballot)}, ` +
+      'but has not stored this promise on its disk';
     violations.addMissingEvent('promise-monotone', text, before, sent);
   }
 }
@@ -214,11 +214,11 @@ export function judgeAcceptance(
   origin: EvidenceRecord,
 ): void {
   const { promised } = acceptor;
-  const { ballot, value } = proposal;
+  const { ballot } = proposal;
   if (promised !== null && compareBallots(ballot, promised.value) < 0) {
-    const what = `${violations.ballotText(ballot)} = ${value}`;
+    const what = violations.proposalText(proposal);
     const text =
-      `${labelOfOrigin(violations, origin)} accepts ${what} after it promised ` +
+      `${labelOfOrigin(violations, origin)} accepts ${what}, although it had promised the higher ballot ` +
       `${violations.ballotText(promised.value)}`;
     const second = evidence(origin, `${labelOfOrigin(violations, origin)} accepted ${what}`);
     violations.addViolation('accept-respects-promise', text, promisedEvidence(violations, promised), second);
@@ -236,12 +236,12 @@ export function judgeVote(
 ): void {
   const ballot = history.ballots.get(ballotKey(vote.ballot));
   if (ballot?.proposal.value === vote.value && ballot.voters.has(node)) return;
-  const what = `${violations.ballotText(vote.ballot)} = ${vote.value}`;
+  const what = violations.proposalText(vote);
   const accepted = history.acceptors.get(node)?.accepted ?? null;
   const first =
     accepted === null
       ? evidence(origin, `the recording does not show that ${violations.label(node)} stored any vote`)
-      : evidence(accepted.origin, `${violations.label(node)} accepted ${violations.ballotText(accepted.value.ballot)}`);
+      : evidence(accepted.origin, `${violations.label(node)} accepted ${violations.proposalText(accepted.value)}`);
   const text = `${violations.label(node)} announces that it accepted ${what}, but has not stored this vote on its disk`;
   violations.addMissingEvent(
     'accept-respects-promise',
@@ -281,10 +281,11 @@ export function judgeRecovery(
   const known = higherPromise(promised, highestUnreportedBallot);
   if (known !== null && (disk.promised === null || compareBallots(disk.promised, known.value) < 0)) {
     const text =
-      `${violations.label(node)} restarted and forgot that it promised ` + `${violations.ballotText(known.value)}`;
+      `${violations.label(node)} restarted and forgot that it promised ballot ` +
+      `${violations.ballotText(known.value)}`;
     violations.addViolation('promise-monotone', text, promisedEvidence(violations, known, node), holds);
   } else if (accepted !== null && isLowerBallot(disk.accepted, accepted.value)) {
-    const what = `${violations.ballotText(accepted.value.ballot)} = ${accepted.value.value}`;
+    const what = violations.proposalText(accepted.value);
     const text = `${violations.label(node)} restarted and forgot that it accepted ${what}`;
     const first = evidence(accepted.origin, `${violations.label(node)} accepted ${what}`);
     violations.addViolation('promise-monotone', text, first, holds);
@@ -310,7 +311,7 @@ export function judgeUnreportedBallot(
     const { promised } = recoveredState;
     if (promised !== null && compareBallots(promised, received.value) >= 0) return;
     const promisedBallot = violations.ballotText(received.value);
-    const text = `${violations.label(node)} restarted and forgot that it promised ${promisedBallot}`;
+    const text = `${violations.label(node)} restarted and forgot that it promised ballot ${promisedBallot}`;
     const second = evidence(recoveredState.origin, 'at the restart, the disk did not contain this promise');
     violations.addViolation('promise-monotone', text, promisedEvidence(violations, received, node), second);
     return;
@@ -338,14 +339,15 @@ function diskText(
   violations: Violations,
   disk: { readonly promised: Ballot | null; readonly accepted: Proposal | null },
 ): string {
-  const promised = disk.promised === null ? 'no promise' : `promise ${violations.ballotText(disk.promised)}`;
+  const promised =
+    disk.promised === null ? 'no promise' : `a promise for ballot ${violations.ballotText(disk.promised)}`;
   if (disk.accepted === null) return promised;
-  return `${promised} and accepted ${violations.ballotText(disk.accepted.ballot)} = ${disk.accepted.value}`;
+  return `${promised} and a vote for ${violations.proposalText(disk.accepted)}`;
 }
 
 const loweredPromiseText = (violations: Violations, origin: EvidenceRecord, ballot: Ballot, promised: Ballot): string =>
-  `${labelOfOrigin(violations, origin)} promises ${violations.ballotText(ballot)} after ` +
-  `it promised ${violations.ballotText(promised)}`;
+  `${labelOfOrigin(violations, origin)} promises ballot ${violations.ballotText(ballot)}, ` +
+  `although it had promised the higher ballot ${violations.ballotText(promised)}`;
 
 /**
  * Creates the evidence for a promise. `node` is the acceptor, and defaults to the author of the trace record. Pass
@@ -358,14 +360,14 @@ function promisedEvidence(
 ): Evidence {
   const acceptor = node ?? origin.node;
   const who = acceptor === null ? 'it' : violations.label(acceptor);
-  const heard = origin.node === acceptor ? '' : ` (received by ${labelOfOrigin(violations, origin)})`;
-  return evidence(origin, `${who} promised ${violations.ballotText(value)}${heard}`, {
+  const heard = origin.node === acceptor ? '' : ` (${labelOfOrigin(violations, origin)} received this promise)`;
+  return evidence(origin, `${who} promised ballot ${violations.ballotText(value)}${heard}`, {
     nodes: acceptor === null ? [] : [acceptor],
   });
 }
 
 const newPromiseEvidence = (violations: Violations, ballot: Ballot, origin: EvidenceRecord): Evidence =>
-  evidence(origin, `${labelOfOrigin(violations, origin)} promised ${violations.ballotText(ballot)}`);
+  evidence(origin, `${labelOfOrigin(violations, origin)} promised ballot ${violations.ballotText(ballot)}`);
 
 const noPromiseEvidence = (violations: Violations, origin: EvidenceRecord): Evidence =>
   evidence(origin, `the recording does not show that ${labelOfOrigin(violations, origin)} stored a promise`);

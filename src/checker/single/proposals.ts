@@ -4,7 +4,13 @@
  * changes, not even after a restart.
  */
 import { compareBallots, type NodeId, type Proposal } from '../../paxos/ballot.js';
-import { compactEvidence, evidence, type EvidenceRecord, type Violations } from '../verdict/violations.js';
+import {
+  compactEvidence,
+  evidence,
+  type EvidenceRecord,
+  forbiddenProposalText,
+  type Violations,
+} from '../verdict/violations.js';
 import type { Evidence } from '../verdict/verdict.js';
 import {
   type AcceptorHistory,
@@ -28,7 +34,9 @@ export function judgeDecision(
   const own = history.decisions.get(node);
   if (own === undefined) history.decisions.set(node, { value, origin });
   else if (own.value !== value) {
-    const text = `${violations.label(node)} decided ${own.value} in decree ${history.decree}, and later ${value}`;
+    const text =
+      `${violations.label(node)} changed its decision from ${own.value} to ${value} in ` +
+      `${decreeText(history.decree)}`;
     violations.addViolation(
       'integrity',
       text,
@@ -61,7 +69,7 @@ function reportDisagreement(
   node: NodeId,
   second: ValueWithEvidence<string>,
 ): void {
-  const text = `two values are decided in decree ${decree}: ${first.value} and ${second.value}`;
+  const text = `two values are decided in ${decreeText(decree)}: ${first.value} and ${second.value}`;
   const before = evidence(first.origin, `${labelOrSupervisor(violations, first.origin.node)} decided ${first.value}`);
   violations.addViolation('agreement', text, before, decidedEvidence(violations, decree, node, second));
 }
@@ -72,6 +80,8 @@ const decidedEvidence = (
   node: NodeId,
   { value, origin }: ValueWithEvidence<string>,
 ): Evidence => evidence(origin, `${violations.label(node)} decided ${value}`, { slot, nodes: [node] });
+
+const decreeText = (decree: number): string => `one Paxos instance (decree ${decree})`;
 
 const labelOrSupervisor = (violations: Violations, node: NodeId | null): string =>
   node === null ? 'the supervisor' : violations.label(node);
@@ -112,9 +122,16 @@ export function judgeBallot(
   if (known.proposal.value === proposal.value) return known;
   const ballot = violations.ballotText(proposal.ballot);
   const values = `${known.proposal.value} and ${proposal.value}`;
-  const text = `ballot ${ballot} of decree ${history.decree} carries two values: ${values}`;
-  const first = evidence(known.origin, `${ballot} carried ${known.proposal.value}`, { slot: history.decree });
-  violations.addViolation('one-value-per-ballot', text, first, evidence(origin, `${ballot} carried ${proposal.value}`));
+  const text = `ballot ${ballot} is used for two values in ${decreeText(history.decree)}: ${values}`;
+  const first = evidence(known.origin, `ballot ${ballot} was used for ${known.proposal.value}`, {
+    slot: history.decree,
+  });
+  violations.addViolation(
+    'one-value-per-ballot',
+    text,
+    first,
+    evidence(origin, `ballot ${ballot} was used for ${proposal.value}`),
+  );
   return null;
 }
 
@@ -139,7 +156,7 @@ export function countVote(
     const values = `${chosen.proposal.value} and ${proposal.value}`;
     // Keep this text the same as in `reportDisagreement`. Either place may detect the violation first, depending on
     // whether the votes or the decisions arrive first.
-    const text = `two values are decided in decree ${history.decree}: ${values}`;
+    const text = `two values are decided in ${decreeText(history.decree)}: ${values}`;
     const first = quorumEvidence(violations, history.decree, chosen);
     violations.addViolation('agreement', text, first, quorumEvidence(violations, history.decree, ballot));
   }
@@ -154,11 +171,11 @@ function judgeHigherBallot(
   if (other.isReportedByProposer) return;
   const { ballot, value } = other.proposal;
   if (value === chosen.proposal.value || compareBallots(ballot, chosen.proposal.ballot) < 0) return;
-  const what = `${violations.ballotText(ballot)} = ${value}`;
+  const what = violations.proposalText(other.proposal);
   const lowerBallot = violations.ballotText(chosen.proposal.ballot);
   const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
-  const text = `${what} is proposed in decree ${decree}, although ${lower}`;
-  const second = evidence(other.origin, `${violations.ballotText(ballot)} carried ${value}`);
+  const text = `a proposer proposes ${what}, although ${lower} of the same Paxos instance (decree ${decree})`;
+  const second = evidence(other.origin, `ballot ${violations.ballotText(ballot)} was used for ${value}`);
   violations.addViolation('safe-at', text, quorumEvidence(violations, decree, chosen), second);
 }
 
@@ -169,11 +186,10 @@ function quorumEvidence(
 ): Evidence {
   const quorum = [...voters].slice(0, violations.quorum.phase2);
   const who = quorum.map((voter) => violations.label(voter)).join(', ');
-  return evidence(
-    quorumCompletedBy ?? origin,
-    `${who} had accepted ${violations.ballotText(proposal.ballot)} = ${proposal.value}`,
-    { slot, nodes: quorum },
-  );
+  return evidence(quorumCompletedBy ?? origin, `${who} had accepted ${violations.proposalText(proposal)}`, {
+    slot,
+    nodes: quorum,
+  });
 }
 
 // Checks that every decision rests on a quorum.
@@ -194,10 +210,12 @@ export function judgeQuorum(
   const isSame = ballot?.proposal.value === proposal.value;
   const votes = isSame ? ballot.voters.size : 0;
   if (votes >= violations.quorum.phase2) return;
-  const what = `${violations.ballotText(proposal.ballot)} = ${proposal.value}`;
-  const claim = `${violations.label(node)} treats ${what} as chosen`;
+  const what = violations.proposalText(proposal);
+  const claim =
+    `${violations.label(node)} treats ${proposal.value} as chosen in ballot ` +
+    `${violations.ballotText(proposal.ballot)}`;
   const few = `${votes === 0 ? '' : 'only '}${formatQuantity(votes, 'acceptor')}`;
-  const count = `${few} accepted it, and a quorum needs ${violations.quorum.phase2}`;
+  const count = `${few} accepted it in that ballot, and a quorum needs ${violations.quorum.phase2}`;
   const nodes = isSame ? [...ballot.voters] : [];
   const voters = nodes.map((voter) => violations.label(voter)).join(', ');
   const accepted = voters === '' ? `nobody had accepted ${what}` : `${voters} had accepted ${what}`;
@@ -216,7 +234,7 @@ export function judgeReceivedDecision(
   const { firstDecision } = history;
   if (firstDecision?.value === value) return;
   for (const decision of history.decisions.values()) if (decision.value === value) return;
-  const what = `${value} was decided in decree ${history.decree}`;
+  const what = `${value} was decided in ${decreeText(history.decree)}`;
   const text = `${violations.label(node)} is told that ${what}, but no node had decided this value`;
   const known = firstDecision === null ? 'no node had decided anything' : `${firstDecision.value} was decided`;
   const second = evidence(origin, `${violations.label(node)} learned ${value}`, { slot: history.decree });
@@ -263,17 +281,15 @@ export function judgeProposal(
   if (isSame) proposer.hasSentAccept = true;
   else history.proposers.set(node, { ballot: proposal.ballot, promises, hasSentAccept: true });
   if (isProposalAllowed(promises, proposal.value, violations.quorum.phase1)) return;
-  const what = `${violations.ballotText(proposal.ballot)} = ${proposal.value}`;
+  const what = violations.proposalText(proposal);
   const who = violations.label(node);
-  const text =
-    `${who} proposes ${what}, but is not allowed to. ` +
-    'Either it has too few promises, or the promises require another value';
+  const text = forbiddenProposalText(who, what, promises.size >= violations.quorum.phase1);
   const heard = formatList(
     [...promises].map(([from, report]) => `${violations.label(from)} (which had ${reportText(violations, report)})`),
   );
   const first = evidence(
     origin,
-    heard === '' ? 'it had received no promise' : `it had received promises from ${heard}`,
+    heard === '' ? `${who} had received no promise` : `${who} had received promises from ${heard}`,
     { slot: history.decree, nodes: [...promises.keys()] },
   );
   violations.addMissingEvent('safe-at', text, first, evidence(origin, `${who} proposed ${what}`));
@@ -290,11 +306,11 @@ export function judgePromiseReport(
   const report = message.accepted;
   const order = compareReports(report, accepted?.value ?? null);
   if (order === 0) return;
-  const promise = `promise ${violations.ballotText(message.ballot)}`;
+  const promise = `the promise for ballot ${violations.ballotText(message.ballot)}`;
   const held = reportText(violations, accepted?.value ?? null);
-  const text = `${promise} says that its acceptor ${reportText(violations, report)}, but the acceptor had ${held}`;
+  const text = `an acceptor had ${held}, but ${promise} says that this acceptor ${reportText(violations, report)}`;
   const first = evidence(accepted?.origin ?? origin, `the acceptor had ${held}`);
-  const second = evidence(origin, `${promise} says that its acceptor ${reportText(violations, report)}`);
+  const second = evidence(origin, `${promise} says that this acceptor ${reportText(violations, report)}`);
   if (order < 0) violations.addViolation('safe-at', text, first, second);
   else violations.addMissingEvent('safe-at', text, first, second);
 }
@@ -321,7 +337,7 @@ function isProposalAllowed(promises: ReadonlyMap<NodeId, Proposal | null>, value
 }
 
 const reportText = (violations: Violations, report: Proposal | null): string =>
-  report === null ? 'accepted nothing' : `accepted ${violations.ballotText(report.ballot)} = ${report.value}`;
+  report === null ? 'accepted nothing' : `accepted ${violations.proposalText(report)}`;
 
 // Validity: every value that is proposed, chosen or decided was submitted by a client.
 
@@ -349,11 +365,11 @@ export class ValidityChecker {
       this.changeCount++;
       this.#unproven.set(
         `${decree} ${value}`,
-        `the recording does not show whether any client submitted ${value} in decree ${decree}`,
+        `the recording does not show whether any client submitted ${value} in ${decreeText(decree)}`,
       );
       return;
     }
-    const text = `${value} is ${what} in decree ${decree}, but no client submitted it`;
+    const text = `${value} is ${what} in ${decreeText(decree)}, but no client submitted this value`;
     const submissions = [...history.submittedValues].slice(0, 8).join(', ');
     const known = submissions === '' ? 'no client had submitted anything' : `clients had submitted ${submissions}`;
     this.violations.addMissingEvent(

@@ -183,7 +183,8 @@ export class DecreeStepReader {
       if (decided !== null) judgeRetiredDecree(this.violations, { decree, decided }, node, proposal.value, record);
       else
         this.violations.addUnknownReason(
-          `a decision in decree ${decree} cannot be checked: it came so late that the checker had discarded the votes`,
+          'a late decision cannot be checked: ' +
+            `the checker no longer has the votes of that Paxos instance (decree ${decree})`,
         );
       return;
     }
@@ -283,7 +284,7 @@ export class DecreeStepReader {
   }
 }
 
-const voteText = (message: Extract<Message, { type: 'promise' | 'accepted' }>, { ballotText }: Violations): string =>
+const voteText = (message: Extract<Message, { type: 'promise' | 'accepted' }>, violations: Violations): string =>
   message.type === 'promise'
-    ? `promise ${ballotText(message.ballot)}`
-    : `accepted ${ballotText(message.proposal.ballot)} = ${message.proposal.value}`;
+    ? `a promise for ballot ${violations.ballotText(message.ballot)}`
+    : `a vote for ${violations.proposalText(message.proposal)}`;

@@ -31,7 +31,7 @@ type PropertyDescription = {
 /** All properties, in the order in which the output lists them. */
 const properties = {
   agreement: {
-    sentence: 'no two values were chosen or applied in one slot',
+    sentence: 'no slot had two different values chosen or applied',
     paperLabel: 'R1',
     needsOnlyDecisions: true,
   },
@@ -39,46 +39,46 @@ const properties = {
     sentence: 'each replica applied all slots in order, without a gap',
     paperLabel: 'R2, R4',
     needsOnlyDecisions: true,
-    broadcastSentence: 'each learner learned all slots in order, without a gap (a restarted learner begins again)',
+    broadcastSentence: 'each learner learned all slots in order, without a gap (a restarted learner starts over)',
   },
   'applied-is-prefix': {
-    sentence: 'each replica applied a prefix of the decided log',
+    sentence: 'each replica applied exactly the decided log, or a first part of it',
     paperLabel: 'R3',
     needsOnlyDecisions: true,
-    broadcastSentence: 'each learner learned a prefix of the decided log',
+    broadcastSentence: 'each learner learned exactly the decided log, or a first part of it',
   },
   membership: {
-    sentence: 'each slot was decided by a quorum of the nodes that were members for that slot',
+    sentence: 'each slot was decided by a quorum of the nodes that were allowed to vote on that slot',
     paperLabel: 'R5',
     needsOnlyDecisions: true,
     broadcastSentence:
       'every quorum consisted of acceptors that belonged to this run of the cluster and had not lost their disks',
   },
   'promise-monotone': {
-    sentence: 'no acceptor lowered its promise, even after a restart',
+    sentence: 'no acceptor went back to a lower ballot than it had promised, even after a restart',
     paperLabel: 'A1',
     needsOnlyDecisions: true,
   },
   'accept-respects-promise': {
-    sentence: 'no acceptor accepted a ballot below its promise',
+    sentence: 'no acceptor accepted a value in a lower ballot than it had promised',
     paperLabel: 'A2',
     needsOnlyDecisions: true,
   },
   'votes-kept': {
-    sentence: 'no acceptor forgot a vote, unless a snapshot had replaced that part of the log',
+    sentence: 'no acceptor forgot a value that it had accepted, unless a snapshot had replaced that part of the log',
     paperLabel: 'A3',
     needsOnlyDecisions: false,
-    broadcastSentence: 'no acceptor forgot a vote when it restarted',
+    broadcastSentence: 'no acceptor forgot a value that it had accepted, even after a restart',
   },
   'one-value-per-ballot': {
-    sentence: 'no ballot carried two values in one slot',
+    sentence: 'no ballot was used for two different values in one slot',
     paperLabel: 'C1, A4',
     needsOnlyDecisions: true,
   },
   'safe-at': {
     sentence:
       'each proposer waited for a quorum of promises; ' +
-      'if acceptors reported earlier votes, it proposed the value with the highest ballot',
+      'if they reported accepted values, it proposed the value with the highest ballot',
     paperLabel: 'C2, A5',
     needsOnlyDecisions: true,
   },
@@ -108,13 +108,14 @@ const properties = {
     broadcastSentence: 'each learner learned each value exactly as often as it was submitted',
   },
   'acknowledged-not-lost': {
-    sentence: 'every acknowledged operation is in the log',
+    sentence: 'if a client was told that its command is done, the command is in the log',
     paperLabel: null,
     needsOnlyDecisions: false,
-    broadcastSentence: 'every value that was acknowledged to a client is decided',
+    broadcastSentence: 'if a client was told that its value is decided, the value really is decided',
   },
   linearizability: {
-    sentence: 'the operations behaved as if they ran one at a time, in an order that agrees with real time',
+    sentence:
+      'the operations behaved as if they ran one at a time, each at some moment between its request and its answer',
     paperLabel: null,
     needsOnlyDecisions: false,
     broadcastSentence: null,
@@ -181,7 +182,7 @@ export function paperLabelText(name: string): string {
   const { paperLabel = null } = (properties as { readonly [name: string]: PropertyDescription })[name] ?? {};
   if (paperLabel === null) return '';
   const invariants = `${paperLabel.includes(', ') ? 'invariants' : 'invariant'} ${paperLabel.replace(', ', ' and ')}`;
-  return ` The paper "Paxos Made Moderately Complex" has this rule for a replicated log; look there for ${invariants}.`;
+  return ` The paper "Paxos Made Moderately Complex" states this rule for a replicated log, as ${invariants}.`;
 }
 
 export function isChecked(name: LogPropertyName, level: TraceLevel, app: AppName): boolean {

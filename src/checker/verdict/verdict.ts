@@ -108,12 +108,12 @@ const decreePropertySentences = {
   agreement: 'no two nodes decided different values in the same instance of Paxos (decree)',
   validity: 'every proposed or decided value was submitted by a client',
   integrity: 'no node changed its decision, even after a restart',
-  'promise-monotone': 'no acceptor lowered its promise, even after a restart',
-  'accept-respects-promise': 'no acceptor accepted a ballot below its promise',
-  'one-value-per-ballot': 'no ballot carried two values',
+  'promise-monotone': 'no acceptor went back to a lower ballot than it had promised, even after a restart',
+  'accept-respects-promise': 'no acceptor accepted a value in a lower ballot than it had promised',
+  'one-value-per-ballot': 'no ballot was used for two different values',
   'safe-at':
     'each proposer waited for a quorum of promises; ' +
-    'if acceptors reported earlier votes, it proposed the value with the highest ballot',
+    'if they reported accepted values, it proposed the value with the highest ballot',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
   progress: 'if the cluster ran long enough without faults, everybody learned the decision',
@@ -149,7 +149,7 @@ export const propertyTerms: readonly GlossaryTerm[] = Object.entries({
   ...decreePropertySentences,
 }).map(([word, sentence]) => ({
   word,
-  text: `A property that the checker verifies: ${sentence}.${paperLabelText(word)}`,
+  text: `A rule that every run is checked against. It holds if this is true: ${sentence}.${paperLabelText(word)}`,
   screenLocation: 'header, after VIOLATED',
 }));
 
@@ -161,7 +161,7 @@ const coursePropertySentences = {
   'one-order': 'no two learners printed different values at the same line number',
   'only-submitted': 'learners printed only what a client had submitted',
   'once-each': 'no learner printed a value more often than it was submitted',
-  'needs-quorum': 'a value was learned only if a quorum of acceptors was running at some time after its submission',
+  'needs-quorum': 'a value was learned only if a quorum of acceptors was running at some time after it was submitted',
 } as const;
 
 export type CoursePropertyName = keyof typeof coursePropertySentences;
@@ -177,24 +177,25 @@ const hostedPropertySentences = {
   'same-payload': 'each answer echoed what the client had sent',
   'unique-ids': 'no id was handed out twice',
   'nothing-invented': 'each read returned only values that a client had added',
-  'nothing-lost': 'every acknowledged value is in the final read of every node',
-  'right-sum': 'each final read of the counter returned the sum of all additions',
-  linearizability: 'the operations behaved as if they ran one at a time, in an order that agrees with real time',
+  'nothing-lost': 'at the end of the run, every node had every value that any node had confirmed as stored',
+  'right-sum': 'at the end of the run, the counter at each node was the sum of the amounts that clients had added',
+  linearizability:
+    'the operations behaved as if they ran one at a time, each at some moment between its request and its answer',
   'unique-offsets': 'no two messages got the same position (offset) in the same log',
   'nothing-skipped': 'reading a log never skipped a message that a node had confirmed as stored',
   'growing-offsets':
     'nodes returned the messages of a log in order, and none from before the position that the client asked for',
   'committed-offsets': 'no node overstated how far the clients had read in a log',
-  'read-uncommitted': 'there is one order of the transactions, and every key received its writes in that order',
+  'read-uncommitted': 'the transactions can be put in one order, such that every key received its writes in that order',
   'read-committed':
     'transactions saw only the committed results of earlier transactions, never half-finished or rolled-back work',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
   serializable: 'the transactions behaved as if they ran one at a time',
   'strict-serializable':
-    'the transactions behaved as if they ran one at a time, in an order that agrees with real time',
+    'the transactions behaved as if they ran one at a time, each at some moment between its request and its answer',
   agreement: 'all answers contained the same decided value',
   validity: 'the decided value was one that a client had proposed',
-  invariants: 'each invariant of the protocol held after every step',
+  invariants: "each of the protocol's own rules (its invariants) held after every step",
 } as const;
 
 export type HostedPropertyName = keyof typeof hostedPropertySentences;

@@ -1,6 +1,6 @@
 /** Collects the results of all checks: violations with their evidence, and reasons why something is unknown. */
 import type { AppName } from '../../paxos/app.js';
-import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
+import type { BallotFormatter, NodeId, Proposal } from '../../paxos/ballot.js';
 import { type ClusterLayout, ballotFormatterOf, labelOf, singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { QuorumSizes } from '../../paxos/quorum.js';
 import { type Evidence, type EvidenceSubject, type PropertyName, subject, type Violation } from './verdict.js';
@@ -50,6 +50,11 @@ export class Violations {
 
   label(node: NodeId): string {
     return getOrAdd(this.#labels, node, () => labelOf(this.configuration, node));
+  }
+
+  /** Example: "x in ballot 2.p1". */
+  proposalText({ ballot, value }: Proposal): string {
+    return `${value} in ballot ${this.ballotText(ballot)}`;
   }
 
   /** Sets the properties that this run checks. The output lists each of them. */
@@ -165,14 +170,15 @@ export function missingReportsText(
   to: number,
 ): string {
   const what = from === to ? `report ${from}` : `reports ${from} to ${to}`;
-  if (node === null) return `${what} of the supervisor ${from === to ? 'is' : 'are'} missing`;
+  if (node === null) return `the recording lacks ${what} from the supervisor, the process that starts the nodes`;
   const who = `${violations.label(node)} (incarnation ${incarnation})`;
-  return `${what} of ${who} ${from === to ? 'is' : 'are'} missing`;
+  return `the recording lacks ${what} from ${who}`;
 }
 
 /** Returns a sentence telling the user that the node's first steps were not recorded and had to be inferred. */
 export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
-  `the recording lacks the first steps of ${violations.label(node)}, so they are inferred from the messages it sent`;
+  `the recording lacks the first steps of ${violations.label(node)}, ` +
+  "so the checker infers them from that node's messages";
 
 /** Returns the sentence saying that reports are missing. `waiting` is the number of records that depend on them. */
 export const missingCauseText = (waiting: number): string =>
@@ -195,6 +201,13 @@ export function batchOrDigestText(digest: number, text: string | null): string {
 export const slotProposalText = (value: string, slot: number, ballot: string): string =>
   `${value} for slot ${slot} in ballot ${ballot}`;
 
+/** Explains why the proposer `who` may not propose `what`. `hasQuorum` is true if it has received enough promises. */
+export const forbiddenProposalText = (who: string, what: string, hasQuorum: boolean): string =>
+  hasQuorum
+    ? `${who} proposes ${what}, but a promise reported another accepted value. ` +
+      `${who} must propose the reported value with the highest ballot`
+    : `${who} proposes ${what}, but has too few promises for this proposal`;
+
 /** Example: "2 promises and 3 votes". */
 export const quorumAnswersText = ({ phase1, phase2 }: QuorumSizes): string =>
   `${formatQuantity(phase1, 'promise')} and ${formatQuantity(phase2, 'vote')}`;
@@ -206,8 +219,8 @@ function configurationWords(violations: Violations, configuration: MemberConfigu
     ({ node, seat, disk }) => `${violations.label(node)} (disk ${disk}${seat === node ? '' : `, member id ${seat}`})`,
   );
   return (
-    `configuration ${number}, which applies from slot ${from} on. Its quorums need ${quorumAnswersText(quorums)}, ` +
-    `and its members are ${formatList(each)}`
+    `configuration ${number}: from slot ${from} on, the members are ${formatList(each)}, ` +
+    `and a decision needs ${quorumAnswersText(quorums)}`
   );
 }
 

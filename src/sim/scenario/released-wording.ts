@@ -111,8 +111,8 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
  */
 const newQuotePatterns: readonly RegExp[] = [
   /(still waits for the answer to )"(.*)"(, although there were no faults)/,
-  /(" for )"(.*)"(\. The replica answered after|, but the data never matched)/,
-  /(no possible order of the operations on key )"(.*)"( explains the answer)/,
+  /(" to )"(.*)"(, but the correct answer was|, but that answer was not correct)/,
+  /(no possible order of the operations on key )"(.*)"( gives that answer)/,
   /(delays the command )"(members [^"]*)"( until)/,
 ];
 
@@ -130,9 +130,14 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
   const judged = command.startsWith('obstacle') ? /^()(.*)$/.exec(text) : judgedSentencePattern.exec(text);
   if (judged === null) return text;
   const [, begin = '', sentence = ''] = judged;
-  const plain = quotesSlotValues[protocol]?.test(begin) === true ? withPlainSlotValues(sentence) : sentence;
+  const marked = protocol === 'decrees' && /(?:violated|known): $/.test(begin) ? withMarkedValues(sentence) : sentence;
+  const plain = quotesSlotValues[protocol]?.test(begin) === true ? withPlainSlotValues(sentence) : marked;
   return `${begin}${factsOf(plain, nodesByName) ?? plain}`;
 }
+
+/** Puts "=" before the value in today's `accepts x in ballot 2.p0`, since earlier releases wrote `2.p0 = x`. */
+const withMarkedValues = (sentence: string): string =>
+  sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');
 
 /** Matches the verdicts that quote the value of a slot. Earlier versions wrote the value without quotes. */
 const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
