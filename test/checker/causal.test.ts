@@ -145,8 +145,8 @@ describe('lost reports', () => {
     expect(verdictOf(without(script, promised)).violations).toMatchObject([
       {
         property: 'promise-monotone',
-        text: 'a2 restarted and forgot that it promised 1.p0',
-        evidence: [{ node: p0, text: 'a2 promised 1.p0 (received by p0)' }, { node: a2 }],
+        text: 'a2 restarted and forgot that it promised ballot 1.p0',
+        evidence: [{ node: p0, text: 'a2 promised ballot 1.p0 (p0 received this promise)' }, { node: a2 }],
       },
     ]);
   });
@@ -173,7 +173,7 @@ describe('lost reports', () => {
     const ofP0 = script.records.filter((record) => record.node === p0) as StepRecord[];
     expect(verdictOf(without(script, asked, ...ofP0))).toMatchObject({
       state: 'unknown',
-      unknown: ['the recording does not show whether any client submitted x in decree 0'],
+      unknown: ['the recording does not show whether any client submitted x in one Paxos instance (decree 0)'],
     });
     expect(verdictOf([...without(script, asked, ...ofP0), asked])).toMatchObject({ state: 'holds', unknown: [] });
   });
@@ -199,7 +199,7 @@ describe('gaps', () => {
     const gone = votes[1] as StepRecord;
     expect(verdictOf(without(script, gone))).toMatchObject({
       state: 'unknown',
-      unknown: ['report 1 of p0 (incarnation 1) is missing'],
+      unknown: ['the recording lacks report 1 from p0 (incarnation 1)'],
     });
   });
 
@@ -221,7 +221,7 @@ describe('gaps', () => {
     script.promises(a2, low, '0.1', proposal('1.0', 'x'));
     expect(verdictOf(without(script, lost))).toMatchObject({
       state: 'violated',
-      unknown: [`report ${lost.sequence} of a2 (incarnation 1) is missing`],
+      unknown: [`the recording lacks report ${lost.sequence} from a2 (incarnation 1)`],
       violations: [{ property: 'promise-monotone' }],
     });
   });
@@ -232,7 +232,7 @@ describe('gaps', () => {
     const note = script.records.at(-1);
     script.supervisor({ kind: 'note', level: 'info', text: 'kept' });
     expect(verdictOf(script.records.filter((record) => record !== note)).unknown).toEqual([
-      'report 1 of the supervisor is missing',
+      'the recording lacks report 1 from the supervisor, the process that starts the nodes',
     ]);
   });
 

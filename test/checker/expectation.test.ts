@@ -27,7 +27,7 @@ describe('a decision is expected', () => {
     const script = decides(expecting('decided'), l5);
     expect(stateOf(script, 10)).toEqual({
       state: 'open',
-      text: '1 of 2 running learners and clients know a decision',
+      text: '1 of the 2 learners and clients that are up have learned a decided value',
     });
     expect(stateOf(decides(script, c6), 2000).state).toBe('held');
   });
@@ -35,7 +35,7 @@ describe('a decision is expected', () => {
   test('it fails when the time is over', () => {
     expect(stateOf(decides(expecting('decided'), l5), 1000)).toEqual({
       state: 'failed',
-      text: 'after 1 s, 1 of 2 running learners and clients know a decision',
+      text: 'after 1 s, 1 of the 2 learners and clients that are up have learned a decided value',
     });
   });
 
@@ -63,7 +63,7 @@ describe('no decision is expected', () => {
 
   test('it fails as soon as any node decides, even if a new decree is opened afterwards', () => {
     const script = decides(expecting('undecided'), l5);
-    expect(stateOf(script, 10).text).toBe('x is decided, though no decision was expected');
+    expect(stateOf(script, 10).text).toBe('x is decided, but the preset expects that nothing is decided');
     expect(stateOf(script.supervisor({ kind: 'decree', decree: (decree + 1) as typeof decree }), 10).state).toBe(
       'failed',
     );

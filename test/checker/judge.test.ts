@@ -78,7 +78,7 @@ describe('rules for decisions', () => {
     script.acts(l5, { type: 'decide', decree, proposal: proposal('2.1', 'y'), counted: true });
     const { violations } = verdictOf(script.records);
     const found = violations.find(({ property }) => property === 'agreement');
-    expect(found?.text).toBe('two values are decided in decree 0: x and y');
+    expect(found?.text).toBe('two values are decided in one Paxos instance (decree 0): x and y');
     expect(found?.evidence.map(({ node, text }) => [node, text])).toEqual([
       [p0, 'p0 decided x'],
       [l5, 'l5 decided y'],
@@ -112,8 +112,8 @@ describe('rules for acceptors', () => {
     script.promises(a2, low, '1.0', null);
     expect(verdictOf(script.records).violations[0]).toMatchObject({
       property: 'promise-monotone',
-      text: 'a2 promises 1.p0 after it promised 2.p1',
-      evidence: [{ text: 'a2 promised 2.p1' }, { text: 'a2 promised 1.p0' }],
+      text: 'a2 promises ballot 1.p0, although it had promised the higher ballot 2.p1',
+      evidence: [{ text: 'a2 promised ballot 2.p1' }, { text: 'a2 promised ballot 1.p0' }],
     });
   });
 
@@ -125,7 +125,7 @@ describe('rules for acceptors', () => {
     script.hears(a2, low, send([p0], promise('1.0', null)));
     expect(verdictOf(script.records).violations[0]).toMatchObject({
       property: 'promise-monotone',
-      text: 'a2 promises 1.p0 after it promised 2.p1',
+      text: 'a2 promises ballot 1.p0, although it had promised the higher ballot 2.p1',
     });
   });
 
@@ -173,10 +173,14 @@ describe('rules for proposers', () => {
     expect(violation).toMatchObject({
       property: 'safe-at',
       text:
-        'p1 proposes 2.p1 = y, but is not allowed to. ' +
-        'Either it has too few promises, or the promises require another value',
+        'p1 proposes y in ballot 2.p1, but a promise reported another accepted value. ' +
+        'p1 must propose the reported value with the highest ballot',
       evidence: [
-        { text: 'it had received promises from a3 (which had accepted 1.p0 = x) and a4 (which had accepted nothing)' },
+        {
+          text:
+            'p1 had received promises from a3 (which had accepted x in ballot 1.p0) and a4 (which had ' +
+            'accepted nothing)',
+        },
         {},
       ],
     });
@@ -188,7 +192,9 @@ describe('rules for proposers', () => {
     const [violation] = verdictOf(script.records).violations;
     expect(violation).toMatchObject({
       property: 'safe-at',
-      text: '2.p1 = y is proposed in decree 0, although x was chosen in the lower ballot 1.p0',
+      text:
+        'a proposer proposes y in ballot 2.p1, ' +
+        'although x was chosen in the lower ballot 1.p0 of the same Paxos instance (decree 0)',
     });
   });
 
@@ -221,6 +227,7 @@ describe('rules for proposers', () => {
     const prepared = script.prepares('1.0', 'x');
     script.proposes(script.promises(a2, prepared, '1.0', null), '1.0', 'x', null);
     expect(broken(script)).toEqual(['safe-at']);
+    expect(verdictOf(script.records).violations[0]?.text).toContain('but has too few promises');
   });
 
   test('safe-at: a proposer counts a duplicated promise twice', () => {
@@ -251,8 +258,10 @@ describe('rules for chosen values', () => {
     expect(verdictOf(script.records).violations).toMatchObject([
       {
         property: 'chosen-means-quorum',
-        text: 'p0 treats 1.p0 = x as chosen, but only 1 acceptor accepted it, and a quorum needs 2',
-        evidence: [{ text: 'a2 had accepted 1.p0 = x' }, { text: 'p0 treats 1.p0 = x as chosen' }],
+        text:
+          'p0 treats x as chosen in ballot 1.p0, but only 1 acceptor accepted it in that ballot, ' +
+          'and a quorum needs 2',
+        evidence: [{ text: 'a2 had accepted x in ballot 1.p0' }, { text: 'p0 treats x as chosen in ballot 1.p0' }],
       },
     ]);
   });
@@ -316,7 +325,7 @@ test('evidence of a quorum has the time of the vote that completed it', () => {
   expect(votes).toHaveLength(2);
   script.acts(a4, writesAccepted('2.1', 'y'));
   const [violation] = verdictOf(script.records).violations;
-  expect(violation?.evidence[0]).toMatchObject({ atMs: votes[1]?.atMs, text: 'a2, a3 had accepted 1.p0 = x' });
+  expect(violation?.evidence[0]).toMatchObject({ atMs: votes[1]?.atMs, text: 'a2, a3 had accepted x in ballot 1.p0' });
 });
 
 const isAcceptance = (effect: Effect): boolean => effect.type === 'persist' && effect.record.type === 'accepted';

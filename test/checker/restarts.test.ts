@@ -34,7 +34,7 @@ describe('restarts of acceptors', () => {
     script.exits(a2);
     script.restarts(a2, []);
     expect(verdictOf(script.records).violations).toMatchObject([
-      { property: 'promise-monotone', text: 'a2 restarted and forgot that it promised 1.p0' },
+      { property: 'promise-monotone', text: 'a2 restarted and forgot that it promised ballot 1.p0' },
     ]);
   });
 
@@ -43,7 +43,7 @@ describe('restarts of acceptors', () => {
     script.exits(a2);
     script.restarts(a2, [onDiskPromise('1.0')]);
     expect(verdictOf(script.records).violations).toMatchObject([
-      { property: 'promise-monotone', text: 'a2 restarted and forgot that it accepted 1.p0 = x' },
+      { property: 'promise-monotone', text: 'a2 restarted and forgot that it accepted x in ballot 1.p0' },
     ]);
   });
 
@@ -63,7 +63,7 @@ describe('restarts of acceptors', () => {
     expect(verdictOf(script.records).violations).toMatchObject([
       {
         property: 'promise-monotone',
-        evidence: [{ text: 'a2 restarted without its old disk' }, { text: 'a2 sent promise 2.p1' }],
+        evidence: [{ text: 'a2 restarted without its old disk' }, { text: 'a2 sent a promise for ballot 2.p1' }],
       },
     ]);
   });

@@ -31,11 +31,11 @@ test('the files of a correct run pass, and the report lists each check', async (
     code: 0,
     stderr: '',
     stdout: `check 1  same-order     OK         learn1 and learn2 hold the same 3 lines in the same order
-check 2  only-proposed  OK         every learned line was proposed (6 lines)
+check 2  only-proposed  OK         every learned value was proposed (6 lines checked)
 check 3  all-learned    OK         learn1 and learn2 hold each of 2 distinct proposed values
 
 extra checks, which the course does not require:
-         as-often       OK         each value was learned exactly as often as proposed, 3 lines in all
+         as-often       OK         each value was learned exactly as often as it was proposed (3 lines in all)
          whole-lines    OK         every line of learn1 and learn2 is complete (it ends with a line break)
 
 every check is OK

@@ -95,7 +95,7 @@ describe('a recording', () => {
     const { code, stdout } = await runHere('check', gappy);
     expect(code).toBe(4);
     expect(stdout.match(/^unknown {3}/gm)).toHaveLength(propertyCount);
-    expect(stdout).toMatch(/^unknown: report 4 of .* is missing$/m);
+    expect(stdout).toMatch(/^unknown: the recording lacks report 4 from .*$/m);
   });
 
   test('that is truncated is checked up to its end, and reported as cut short', async () => {

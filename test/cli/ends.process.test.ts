@@ -40,7 +40,9 @@ describe('the exit code says how the run ended', () => {
   test('it is 3 if a value is decided although no decision was expected', async () => {
     const { code, stdout } = await run('run', '--headless', '--set', 'expect.outcome=undecided');
     expect(code).toBe(3);
-    expect(stdout).toContain('the expectation does not hold: 210 is decided, though no decision was expected');
+    expect(stdout).toContain(
+      'the expectation does not hold: 210 is decided, but the preset expects that nothing is decided',
+    );
   });
 
   test('it is 0 with --pace fast, and the output ends with the verdict and the seed', async () => {
@@ -160,7 +162,7 @@ describe('recordings', () => {
     const early = await runHere('replay', write('early.ndjson', records.slice(0, begun)), '--headless');
     expect(early.code).toBe(4);
     expect(early.stdout).toMatch(
-      /^the preset's expected outcome could not be checked: the recording stops too early\. At that point, 0 of \d+ running learners and clients know/m,
+      /^the preset's expected outcome could not be checked: the recording stops too early\. At its end, 0 of the \d+ /m,
     );
     const late = await runHere('replay', write('late.ndjson', records.slice(0, -1)), '--headless');
     expect(late.code).toBe(0);
@@ -172,7 +174,7 @@ describe('recordings', () => {
     const missing = records.findIndex((record) => record.kind === 'step' && record.node === 1 && record.sequence === 3);
     const { code, stdout } = await runHere('replay', write('gap.ndjson', records.toSpliced(missing, 1)), '--headless');
     expect(code).toBe(4);
-    expect(stdout).toContain('safety is unknown: report 3 of a1 (incarnation 1) is missing');
+    expect(stdout).toContain('safety is unknown: the recording lacks report 3 from a1 (incarnation 1)');
   });
 
   test('two decided values give exit code 1, with the evidence', async () => {

@@ -34,9 +34,9 @@ describe('the gallery', () => {
   test('plays a scenario, shows both certificates side by side, and exits with code 1', async () => {
     const { code, stdout } = await runHere('gallery', 'adopts-first-report', '--headless');
     expect(code).toBe(1);
-    expect(stdout).toContain('agreement is violated: two values are decided in decree 0: y and x');
+    expect(stdout).toContain('agreement is violated: two values are decided in one Paxos instance (decree 0): y and x');
     expect(stdout).toMatch(/^y was chosen in decree 0 .* │ x was chosen in decree 0/m);
-    expect(stdout).toContain('VIOLATED safe-at: p2 proposes 1.p2 = x');
+    expect(stdout).toContain('VIOLATED safe-at: p2 proposes x in ballot 1.p2');
   });
 
   test('prints the result of a scenario as JSON', async () => {
@@ -101,10 +101,7 @@ describe('a preset with a quirk', () => {
   test('runs broken workers, reports the violation, and exits with code 1', async () => {
     const wrong = file('wrong.yaml', preset('A cluster that skips-prepare', 'skips-prepare'));
     const { code, stdout, stderr } = await runHere(wrong, '--headless');
-    expect(stdout).toContain(
-      'safe-at: p0 proposes 1.p0 = x, but is not allowed to. ' +
-        'Either it has too few promises, or the promises require another value',
-    );
+    expect(stdout).toContain('safe-at: p0 proposes x in ballot 1.p0, but has too few promises for this proposal');
     expect(stderr).toContain('this Paxos is broken on purpose: skips-prepare');
     expect(code).toBe(1);
   });

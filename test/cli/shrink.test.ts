@@ -31,7 +31,9 @@ test('--shrink prints the size before and after, then a scenario with its verdic
   const [headline = '', blank, ...scenario] = stdout.split('\n');
   const sizes = /^seed 1: agreement violated; (3,\d{3} events on 8 nodes) -> (\d+ events on \d nodes)$/.exec(headline);
   expect(blank).toBe('');
-  expect(scenario[0]).toBe('# agreement is violated: two values are decided in decree 0: y and x.');
+  expect(scenario[0]).toBe(
+    '# agreement is violated: two values are decided in one Paxos instance (decree 0): y and x.',
+  );
   const [about = ''] = scenario.join('\n').split('\ncluster ');
   expect(about.replaceAll('\n# ', ' ')).toContain(
     ' This is a shortened run of the preset "duel" with the bug "promises-any-ballot" under random faults (seed 1). ' +

@@ -85,7 +85,7 @@ describe('one seed', () => {
     writeFileSync(file, 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');
     const { code, stdout, stderr } = await runHere('sim', file);
     expect(stderr).toContain("as if you had typed --set 'clients.0.lanes=[[hello]]'");
-    expect(stdout).toMatch(/^the expectation held: 1 operation answered, and all 3 live replicas applied 1 slot$/m);
+    expect(stdout).toMatch(/^the expectation held: 1 operation answered, and all 3 running replicas applied 1 slot$/m);
     expect(code).toBe(0);
     const nobody = await runHere('sim', file, '--set', 'clients=0');
     expect(nobody).toMatchObject({ code: 2, stderr: expect.stringContaining('there is nothing to test') });

@@ -62,10 +62,10 @@ test.each([
 });
 
 test.each([
-  ["b'12'", 'which is a Python bytes object: print value.decode() instead'],
-  ['"12"', 'with quotes around the value: print the value without quotes'],
-  ['12\r', 'with a Windows line ending: end lines with \\n alone'],
-  [' 12', 'with spaces around the value: print the value without spaces'],
+  ["b'12'", 'which is a Python bytes object. Make your learner print value.decode() instead'],
+  ['"12"', 'with quotes around the value. Make your learner print the value without quotes'],
+  ['12\r', 'with a Windows line ending (\\r\\n). Make your learner end each line with just \\n'],
+  [' 12', 'with spaces around the value. Make your learner print the value without spaces'],
   ['learned 12', expect.stringContaining('with extra text next to the value')],
   ['13', null],
 ])('a learner that prints %j gets advice if the line is a misprinted value', (line, advice) => {

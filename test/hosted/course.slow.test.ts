@@ -83,14 +83,9 @@ describe.concurrent('correct programs pass', () => {
 
 describe.concurrent('the mistake of an incorrect program is reported', () => {
   const programs = [
-    [
-      'bytes',
-      [],
-      1,
-      /only-submitted: l\d printed "b'\d+'", which is a Python bytes object: print value.decode\(\) instead/,
-    ],
+    ['bytes', [], 1, /only-submitted: l\d printed "b'\d+'", which is a Python bytes object\. Make your learner print/],
     ['words', [], 1, /printed "Learned value: \d+", with extra text next to the value/],
-    ['twice', [], 1, /once-each: l\d printed "\d+" twice, but it was submitted once/],
+    ['twice', [], 1, /once-each: l\d printed "\d+" twice, but clients submitted that value only once/],
     [
       'right',
       ['--acceptors', '1'],

@@ -65,7 +65,7 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'unique-ids.py',
       '-w unique-ids --node-count 3 -- counter',
-      /unique-ids: the id 1 was handed out by n\d and by n\d/,
+      /unique-ids: ids must be unique, but the id 1 was handed out by n\d and by n\d/,
     ],
     [
       'gossip.mjs',
@@ -77,7 +77,7 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
       '-w g-counter --node-count 3 -- shared',
       /right-sum: at the end of the run, the counter at n\d is \d+, but/,
     ],
-    ['kv.mjs', '-w lin-kv -- cached', /linearizability: c\d read \d+ from key \d+ after c\d/],
+    ['kv.mjs', '-w lin-kv -- cached', /linearizability: c\d read the value \d+ from key \d+\. But c\d had already/],
     ['logs.mjs', '-w kafka --node-count 2 -- split', /unique-offsets: in log "\d+", two messages share position \d/],
     [
       'logs.mjs',
@@ -103,14 +103,14 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'gossip.mjs',
       '-w g-counter --node-count 3 -- recounts sum',
-      /(?:right-sum: at the end of the run, the counter at n\d is|nothing-invented: n\d returned) \d+/,
+      /(?:right-sum: .* the counter at n\d is|nothing-invented: n\d returned the counter value) \d+/,
     ],
     [
       'ledger.py',
       '-w g-counter --node-count 3 --nemesis kill -- late',
       /right-sum: at the end of the run, the counter at n\d is \d+, but/,
     ],
-    ['kv.mjs', '-w lin-kv -- memory', /linearizability: c\d .* after c\d/],
+    ['kv.mjs', '-w lin-kv -- memory', /linearizability: c\d .*\. But c\d had already/],
     ['kv.mjs', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- leader', /linearizability: c\d .*/],
     ['register.sh', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- forgetful', /linearizability: c\d .*/],
     ['logs.mjs', '-w kafka --node-count 2 -- mixes', /growing-offsets: n\d returned log "\d" in the wrong order/],
@@ -122,7 +122,7 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'transactions.mjs',
       '-w txn-rw-register --node-count 2 -- aborts',
-      /read-committed: transaction T2 read .* aborted \(this is called an aborted read; see docs\/hosting\.md/,
+      /read-committed: transaction T2 read .* aborted \(this error is called an aborted read, or G1a;/,
     ],
     [
       'transactions.mjs',

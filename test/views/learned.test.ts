@@ -182,7 +182,7 @@ describe('the three checks', () => {
       state: 'held',
       text:
         'l1 and l2 learned 2 of 3 submitted values, in the same order. ' +
-        'The missing values are not required, because their clients exited before getting an answer',
+        'That is fine: the clients that submitted the other values exited before getting an answer',
     });
   });
 });

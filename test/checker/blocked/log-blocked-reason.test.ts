@@ -225,12 +225,15 @@ test('the expectation "answered" needs all answers, and all live replicas to hav
   };
   expect(stateOf(0)).toEqual({
     state: 'open',
-    text: 'every operation is answered, but r1 and r2 have not yet executed all slots up to 0',
+    text: 'every operation is answered, but r1 and r2 have not yet applied the log up to slot 0',
   });
   for (const node of [r1, r2]) script.acts(node, script.applied(0, command(1, 'put a 1')));
-  expect(stateOf(0)).toEqual({ state: 'held', text: '1 operation answered, and all 3 live replicas applied 1 slot' });
+  expect(stateOf(0)).toEqual({
+    state: 'held',
+    text: '1 operation answered, and all 3 running replicas applied 1 slot',
+  });
   script.invokes(2, 'put a 2');
-  expect(stateOf(1_000)).toEqual({ state: 'failed', text: '1 of 2 operations from c3 have been answered after 1 s' });
+  expect(stateOf(1_000)).toEqual({ state: 'failed', text: 'c3 got answers to 1 of 2 operations after 1 s' });
   script.exits(c3);
   expect(stateOf(1_000).state).toBe('held');
 });
@@ -251,9 +254,9 @@ test('the expectation "answered" waits until the replica that answered has repor
     return expectation.state(0).text;
   };
   expect(stateOf(script.records.filter(({ node }, index) => index < told || node !== r0))).toBe(
-    'every operation is answered, but the check is still waiting for r0 to report the latest slots',
+    'every operation is answered, but r0 must still report how much of the log is applied',
   );
   expect(stateOf(script.records)).toBe(
-    'every operation is answered, but r1 and r2 have not yet executed all slots up to 1',
+    'every operation is answered, but r1 and r2 have not yet applied the log up to slot 1',
   );
 });

@@ -38,7 +38,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'executed-once',
     rule: 'a learner prints a line that differs from the log',
     levels: steps,
-    text: 'l1 printed "7" as line 3, but according to the log that line is "x"',
+    text: 'l1 printed "7" as line 3, but according to the decided log, that line should be "x"',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, []);
@@ -96,7 +96,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'all-learned',
     rule: 'a lagging learner never catches up, although there are no faults',
     levels: steps,
-    text: 'l2 printed only 2 of 3 lines, although there were no faults for 30 s',
+    text: 'l2 printed only 2 of the 3 decided values, although there were no faults for 30 s',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, [l1]);

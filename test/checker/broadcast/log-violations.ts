@@ -35,7 +35,7 @@ export const logViolations: readonly Case[] = [
     property: 'agreement',
     rule: 'two quorums choose two values in one slot',
     levels: both,
-    text: 'two values are chosen in slot 0: ',
+    text: 'two different values are chosen in slot 0: ',
     breaks: (script) => chosenElsewhere(script, 0, x),
   },
   {
@@ -53,7 +53,7 @@ export const logViolations: readonly Case[] = [
     property: 'total-order',
     rule: 'a learner skips a slot',
     levels: both,
-    text: 'l1 applies slot 3, but should apply slot 2 next',
+    text: 'l1 applies slot 3 out of order: its next slot should be slot 2',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, '', []);
@@ -65,7 +65,7 @@ export const logViolations: readonly Case[] = [
     property: 'total-order',
     rule: 'a learner that restarts does not begin with the first slot',
     levels: steps,
-    text: 'l2 applies slot 1, but should apply slot 0 next',
+    text: 'l2 applies slot 1 out of order: its next slot should be slot 0',
     breaks: (script) => {
       script.exits(l2);
       script.boots(l2);
@@ -86,8 +86,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a wiped acceptor votes, although its new disk is not a member',
     levels: both,
     text:
-      ' for slot 2 in ballot 1.p1, but it is not a member. ' +
-      'Either it was never added as a member, or its disk was replaced. A node with a new disk must be added again',
+      ' for slot 2 in ballot 1.p1, but is not a member of the cluster, so it must not vote. ' +
+      'Either a2 was never added, or it got a new disk and was not added again',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.exits(a2);
@@ -113,7 +113,9 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'a configuration is used before a quorum of its members has persisted it',
     levels: steps,
-    text: 'configuration 1 is used although a1, a2 and a3 had not stored it',
+    text:
+      'a list of acceptors (configuration 1) is used before a quorum has stored it: a1, ' +
+      'a2 and a3 had not stored the list',
     breaks: (script) => script.acts(p1, { type: 'configured', configuration: { ...founded, number: 1 } }),
   },
   {
@@ -121,7 +123,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration drops a member',
     levels: both,
     text:
-      'configuration 1 is invalid: it conflicts with configuration 0. Acceptors must never be removed, ' +
+      'the list of acceptors (configuration 1) is invalid: it conflicts with configuration 0. ' +
+      'Acceptors must never be removed, ' +
       "but configuration 1 removes a3. Replacing an acceptor's disk also counts as a removal",
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
@@ -130,7 +133,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration lists a member with a different disk',
     levels: both,
     text:
-      'configuration 1 is invalid: it conflicts with configuration 0. Acceptors must never be removed, ' +
+      'the list of acceptors (configuration 1) is invalid: it conflicts with configuration 0. ' +
+      'Acceptors must never be removed, ' +
       "but configuration 1 removes a3. Replacing an acceptor's disk also counts as a removal",
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
@@ -142,15 +146,16 @@ export const logViolations: readonly Case[] = [
     rule: 'the quorums of a configuration are smaller than a majority',
     levels: both,
     text:
-      'its quorums are too small (1 promise and 1 vote). ' +
-      'Each quorum must contain more than half of the 3 acceptors, or else two quorums might not overlap',
+      'its quorums are too small (a decision needs only 1 promise and 1 vote). ' +
+      'Each quorum must contain more than half of the 3 acceptors, ' +
+      'or else two quorums might have no acceptor in common',
     breaks: (script) => script.founds(tableOf([a1, a2, a3], { number: 1, quorums: { phase1: 1, phase2: 1 } })),
   },
   {
     property: 'membership',
     rule: 'an acceptor persists a configuration that lacks earlier members',
     levels: steps,
-    text: 'a1 replaces configuration 0 with configuration 1, which lacks a2 and a3',
+    text: 'a1 replaces its list of acceptors (configuration 0) with a list (configuration 1) that leaves out a2 and a3',
     breaks: (script) => {
       const other = tableOf([a1], { number: 1 });
       script.acts(a1, persist({ type: 'log-members', configurations: [other] }));
@@ -179,7 +184,7 @@ export const logViolations: readonly Case[] = [
     property: 'accept-respects-promise',
     rule: 'an acceptor sends a vote that it did not persist',
     levels: steps,
-    text: 'a3 announces that it accepted ballot 1.p1 in slot 2, but has not stored this vote on its disk',
+    text: 'a3 announces that it accepted a value for slot 2 in ballot 1.p1, but has not stored this vote on its disk',
     breaks: (script) => {
       const digests = [1];
       script.acts(
@@ -223,7 +228,7 @@ export const logViolations: readonly Case[] = [
     levels: steps,
     text:
       'p2 proposes "x" for slot 0 in ballot 2.p2, ' +
-      'but is not allowed to. Either it has too few promises, or the promises require another value',
+      'but a promise reported another accepted value. p2 must propose the reported value with the highest ballot',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.leads('2.22', [
@@ -237,7 +242,7 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a promise omits a vote of its acceptor',
     levels: steps,
-    text: 'a2 accepted "7" for slot 0 in ballot 1.p1, but fails to report this in its promise for ballot 2.p2',
+    text: 'a2 accepted "7" for slot 0 in ballot 1.p1, but does not report this vote in its promise for ballot 2.p2',
     breaks: (script) =>
       script.leads('2.22', [
         [a2, []],
@@ -248,14 +253,14 @@ export const logViolations: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader treats one promise as a quorum',
     levels: both,
-    text: 'p2 leads in ballot 2.p2 (from slot 0 on) with only 1 promise, but a quorum needs 2',
+    text: 'p2 becomes leader in ballot 2.p2 (for slots 0 and higher) with only 1 promise, but a quorum needs 2',
     breaks: (script) => script.leads('2.22', [[a3, []]]),
   },
   {
     property: 'learned-means-chosen',
     rule: 'a learner learns a value that only one acceptor accepted',
     levels: both,
-    text: ' in slot 2, but only 1 member accepted it, and a quorum needs 2',
+    text: ' in slot 2, but only 1 member accepted that value, and a quorum needs 2',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       const vote = script.votes(a1, script.proposesIn('1.21', 2, x));

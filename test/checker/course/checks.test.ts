@@ -56,8 +56,8 @@ const controls: readonly Control[] = [
     learn2: lines('5', '41', '5', '7', '300', '7', '12'),
     found: {
       'same-order': [
-        'line 2: learn1 has "7", learn2 has "41"; both have the same values, but in a different order ' +
-          '(3 lines differ; the last is line 4)',
+        'line 2: learn1 has "7", learn2 has "41"; both files have the same values, but in a different order ' +
+          '(3 lines differ; the last difference is in line 4)',
       ],
     },
   },
@@ -107,7 +107,7 @@ const controls: readonly Control[] = [
     what: 'a missing tail',
     learn2: lines(...whole.slice(0, 5)),
     found: {
-      'same-order': ['learn2 ends after line 5; learn1 has 2 more lines, beginning with "7"'],
+      'same-order': ['learn2 ends after line 5, but learn1 has 2 more lines, beginning with "7"'],
       'all-learned': ['learn2 lacks "12" (prop1, line 4)'],
       'as-often': ['learn2, line 2: "7" too rarely: learned once, proposed twice'],
     },
@@ -116,7 +116,7 @@ const controls: readonly Control[] = [
     what: 'a late learner that never catches up',
     learn2: '',
     found: {
-      'same-order': ['learn2 is empty, learn1 has 7 lines'],
+      'same-order': ['learn2 is empty, but learn1 has 7 lines'],
       'all-learned': [
         'learn2 lacks "5" (prop1, line 1, proposed 2 times)',
         'learn2 lacks "7" (prop1, line 2, proposed 2 times)',
@@ -165,7 +165,7 @@ const controls: readonly Control[] = [
     what: 'a last line without a line break',
     learn2: whole.join('\n'),
     found: {
-      'same-order': ['line 7: learn1 ends with a line break, but learn2 does not'],
+      'same-order': ['line 7 ends with a line break in learn1, but not in learn2'],
       'whole-lines': ['learn2, line 7: "12" has no line break, so it may be incomplete'],
     },
   },

@@ -116,12 +116,12 @@ describe('wrong answers', () => {
     [
       [commit(4), commit(2), committed(6)],
       'committed-offsets: n1 says that log "k" is marked as read up to position 6. ' +
-        'But no client had marked anything past position 4',
+        'But no client had marked anything past position 4 as read',
     ],
     [
       [committed(1)],
       'committed-offsets: n1 says that log "k" is marked as read up to position 1. ' +
-        'But no client had marked anything',
+        'But no client had marked anything as read',
     ],
     [
       [

@@ -72,25 +72,28 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a stale read',
       '1w3@1-2 2r3@3-4 1w4@5-6 3r4@7-8 2r3@9-10',
-      "c2 read 3 from key k after c1's write of 4 was acknowledged",
+      'c2 read the value 3 from key k. But c1 had already finished writing the value 4, ' +
+        'so the key should have held 4 or a newer value',
       3,
     ],
     [
       'a read finds no value after a write',
       '1w3@1-2 3r3@3-4 2r-@5-6',
-      "c2 found no value at key k after c1's write of 3 was acknowledged",
+      'c2 found no value at key k. But c1 had already finished writing the value 3, ' +
+        'so the key should have held 3 or a newer value',
       2,
     ],
     [
       'a read of a value that was never written',
       '1w3@1-2 2r7@3-4',
-      'c2 read 7 from key k, but nobody had written that value in this run',
+      'c2 read the value 7 from key k, but nobody had written that value in this run',
       1,
     ],
     [
       'a read of the new value, and then one of the old value',
       '1w3@1-2 1w4@3-9 2r4@4-5 3r3@6-7',
-      'c3 read 3 from key k after c2 had read 4',
+      'c3 read the value 3 from key k. But c2 had already read the value 4, ' +
+        'so the key should have held 4 or a newer value',
       4,
     ],
     [
@@ -103,13 +106,15 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'two compare-and-sets succeed from the same value',
       '1w1@1-2 1c1>2@3-4 2c1>3@5-6',
-      "c2 changed 1 to 3 at key k after c1's change to 2 was acknowledged",
+      'c2 found the value 1 at key k and changed it to 3. But c1 had already finished writing the value 2, ' +
+        'so the key should have held 2 or a newer value',
       3,
     ],
     [
       'a compare-and-set fails although the value matches',
       '1w1@1-2 2x1>3@3-4',
-      "c2's compare-and-set reported that key k did not hold 1 after c1's write of 1 was acknowledged",
+      "c2's compare-and-set reported that key k did not hold the value 1. " +
+        'But c1 had already finished writing the value 1, so the key should have held 1 or a newer value',
       2,
     ],
   ])('%s', (_name, text, headline, length) => {

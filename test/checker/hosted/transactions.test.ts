@@ -194,7 +194,8 @@ test('reading 0 from a missing key is a violation, and the message says to retur
     ...{ steps: [['r', 8, value]], outcome: 'done', calledAt: 0, answeredAt: 1 },
   });
   const text =
-    'c1 read 0 from key 8, but nobody had written that value yet: reading a key that has no value must return null';
+    'c1 read the value 0 from key 8, but nobody had written that value yet. If a key has no value, ' +
+    'your program must return null, not 0';
   expect(violationsOf([reading(0)], 'read-uncommitted', false)).toMatchObject([{ property: 'nothing-invented', text }]);
   expect(violationsOf([reading(null)], 'strict-serializable', false)).toEqual([]);
 });

@@ -88,7 +88,7 @@ describe('wrong answers', () => {
         [{ type: 'generate' }, ok('generate', { id: 1 })],
         [{ type: 'generate' }, ok('generate', { id: 1 })],
       ],
-      'unique-ids: the id 1 was handed out by n1 and by n2',
+      'unique-ids: ids must be unique, but the id 1 was handed out by n1 and by n2',
     ],
     [
       'broadcast',
@@ -102,7 +102,7 @@ describe('wrong answers', () => {
       'broadcast',
       [[{ type: 'broadcast', message: 5 }, ok('broadcast')], ...final({ messages: [] })],
       'nothing-lost: at the end of the run, n2 is missing 1 of 1 value that clients had added, ' +
-        'namely 5, which n1 had acknowledged',
+        'namely 5. But n1 had confirmed storing that value',
     ],
     [
       'broadcast',
@@ -120,7 +120,8 @@ describe('wrong answers', () => {
     [
       'g-counter',
       [[{ type: 'add', delta: 5 }, ok('add')], ...final({ value: 4 })],
-      'right-sum: at the end of the run, the counter at n2 is 4, but the acknowledged additions sum to 5',
+      'right-sum: at the end of the run, the counter at n2 is 4, ' +
+        'but the additions that the nodes confirmed add up to 5',
     ],
     [
       'g-counter',
@@ -128,7 +129,7 @@ describe('wrong answers', () => {
         [{ type: 'add', delta: 5 }, ok('add')],
         [{ type: 'read' }, ok('read', { value: 6 })],
       ],
-      'nothing-invented: n2 returned 6, but the amounts that clients have added cannot sum to that',
+      'nothing-invented: n2 returned the counter value 6, but the amounts that clients have added cannot give that sum',
     ],
     ...[6, -3].map((value): [HostedWorkloadName, readonly Exchange[], string] => [
       'pn-counter',
@@ -137,7 +138,8 @@ describe('wrong answers', () => {
         [{ type: 'add', delta: -2 }, ok('add')],
         [{ type: 'read' }, ok('read', { value })],
       ],
-      `nothing-invented: n1 returned ${value}, but the amounts that clients have added cannot sum to that`,
+      `nothing-invented: n1 returned the counter value ${value}, ` +
+        'but the amounts that clients have added cannot give that sum',
     ]),
     [
       'lin-kv',
@@ -145,7 +147,7 @@ describe('wrong answers', () => {
         [{ type: 'write', key: 1, value: 5 }, ok('write')],
         [{ type: 'read', key: 1 }, ok('read', { value: 4 })],
       ],
-      'linearizability: c2 read 4 from key 1, but nobody had written that value in this run',
+      'linearizability: c2 read the value 4 from key 1, but nobody had written that value in this run',
     ],
     [
       'consensus',

@@ -36,7 +36,7 @@ const cases: readonly Case[] = [
     property: 'agreement',
     rule: 'two quorums choose two values in one slot',
     levels: both,
-    text: 'two values are chosen in slot 0: ',
+    text: 'two different values are chosen in slot 0: ',
     breaks: (script) => {
       script.leads('2.1', [
         [r1, []],
@@ -57,7 +57,7 @@ const cases: readonly Case[] = [
     property: 'total-order',
     rule: 'a replica skips a slot',
     levels: both,
-    text: 'r0 applies slot 2, but should apply slot 1 next',
+    text: 'r0 applies slot 2 out of order: its next slot should be slot 1',
     breaks: (script) => {
       script.decided[1] = '';
       script.decides('1.0', 2, x);
@@ -263,7 +263,7 @@ const cases: readonly Case[] = [
     property: 'agreement',
     rule: 'a disk stores a decided value other than the chosen one',
     levels: ['steps'],
-    text: 'r1 stores "put a 2" as decided in slot 0, but "put a 1" is chosen',
+    text: 'r1 stores "put a 2" as the decision for slot 0, but "put a 1" was chosen',
     breaks: (script) => {
       script.exits(r1);
       const held = { type: 'log-decided', first: slot(0), proposals: [{ ballot: b('1.0'), value: x }] } as const;
@@ -274,7 +274,7 @@ const cases: readonly Case[] = [
     property: 'total-order',
     rule: 'a restarted replica skips slots',
     levels: both,
-    text: 'r2 applies slot 1, but should apply slot 0 next',
+    text: 'r2 applies slot 1 out of order: its next slot should be slot 0',
     breaks: (script) => {
       script.exits(r2);
       script.boots(r2, []);
@@ -313,7 +313,9 @@ const cases: readonly Case[] = [
     rule: 'a quorum includes a node that is not a member in that slot',
     levels: both,
     settings: { joiners: [r4] },
-    text: 'slot 1 was applied without a quorum of members: r4 voted, but is not a member of configuration 0',
+    text:
+      'slot 1 was applied with too few valid votes: r4 voted, ' +
+      'but is not a member of the cluster for that slot (configuration 0)',
     breaks: (script) => {
       const members = [...founded.members, { node: r4, seat: r4, disk: diskOf(r4) }];
       const configuration = { number: 1, from: slot(9), members, quorums: { phase1: 3, phase2: 3 } };
@@ -336,7 +338,7 @@ const cases: readonly Case[] = [
     property: 'membership',
     rule: 'all replicas report a configuration that no command in the log created',
     levels: ['steps'],
-    text: 'configuration 1 takes effect at slot 8, but the log has no such membership change',
+    text: 'a new list of members (configuration 1) takes effect at slot 8, but no command in the log made this change',
     breaks: (script) => {
       const configuration = { ...founded, number: 1, from: slot(8) };
       for (const node of [r0, r1, r2]) script.acts(node, { type: 'configured', configuration });
@@ -347,7 +349,7 @@ const cases: readonly Case[] = [
     property: 'votes-kept',
     rule: 'a checkpoint changes an accepted value',
     levels: ['steps'],
-    text: 'r1 rewrites its disk and forgets that it accepted "put a 1" for slot 0 in ballot 1.r0',
+    text: 'r1 rewrites the data on its disk and forgets that it accepted "put a 1" for slot 0 in ballot 1.r0',
     breaks: (script) => {
       const accepted = { type: 'log-accepted', ballot: b('1.0'), first: slot(0), values: [x] } as const;
       script.acts(r1, persist({ type: 'checkpoint', records: [accepted] }));
@@ -357,7 +359,9 @@ const cases: readonly Case[] = [
     property: 'safe-at',
     rule: 'both parts of a split promise omit a vote',
     levels: ['steps'],
-    text: 'r1 accepted "put a 1" for slot 0 in ballot 1.r0, but fails to report this in its promise for ballot 2.r1',
+    text:
+      'r1 accepted "put a 1" for slot 0 in ballot 1.r0, ' +
+      'but does not report this vote in its promise for ballot 2.r1',
     breaks: (script) => {
       const part = (each: number): Effect => {
         const rest = { from: slot(0), compactedBelow: slot(0), stateVersion: 1, parts: 2, pvalues: [] };
@@ -383,7 +387,7 @@ const cases: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader counts a promise that was never given',
     levels: ['decisions'],
-    text: 'r1 leads in ballot 2.r1, counting a promise that r2 never gave',
+    text: 'r1 becomes leader in ballot 2.r1 by counting a promise that r2 never gave',
     breaks: (script) => {
       script.acts(r1, persist({ type: 'log-promised', ballot: b('2.1') }));
       script.acts(r1, { type: 'adopted', ballot: b('2.1'), from: slot(1), promises: [r1, r2] });
@@ -393,7 +397,9 @@ const cases: readonly Case[] = [
     property: 'safe-at',
     rule: 'a leader proposes in a slot that its promises do not cover',
     levels: ['decisions'],
-    text: 'r1 proposes with ballot 2.r1 in slot 1, but has not completed phase 1 for this slot',
+    text:
+      'r1 proposes a value for slot 1 in ballot 2.r1, ' +
+      'but has not collected a quorum of promises (phase 1) for this slot',
     breaks: (script) => {
       script.leads(
         '2.1',
@@ -411,7 +417,7 @@ const cases: readonly Case[] = [
     rule: 'the first snapshot of a slot differs from the state that the log produces',
     levels: ['steps'],
     settings: { snapshotEvery: 1 },
-    text: 'two snapshots of the slots below 1 differ',
+    text: 'two snapshots differ, although both cover exactly the slots below 1',
     breaks: (script) => {
       const { history } = script.applied(0, first);
       script.acts(r0, { type: 'snapshot', decree: slot(1), history, digest: 1, installed: false });
@@ -421,7 +427,7 @@ const cases: readonly Case[] = [
     property: 'validity',
     rule: 'a decided text is not a valid batch of commands',
     levels: ['steps'],
-    text: 'slot 1 does not contain a valid batch of commands',
+    text: 'the value in slot 1 is not a valid list of commands',
     breaks: (script) => script.decides('1.0', 1, `${command(1, 'put a 1')}and more`),
   },
   {
@@ -438,7 +444,7 @@ const cases: readonly Case[] = [
     property: 'validity',
     rule: 'a request number is reused for a different operation',
     levels: ['steps'],
-    text: 'slot 1 contains "put a 7", but the client had already used that request number for "put a 1"',
+    text: 'slot 1 contains "put a 7", but the same client request appeared earlier as a different command, "put a 1"',
     breaks: (script) => script.decides('1.0', 1, command(1, 'put a 7')),
   },
 ];

@@ -64,7 +64,7 @@ describe('records that are lost with a killed process', () => {
     const [violation] = verdictOf(script.told()).violations;
     expect(violation).toMatchObject({
       property: 'promise-monotone',
-      text: 'r1 restarted and forgot that it promised 5.r2',
+      text: 'r1 restarted and forgot that it promised ballot 5.r2',
     });
   });
 
@@ -98,7 +98,8 @@ describe('records that are lost with a killed process', () => {
   test('a read is a violation if no state of the log since its call gives its answer', () => {
     const verdict = verdictOf(answeredByTheDead('get a', '(none)').told());
     expect(verdict.violations.map(({ property }) => property)).toContain('linearizability');
-    const text = 'c3 got "(none)" for "get a", but the data never matched this answer while c3 was waiting';
+    const text =
+      'c3 got the answer "(none)" to "get a", but that answer was not correct at any moment while c3 was waiting';
     expect(verdict.violations.map((each) => each.text)).toContainEqual(expect.stringContaining(text));
   });
 

@@ -113,7 +113,7 @@ describe('the verdict command', () => {
     const commands = [`${cluster} quirk=forgets-promise`, ...prepared, 'deliver all prepare', 'verdict'];
     const replay = replayScenario(commands.join('\n\n'), createMachine);
     expect(replay.ok && replay.blocks.at(-1)?.actualLines).toEqual([
-      'promise-monotone is violated: a2 promises 1.p0 without having stored the promise',
+      'promise-monotone is violated: a2 promises ballot 1.p0, but has not stored this promise on its disk',
     ]);
   });
 

@@ -112,6 +112,19 @@ test('a verdict on a log matches although its values are now quoted and the labe
   expect(comparable(current.replace('a 2', 'a 3'))).not.toBe(comparable(released));
 });
 
+test.each([
+  ['p0 proposes 2.p0 = x, which no phase-1 quorum of promises allows', 'p0 proposes x in ballot 2.p0, but has too few'],
+  [
+    'promise 2.p0 reports accepted nothing although its acceptor has accepted 1.p0 = x',
+    'an acceptor had accepted x in ballot 1.p0, but the promise for ballot 2.p0 says that it accepted nothing',
+  ],
+])('a verdict on a decree matches although its value now comes before the ballot: %s', (released, current) => {
+  const cluster = { protocol: 'decrees', nodesByName: new Map([['p0', nodeId(0)]]) } as const;
+  const comparable = (line: string): string => comparableAnswerLine(`safe-at is violated: ${line}`, 'verdict', cluster);
+  expect(comparable(current)).toBe(comparable(released));
+  expect(comparable(current.replace(' x ', ' y '))).not.toBe(comparable(released));
+});
+
 test('the output of the obstacle command is compared by its facts', () => {
   const crashed = ['cluster replicas=3', 'lead r0', 'crash r0', 'crash r1', 'obstacle', '----'];
   const sentence = 'slot 0: r0 and r1 are down, no quorum: 1 of 3 members can accept and a quorum needs 2';
