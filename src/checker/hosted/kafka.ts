@@ -167,8 +167,8 @@ export class KafkaChecker implements WorkloadChecker {
       const offset = offsets.get(key) ?? -1;
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
-        const known =
-          'no client had marked ' + `anything${highestCommit < 0 ? '' : ` past position ${highestCommit}`} as read`;
+        const past = highestCommit < 0 ? '' : ` past position ${highestCommit}`;
+        const known = `no client had marked anything${past} as read`;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;

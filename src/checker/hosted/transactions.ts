@@ -239,8 +239,8 @@ export class TransactionChecker implements WorkloadChecker {
   #recordRead(reader: Transaction, key: KeyHistory, values: readonly string[]): void {
     const invented = values.find((value) => !key.writers.has(value));
     if (invented !== undefined) {
-      const what =
-        `read the value ${shortenedText(invented)} from key ${key.name}, ` + 'but nobody had written that value yet';
+      const shown = shortenedText(invented);
+      const what = `read the value ${shown} from key ${key.name}, but nobody had written that value yet`;
       // A read of 0 gets a hint, since it is a common mistake: in many languages, a map returns 0 for a missing key.
       const hint = invented === '0' ? '. If a key has no value, your program must return null, not 0' : '';
       this.#reportWrongRead(reader, `${what}${hint}`);

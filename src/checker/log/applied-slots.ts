@@ -176,8 +176,8 @@ export class AppliedSlots {
       return `the snapshot ${whose} has the checksum ${hexDigest(value.digest)}`;
     };
     const [first, second] = [evidence(known.origin, words(known)), evidence(told.origin, words(told))];
-    const text =
-      'two snapshots differ, ' + `although both cover exactly the slots below ${slot}${determinismHint(this.app)}`;
+    const hint = determinismHint(this.app);
+    const text = `two snapshots differ, although both cover exactly the slots below ${slot}${hint}`;
     this.violations.addViolation('snapshot-keeps-slots', text, first, second);
   }
 
@@ -210,8 +210,8 @@ export class AppliedSlots {
     }
     if (firstAppliedBy.digest === digest) return;
     const words = (each: number): string => batchOrDigestText(each, valueTextOf(known, each));
-    const text =
-      `two different values are applied in slot ${slot}: ` + `${words(firstAppliedBy.digest)} and ${words(digest)}`;
+    const values = `${words(firstAppliedBy.digest)} and ${words(digest)}`;
+    const text = `two different values are applied in slot ${slot}: ${values}`;
     const first = evidence(
       firstAppliedBy.origin,
       `${this.violations.label(firstAppliedBy.node)} applied ${words(firstAppliedBy.digest)}`,

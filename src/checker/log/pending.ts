@@ -297,16 +297,16 @@ export class PendingQuorums {
         : this.choices.quorumEvidence(history, leading);
     if (outside === undefined) {
       const few = `${best === 0 ? '' : 'only '}${formatQuantity(best, 'member')}`;
-      const text =
-        `${label} applies ${value} in slot ${slot}, but ${few} accepted that value, ` + `and a quorum needs ${phase2}`;
+      const count = `${few} accepted that value, and a quorum needs ${phase2}`;
+      const text = `${label} applies ${value} in slot ${slot}, but ${count}`;
       this.violations.addNeverReportedEvent('learned-means-chosen', text, first, second);
       return;
     }
     const strangers = outside.voters.filter((voter) => !isMemberOf(configuration, voter));
     const who = formatList(strangers.map((voter) => this.violations.label(voter.node)));
     const notMembers = strangers.length === 1 ? 'is not a member' : 'are not members';
-    const seats =
-      `${who} voted, ` + `but ${notMembers} of the cluster for that slot (configuration ${configuration.number})`;
+    const which = `configuration ${configuration.number}`;
+    const seats = `${who} voted, but ${notMembers} of the cluster for that slot (${which})`;
     this.violations.addNeverReportedEvent(
       'membership',
       `slot ${slot} was applied with too few valid votes: ${seats}`,

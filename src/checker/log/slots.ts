@@ -231,8 +231,8 @@ export class ChosenValues {
     }
     if (known.digest === digest) return known;
     const words = `${this.#words(history, known.digest)} and ${this.#words(history, digest)}`;
-    const text =
-      `ballot ${this.violations.ballotText(ballot)} is used for two values in slot ` + `${history.slot}: ${words}`;
+    const ballotText = this.violations.ballotText(ballot);
+    const text = `ballot ${ballotText} is used for two values in slot ${history.slot}: ${words}`;
     const first = this.#proposalEvidence(history, known);
     const second = this.#proposalEvidence(history, { ballot, digest, origin });
     this.violations.addViolation('one-value-per-ballot', text, first, second);

@@ -259,8 +259,8 @@ function judgeHiddenVotes(
       const acceptedBallot = logProperties.violations.ballotText(candidate.ballot);
       const what = slotProposalText(batchOrDigestText(candidate.digest, history.valueText), slot, acceptedBallot);
       const promisedBallot = logProperties.violations.ballotText(ballot);
-      const text =
-        `${label} accepted ${what}, ` + `but does not report this vote in its promise for ballot ${promisedBallot}`;
+      const promise = `its promise for ballot ${promisedBallot}`;
+      const text = `${label} accepted ${what}, but does not report this vote in ${promise}`;
       const first = evidence(candidate.origin, `${label} had accepted ${what}`, { slot, nodes: [acceptor.node] });
       logProperties.violations.addViolation('safe-at', text, first, sent);
       return;
@@ -302,8 +302,8 @@ function judgeVoteSent(
     const isOfValue = digests[index] === undefined || digests[index] === candidate?.digest;
     if (candidate?.voters.includes(acceptor) === true && isOfValue) continue;
     const label = violations.label(record.node);
-    const claim =
-      `${label} announces that it accepted a value for slot ${slot} in ballot ` + `${violations.ballotText(ballot)}`;
+    const ballotText = violations.ballotText(ballot);
+    const claim = `${label} announces that it accepted a value for slot ${slot} in ballot ${ballotText}`;
     const text = `${claim}, but has not stored this vote on its disk`;
     const before = evidence(record, `the recording does not show that ${label} stored this vote`, { slot });
     const after = evidence(record, `${label} sent a vote for slot ${slot} in ballot ${violations.ballotText(ballot)}`);
