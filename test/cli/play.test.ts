@@ -34,7 +34,7 @@ describe('the walk through a scenario is printed', () => {
     expect(await runHere('play', 'one-value-is-chosen')).toMatchObject({ code, stdout });
     expect(code).toBe(0);
     expect(stdout.replace(/\s+/g, ' ')).toMatch(
-      /A quorum \([^)]+\) has accepted it in the same ballot: from this moment x is CHOSEN, for good/,
+      /A quorum \([^)]+\) has accepted \S+ in the same ballot: from this moment x is CHOSEN forever/,
     );
     expect(stdout).toMatch(/Safety holds: no property was violated\.\n$/);
   });
@@ -59,7 +59,7 @@ describe('the walk through a scenario is printed', () => {
     const { code, stdout } = await runHere('play', file('forged.txt', `${forged.join('\n\n')}\n`));
     expect(code).toBe(0);
     expect(stdout).toMatch(
-      /Safety is unknown: learned-means-chosen: .* possibly because of injected messages that no node sent\.\n$/,
+      /Safety is unknown: learned-means-chosen: .* perhaps because you injected a forged message\.\n$/,
     );
   });
 });

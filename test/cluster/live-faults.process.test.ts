@@ -102,7 +102,7 @@ test('held messages can be delivered, dropped and duplicated by hand until a val
   );
   if (one === undefined || two === undefined || three === undefined) throw new Error('not held');
   expect(seen.records.some((record) => sends(record, 'promise'))).toBe(false);
-  expect(verdictOf(seen).stuck).toMatch(/held until you release (it; it|them; the first) is from p0 to a[123]$/);
+  expect(verdictOf(seen).stuck).toMatch(/held back until you release (it; it|them; the first) is from p0 to a[123]$/);
   await ask({ type: 'held', node: at(3), message: three.message, how: 'drop' });
   await seen.untilSome((record) => isFate(record, 'lost', 3));
   const late = await cluster.request({ type: 'held', node: at(3), message: three.message, how: 'deliver' });

@@ -30,11 +30,11 @@ describe.each([
   const name = `played-${size.columns}.txt`;
 
   test('is played step by step to the end', async () => {
-    await terminal.until(/next › Amy asks for "Oppenheimer"/);
+    await terminal.until(/next › Amy submits "Oppenheimer"/);
     terminal.press('\r');
     await terminal.until(/Amy picks ballot 1\.Amy/);
     terminal.press(' '.repeat(11));
-    await terminal.until(/CHOSEN, for good/);
+    await terminal.until(/CHOSEN forever/);
     await terminal.until(/CHOSEN 1\.Amy = Oppenheimer, nobody knows/);
     terminal.press(' '.repeat(18));
     await terminal.until(/The scenario ends here/, () => /all know/.test(terminal.screen()[0] ?? ''));

@@ -14,7 +14,7 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
   'without-phase-1': ['1Gp', /Cal proposes:/, '\r', /Cal to Cal +accept/, '\r\r'],
   restart: ['X', /Amy crashes/, 'r'],
   'lost-disk': ['1jX', /Ben crashes/, 'R'],
-  duel: ['jj\r', /Ben promises ballot 1\.Cal/, 'g\r'],
+  duel: ['jj\r', /Ben promises Cal's ballot 1\.Cal/, 'g\r'],
   'one-dies': [/decided \d+, known to/, 'jX', /x a1 /, 'd'],
   'two-die': [/decided \d+, known to/, 'jX', /x a1 /, 'jX', /x a2 /, 'd'],
   'no-op': [/r1 +(?:member|leader)/, '4', /^ +0 .*no-op/m, 'g'],

@@ -249,7 +249,7 @@ describe('the page that explains a decision (y)', () => {
   test('in the past it names the event, and lists the nodes that knew the decision', () => {
     const last = open(at(total - 1));
     const knowers = (state: State): number =>
-      page(state)?.lines?.filter((line) => line.includes('learned it')).length ?? 0;
+      page(state)?.lines?.filter((line) => line.includes('learned the value')).length ?? 0;
     expect(page(last)?.title).toContain(`as of event ${total - 1}`);
     expect(knowers(last)).toBeGreaterThan(0);
   });

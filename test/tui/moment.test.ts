@@ -54,7 +54,9 @@ describe('after a decision', () => {
     const { decisionReasons } = new PastView(feed).shownState(asked, false);
     const page = currentPage(asked, { ...factsAfter(firstVoted), decisionReasons });
     expect(page?.title).toMatch(/^Why \d+ was chosen in decree 0/);
-    expect(page?.lines?.join('\n')).toMatch(/Who knows it\n +Nobody yet: each acceptor knows only its own vote\./);
+    expect(page?.lines?.join('\n')).toMatch(
+      /Who has learned the value\n +Nobody yet: each acceptor knows only its own vote\./,
+    );
   });
 
   test('the footer begins with a key for the explanation or for the next step', () => {

@@ -268,7 +268,7 @@ describe('leaving and asking', () => {
     const [count, follows] = [hand.commands.length, hand.rows()];
     hand.press('\u001b[A\u001b[A');
     expect(hand.rows().join('\n')).toMatch(
-      /Enter: rewind to this time, y: explain decision[ ─]*\n Amy has a quorum: the promises of Amy, Ben and Cal/,
+      /Enter: rewind to this time, y: explain decision[ ─]*\n Amy has a quorum: promises from Amy, Ben and Cal/,
     );
     expect(hand.escape().rows()).toEqual(follows);
     const there = hand.press('\u001b[A\u001b[A\r').commands.length;

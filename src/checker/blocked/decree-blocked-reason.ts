@@ -81,7 +81,7 @@ export class DecreeBlockedReason {
     const obstacle = this.#obstacle(view, held);
     return obstacle === null
       ? null
-      : `${view.chosenProposal.value} is chosen, but no running node knows it; ${obstacle}`;
+      : `${view.chosenProposal.value} is chosen, but no running node has learned that; ${obstacle}`;
   }
 
   waitingText(view: ClusterView): string | null {
@@ -184,7 +184,7 @@ function missingRoleSentence(view: ClusterView): string | null {
 function noLearnerSentence(view: ClusterView): string | null {
   const learners = nodesWithRole(view, 'learner');
   if (learners.length === 0 || learners.some((node) => unavailableReason(node, false) === null)) return null;
-  return `no learner can learn: ${unavailableNodesText(learners, false)}`;
+  return `no learner can learn the decision: ${unavailableNodesText(learners, false)}`;
 }
 
 /** Explains how a partition or cut links prevent a decision. Returns null if they do not prevent it. */
@@ -209,13 +209,13 @@ function noValueSentence(view: ClusterView): string | null {
   const clients = nodesWithRole(view, 'client');
   if (clients.every((node) => unavailableReason(node, false) !== null)) {
     return clients.length === 0
-      ? 'there is no client'
+      ? 'there is no client to submit a value'
       : `${obstacleWords.noValue}: ${unavailableNodesText(clients, false)}`;
   }
   const plans = view.preset?.clients ?? [];
   const hasValue = (node: NodeView): boolean =>
     unavailableReason(node, false) === null && plans.some((plan) => plan.node === node.node && plan.value !== null);
-  return clients.some(hasValue) ? null : `${obstacleWords.noValue}: propose one with p`;
+  return clients.some(hasValue) ? null : `${obstacleWords.noValue}: press p to propose one`;
 }
 
 /** Names the nodes that cannot learn the chosen value, and says why. */
@@ -239,7 +239,7 @@ function undeliveredDecisionSentence(view: ClusterView, value: string): string |
   );
   if (parted.length === 0) return null;
   const labels = formatList(parted.map(({ label }) => label));
-  return `${value} is chosen, but no node that knows it can reach ${labels}`;
+  return `${value} is chosen, but the nodes that know this cannot reach ${labels}`;
 }
 
 const isLive = (node: NodeView): boolean => node.processState === 'up' || node.processState === 'starting';
@@ -255,7 +255,7 @@ function unavailableReason(node: NodeView, needsSeat: boolean): string | null {
   if (node.processState === 'paused') return 'paused';
   if (!isLive(node)) return 'down';
   if (node.lossRatio >= 1) return 'cut off (loss 100 %)';
-  return needsSeat && node.mustAbstain ? 'abstaining (new disk)' : null;
+  return needsSeat && node.mustAbstain ? 'unable to take part (disk lost)' : null;
 }
 
 const unavailableNodesText = (nodes: readonly NodeView[], needsSeat: boolean): string =>

@@ -110,7 +110,8 @@ export class LogBlockedReason {
       log: () => this.#logObstacle(view),
       broadcast: (_, multicast) => {
         const isHeard = [...view.nodes.values()].some(({ processState }) => processState !== 'unheard');
-        if (!isHeard) return 'no node has reported to this dashboard yet (only nodes of paxos-tui send reports)';
+        if (!isHeard)
+          return 'no node has reported to this dashboard yet (nodes that do not run paxos-tui never report)';
         return this.#broadcastObstacle(view, multicast) ?? this.#duelSentence(view) ?? this.#leaderSentence();
       },
     });
@@ -318,7 +319,7 @@ export class LogBlockedReason {
       const slot = Math.max(next, from);
       return (
         `slot ${slot}: because of ${barrierText(faultSettings)}, no member can reach a quorum (${needed} of ` +
-        `${members.length}): ${each.join(', ')}`
+        `${members.length} members): ${each.join(', ')}`
       );
     }
     const leader = this.leader;
@@ -420,7 +421,7 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);
   if (whole.length === silent.length) return '';
-  if (whole.length < missing) return '. Too many disks are lost, so this log cannot continue: start a new one';
+  if (whole.length < missing) return '. Too many disks are lost, so this log cannot continue: start a new cluster';
   const who = whole.length === missing ? formatList(whole) : `${missing} of ${formatList(whole)}`;
   return `, so ${who} must come back`;
 }

@@ -9,7 +9,7 @@ import { formatQuantity, formatList } from '../../views/words/words.js';
 /** Parts of the sentences about the obstacles that the dashboard shows in a special way. */
 export const obstacleWords = {
   noLeader: 'there is no leader yet',
-  noWinner: 'the ring election has no winner yet',
+  noWinner: 'the node that assigns the roles is not elected yet',
   noValue: 'no client has a value',
   noQuorum: 'a quorum needs',
 } as const;
@@ -43,10 +43,11 @@ export function silentNodesText(nodes: readonly NodeStatus[]): string {
     .join(', ');
 }
 
-/** Example: "p1 and p2 pre-empt each other, 7 ballots so far". */
+/** Example: "p1 and p2 keep interrupting each other with higher ballots, 7 ballots so far". */
 export function duelText(view: ClusterView, rivals: ReadonlySet<NodeId>, ballots: number): string {
   const labels = [...rivals].sort((a, b) => a - b).map((node) => labelInView(view, node));
-  return `${formatList(labels)} pre-empt each other, ${formatQuantity(ballots, 'ballot')} so far`;
+  const count = formatQuantity(ballots, 'ballot');
+  return `${formatList(labels)} keep interrupting each other with higher ballots, ${count} so far`;
 }
 
 /** Returns a node's label. For a node that is not in the view yet, the label is "r3" in a log, else "n3". */
@@ -90,7 +91,7 @@ export function partitionedSentence(settings: FaultSettings, able: AvailableNode
     acceptors.filter((acceptor) => hears(acceptor, learner)).length >= quorum ||
     capable.some((proposer) => hears(proposer, learner));
   if (!learners.some(learns))
-    return `because of ${cause}, the votes do not reach any learner (${labelsText(learners)})`;
+    return `because of ${cause}, no learner can receive a quorum of votes (${labelsText(learners)})`;
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
   const those = capable.length === 1 ? 'that proposer' : 'those proposers';

@@ -57,12 +57,15 @@ export function certificateParts(certificate: Certificate, configuration: Cluste
   const certificateNames = certificateNamesOf(configuration);
   return [
     { heading: '', sentences: [chosenSentence(certificate, certificateNames)] },
-    { heading: 'Who accepted it, and what each had promised', sentences: voteSentences(certificate, certificateNames) },
+    {
+      heading: 'Who accepted the value, and what each had promised',
+      sentences: voteSentences(certificate, certificateNames),
+    },
     {
       heading: 'Where the value comes from, ballot by ballot',
       sentences: adoptionSentences(certificate, certificateNames),
     },
-    { heading: 'Who knows it', sentences: learnedDecisionSentences(certificate, certificateNames) },
+    { heading: 'Who has learned the value', sentences: learnedDecisionSentences(certificate, certificateNames) },
   ];
 }
 
@@ -83,7 +86,7 @@ export function progressSentence(progress: DecreeProgress | null, configuration:
   const isChosen = votes >= quorum.phase2;
   const unknown = isChosen ? '; so the value is chosen, but nobody knows this yet' : '';
   const value = wordingByProtocol[protocolOf(configuration)].value(proposal.value);
-  return `${highest}, and ${votes} ${of} accepted its value ${value}${unknown}`;
+  return `${highest}, and ${votes} ${of} accepted ${value} in that ballot${unknown}`;
 }
 
 function chosenSentence(certificate: Certificate, certificateNames: CertificateNames): string {
@@ -95,10 +98,11 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   if (last === undefined) {
     const some =
       votes.length === 0
-        ? 'the recording shows no stored vote for it'
-        : `only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted it`;
-    const where = `in ballot ${certificateNames.ballotText(ballot)}, and a quorum needs ${quorum.phase2}`;
-    return `${value} was reported as decided in ${place}, but ${some} ${where}.`;
+        ? 'the recording shows no acceptor that stored a vote for this value'
+        : `only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted this value`;
+    const where = `in ballot ${certificateNames.ballotText(ballot)}`;
+    const needed = `A quorum needs ${formatQuantity(quorum.phase2, 'vote')}`;
+    return `${value} was reported as decided in ${place}, but ${some} ${where}. ${needed}.`;
   }
   // `last` is the vote that completed the quorum. If the acceptor was killed before reporting this vote, we learn of
   // the vote only when it is recovered from disk. `atMs` is then just an upper bound.
@@ -112,13 +116,13 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
 function voteSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
   const { votes, quorum, proposal, acceptors } = certificate;
   const inBallot = `in ballot ${certificateNames.ballotText(proposal.ballot)}`;
-  if (votes.length === 0) return ['No acceptor is known to have stored a vote for it.'];
+  if (votes.length === 0) return ['No acceptor is known to have stored a vote for this value.'];
   const chosen = `${certificateNames.value(proposal.value)} ${inBallot}`;
   const sentences = votes.map((vote, index) => {
     const late = index >= quorum.phase2 ? ', when the value was already chosen' : '';
     if (vote.isRecovered === true) {
       const who = certificateNames.nodeLabel(vote.acceptor);
-      const proof = `The recording does not show that moment, but ${who} found the vote on its disk when it restarted`;
+      const proof = `The exact time is not recorded, but ${who} found the vote on its disk when it restarted`;
       return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}. ${proof}.`;
     }
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
@@ -126,22 +130,24 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
   });
   const others = acceptors.filter((acceptor) => !votes.some((vote) => vote.acceptor === acceptor));
   if (others.length === 0) return sentences;
-  return [...sentences, `${formatList(others.map(certificateNames.nodeLabel))} did not accept it ${inBallot}.`];
+  return [...sentences, `${formatList(others.map(certificateNames.nodeLabel))} did not accept the value ${inBallot}.`];
 }
 
 function earlierPromiseText(
-  { promised, isPromiseForgotten, heardBy }: Vote,
+  { acceptor, promised, isPromiseForgotten, heardBy }: Vote,
   ballot: Ballot,
   certificateNames: CertificateNames,
 ): string {
-  if (heardBy !== null) return `we know this only because ${certificateNames.nodeLabel(heardBy)} received the vote`;
-  if (promised === null) return 'it had made no promise before, so it was free to accept';
+  if (heardBy !== null) return `this vote is recorded only because ${certificateNames.nodeLabel(heardBy)} received it`;
+  const who = certificateNames.nodeLabel(acceptor);
+  if (promised === null) return `${who} had made no promise before, and so was free to accept`;
+  const name = certificateNames.ballotText(promised);
   const order = compareBallots(promised, ballot);
-  if (order === 0) return `it had promised ${certificateNames.ballotText(promised)} and nothing higher`;
+  if (order === 0) return `${who} had promised ${name} and no higher ballot`;
   if (order > 0 && isPromiseForgotten === true)
-    return `it had promised ${certificateNames.ballotText(promised)}, but FORGOT that when it restarted`;
-  if (order > 0) return `it had promised ${certificateNames.ballotText(promised)}, so it BROKE its promise`;
-  return `it had promised only the lower ballot ${certificateNames.ballotText(promised)}, so it was free to accept`;
+    return `${who} had promised the higher ballot ${name}, but FORGOT that promise in a restart`;
+  if (order > 0) return `${who} had promised the higher ballot ${name}, so this vote BROKE that promise`;
+  return `${who} had promised only the lower ballot ${name}, and so was free to accept`;
 }
 
 function adoptionSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
@@ -212,8 +218,9 @@ function proposalSentence(
   certificateNames: CertificateNames,
 ): string {
   const opening = `Ballot ${certificateNames.ballotText(ballot)}${isEarlier ? ' (earlier)' : ''}:`;
-  if (atMs === null) return `${opening} its proposal is missing from the recording.`;
-  const proposed = `${certificateNames.nodeLabel(ballot.node)} proposed ${value}`;
+  if (atMs === null) return `${opening} the recording does not show what was proposed in this ballot.`;
+  const proposer = certificateNames.nodeLabel(ballot.node);
+  const proposed = `${proposer} proposed ${value}`;
   const who = `${proposed} at ${secondsText(atMs)}`;
   const reports = (those: readonly ReceivedPromise[]): string => promiseReportsText(those, certificateNames);
   const heard = formatList(promises.map(({ acceptor }) => certificateNames.nodeLabel(acceptor)));
@@ -222,35 +229,37 @@ function proposalSentence(
     const silent = promises.every(({ report }) => report === null);
     if (promises.length === 0) {
       return commands === undefined
-        ? `${opening} ${who} without a promise.`
+        ? `${opening} ${who} without having received any promise.`
         : `${opening} at ${secondsText(atMs)}, ${proposed}; ` +
-            'the recording does not show which promises it had received.';
+            `the recording does not show which promises ${proposer} had received.`;
     }
-    const freedom = isShort ? `but a quorum needs ${quorum.phase1} promises` : 'so it could propose any value';
-    const free = silent ? `which reported no value, ${freedom}` : `although ${reports(promises)}`;
-    return `${opening} ${who} with promises from ${heard}, ${free}.`;
+    const freedom = isShort
+      ? `That is too few: a quorum needs ${quorum.phase1} promises`
+      : `No promise reported a vote, so ${proposer} was free to propose any value`;
+    const free = silent ? `. ${freedom}` : `, although ${reports(promises)}`;
+    return `${opening} ${who} with promises from ${heard}${free}.`;
   }
   const forced = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) === 0);
   if (forced.length === 0) {
-    const source = `taking the value from ballot ${certificateNames.ballotText(adoptedFrom)}`;
-    return `${opening} ${who}, ${source}. The recording does not show the promise that reported it.`;
+    const source = `a promise reported a vote for this value in ballot ${certificateNames.ballotText(adoptedFrom)}`;
+    return `${opening} ${who} because ${source}. That promise is missing from the recording.`;
   }
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
   const because = `because ${reports(forced)}`;
-  const over = lower.length === 0 ? '' : `; ${reports(lower)}, but that ballot is lower`;
+  const over = lower.length === 0 ? '' : `; ${reports(lower)}, but only the highest reported ballot matters`;
   return `${opening} ${who} ${because}${over}. The promises came from ${heard}.`;
 }
 
 /**
- * Describes the accepted proposals that acceptors reported in their promises. Example: "a2 reported 1.p0 = x", where
- * 1.p0 is the ballot and x the value.
+ * Describes the accepted proposals that acceptors reported in their promises. Example: "a2 reported a vote for x in
+ * ballot 1.p0".
  */
 function promiseReportsText(promises: readonly ReceivedPromise[], certificateNames: CertificateNames): string {
   const texts = new Map<string, string[]>();
   for (const { acceptor, report } of promises) {
     if (report === null) continue;
     const value = certificateNames.value(report.value);
-    const text = `${certificateNames.ballotText(report.ballot)} = ${value}`;
+    const text = `a vote for ${value} in ballot ${certificateNames.ballotText(report.ballot)}`;
     texts.set(text, [...(texts.get(text) ?? []), certificateNames.nodeLabel(acceptor)]);
   }
   return formatList([...texts].map(([text, labels]) => `${formatList(labels)} reported ${text}`));
@@ -262,9 +271,12 @@ function learnedDecisionSentences(
 ): readonly string[] {
   if (knowers.length === 0) return ['Nobody yet: each acceptor knows only its own vote.'];
   const how = {
-    counted: votes.length < quorum.phase2 ? 'decided without a quorum of votes' : 'received the votes of a quorum',
-    told: 'learned it from another node',
-    recovered: 'found it on disk after a restart',
+    counted:
+      votes.length < quorum.phase2
+        ? 'treated the value as chosen without a quorum of votes'
+        : 'received the votes of a quorum',
+    told: 'learned the value from another node',
+    recovered: 'found the decision on disk after a restart',
   } as const;
   return (['counted', 'told', 'recovered'] as const).flatMap((way) => {
     const those = knowers.filter((informedNode) => informedNode.how === way);

@@ -92,7 +92,8 @@ export function createTargetOpener(
       import('../scenarios/open-playground.js'),
     ]);
     const step = findStep(name);
-    if (step === null) return { ok: false, reason: `there is no step "${name}"; choose from ${stepNames.join(', ')}` };
+    if (step === null)
+      return { ok: false, reason: `the tour has no step "${name}"; choose from ${stepNames.join(', ')}` };
     const { setup } = step;
     // Uses the fast pace, so that the student sees the first election soon.
     if (setup.type === 'preset') return openPreset(setup.name, setup.isSimulated, { defaultOverrides: ['pace=fast'] });

@@ -20,12 +20,12 @@ const tutorialScenarios = [
   {
     scenario: 'case-1',
     title: 'Case 1: a value is chosen',
-    who: 'The next proposer learns of the chosen value, and must propose it again.',
+    who: 'A promise reports the chosen value to the next proposer, which must then propose the same value.',
   },
   {
     scenario: 'case-2',
     title: 'Case 2: one of five nodes accepted a value',
-    who: 'The next proposer hears of the accepted value. That value might be chosen, so it must be proposed again.',
+    who: 'A promise reports that value to the next proposer. The value might be chosen, so it must be proposed again.',
   },
   {
     scenario: 'case-3',
@@ -47,13 +47,13 @@ const lectures = [
 ] as const;
 
 const presetFamilyTitles = {
-  decrees: 'single decrees: one value is decided',
-  log: 'replicated logs: all agree on an order',
+  decrees: 'basic Paxos: agree on one value',
+  log: 'replicated logs: agree on many commands',
   multicast: 'atomic broadcast over multicast',
 } as const;
 
 const playByHandText =
-  'Five friends choose a film. You deliver, drop or duplicate every message yourself, and can undo every step.';
+  'Five friends use Paxos to choose a film. You deliver, drop or duplicate each message, and can undo any step.';
 
 /** Returns the entries that can be listed without reading any file, so that the first frame can show them. */
 export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEntry[] {
@@ -123,7 +123,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       group: '',
       name: '',
       title: 'Deliver every message among five friends',
-      teaches: [playByHandText, 'Press ctrl-s to save your game as a scenario.'],
+      teaches: [playByHandText, 'Press ctrl-s to save your steps to a scenario file.'],
       target: { type: 'play', scenario: null },
     },
     ...challengeTitles.map(({ name, title }) => ({
@@ -131,7 +131,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       group: '',
       name,
       title,
-      teaches: ['A challenge with three friends and no hints.', 'Press ctrl-s to save your solution.'],
+      teaches: ['A challenge with three nodes and no hints.', 'Press ctrl-s to save your solution.'],
       target: { type: 'step', name } as const,
     })),
   ];
@@ -180,7 +180,7 @@ export async function loadAllEntries(
       name: '',
       title: question,
       words,
-      teaches: [answer, 'Press Enter to see the rule at work, and then what goes wrong without it.'],
+      teaches: [answer, 'Press Enter to see an example run, then the same run with a rule broken.'],
       target: { type: 'question', number, withoutRule: 0 } as const,
     })),
     ...glossary.flatMap((term) => {
@@ -193,7 +193,7 @@ export async function loadAllEntries(
         group,
         name,
         title: '',
-        teaches: [sentence, `Its run violates ${breaks}.`, ...(known ?? '').split('\n')],
+        teaches: [sentence, `In the example run, the check "${breaks}" fails.`, ...(known ?? '').split('\n')],
         target: { type: 'exhibit', name } as const,
       })),
     ),
@@ -242,7 +242,7 @@ function glossaryEntries(term: GlossaryTerm, shown: Question | undefined): reado
       name: '',
       title: question,
       words,
-      teaches: [answer, `Enter shows a run: ${shown.question}`],
+      teaches: [answer, `Enter opens a related question: ${shown.question}`],
       target: { type: 'question', number: shown.number, withoutRule: 0 },
     },
   ];

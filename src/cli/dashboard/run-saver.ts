@@ -144,7 +144,9 @@ function exportDiagram(
 function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecord[]): ExportResult {
   const { configuration, quirks = [] } = preset;
   if (decisionUnitOf(configuration) === 'slot') {
-    return { problem: 'A run of a log or a broadcast cannot be saved as a scenario. To save this run, use :record.' };
+    return {
+      problem: 'A log or broadcast run cannot be saved as a scenario. Type :record to save it.',
+    };
   }
   const commands = commandsFromTrace(records, configuration, wholeTrace);
   const script = withRemainingNodes({ quirks, log: null, hasElection: true, commands }, configuration);
@@ -154,7 +156,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   } catch {
     // Real processes may fire their timers in an order that a scenario cannot repeat.
     return {
-      problem: 'This run cannot be repeated as a scenario (a script of steps). To save its events, use :record.',
+      problem: 'A scenario (a script of steps) cannot repeat this run. Type :record to save it.',
     };
   }
 }
@@ -194,7 +196,7 @@ async function presetWithManualFaults(
   });
   const [earliest] = written;
   if (earliest === undefined)
-    return { problem: 'Nothing to save: you injected no faults that can be stored in a preset.' };
+    return { problem: 'Nothing to save: you have not caused any fault that a preset can store.' };
   if (!document.has('faults')) document.set('faults', document.createNode([]));
   for (const { atMs, fault } of written) {
     const at = `${Math.max(0, Math.round(clock.toPresetMs(atMs)))}ms`;

@@ -14,10 +14,10 @@ Examples:
   paxos-tui ask partition              search for the word "partition"
   paxos-tui ask 45                     show question 45 and its example run
   paxos-tui ask 45 --without-rule      the same run with a rule broken
-  paxos-tui ask 45 --without-rule 3    the same run with rule 3 broken
+  paxos-tui ask 45 --without-rule 3    the same run with its third rule broken
 
-Some answers depend on several rules. These are numbered from 1.
-With --headless the answers are printed.
+Some answers depend on several rules of Paxos; --without-rule 1 breaks the
+first of them. With --headless, the answers are printed as plain text.
 `;
 
 export function addAskCommand(program: Command, installation: Installation, setExitCode: (code: number) => void): void {
@@ -27,7 +27,8 @@ export function addAskCommand(program: Command, installation: Installation, setE
     .argument('[words...]', 'keywords of the question, or its number')
     .option(
       '--without-rule [which]',
-      'show what goes wrong if the nodes break a rule of Paxos, as in "ask 45 --without-rule" (default: rule 1)',
+      'show what goes wrong if the nodes break a rule of Paxos, as in "ask 45 --without-rule"; ' +
+        'if the answer depends on several rules, a number says which rule to break (default: 1)',
     )
     .addHelpText('after', helpText)
     .action(async (words: readonly string[], { withoutRule }: { readonly withoutRule?: true | string }) => {

@@ -7,15 +7,16 @@ import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 
 const helpText = `
-A lecture is a text file of steps. Each step stops at a moment of a run and
-shows a text to the class. Space continues, Backspace goes back, and only q ends
-the lecture. A lecture always shows the same run, however fast you play it.
+A lecture is a text file that lists steps. Each step plays a simulated run up to
+a certain moment, and shows a text to the class. Press Space to continue,
+Backspace to go back, and q to end the lecture. A lecture always shows the same
+run, however fast you play it.
 
 Examples:
   paxos-tui lecture duel              two proposers in a duel
   paxos-tui lecture leader            a leader that dies
   paxos-tui lecture disk              a disk that forgets
-  paxos-tui lecture mine.txt          your own
+  paxos-tui lecture mine.txt          a lecture that you wrote
   paxos-tui lecture duel --figures slides --handout pages
                                       write an SVG for each step, and web pages
 
@@ -28,8 +29,9 @@ A lecture file looks like this:
   until 1.p1
   Another proposer has a higher ballot.
 
-The first line is the title. "run" names a preset, a scenario or a broken
-version of Paxos. The lines right below it change settings of the preset.
+The first line is the title. The word "run" is followed by the name of a preset,
+a scenario or a broken version of Paxos. Lines right below the "run" line, such
+as "seed: 3", change settings of the preset.
 
 Each step begins with "until" and the moment at which the run stops. The lines
 below it are the text for the class. A moment can be a ballot (1.p1), a time
@@ -47,8 +49,8 @@ export function addLectureCommand(
     .command('lecture')
     .description('play a lecture step by step, or write its figures and web pages')
     .argument('<lecture>', 'a built-in lecture (duel, leader or disk), or a file')
-    .option('--figures <folder>', 'write a 16:9 SVG figure for each step')
-    .option('--handout <folder>', 'write web pages for students')
+    .option('--figures <folder>', 'write one slide (a 16:9 SVG picture) per step to this folder')
+    .option('--handout <folder>', 'write the lecture as web pages to this folder')
     .addHelpText('after', helpText)
     .action(async (name: string, own: LectureOptions) => {
       const options = program.opts<RunOptions>();

@@ -10,13 +10,14 @@ General options that also apply:
   --no-color  no colours
   --ascii     draw with ASCII characters only
 
-Five friends choose a film, and you are the network. Select a message and press
-Enter to deliver it. Other keys drop or duplicate it, let a timer fire, propose,
-crash and restart a friend, or undo. Each step is explained. Press ctrl-s to
-save your game as a scenario.
+Five friends (the nodes) use Paxos to choose a film (the value), and you are the
+network. Select a message and press Enter to deliver it. Other keys drop or
+duplicate a message, fire a timer, propose a value, crash or restart a node, or
+undo a step. Each step is explained. Press ctrl-s to save your steps as a
+scenario: a file that you can play again.
 
 Examples:
-  paxos-tui play                 five friends, free play
+  paxos-tui play                 five friends; you choose every step
   paxos-tui play case-1          a value is chosen; what may be proposed next?
   paxos-tui play case-2          a promise reports an accepted value
   paxos-tui play case-3          no promise reports an accepted value
@@ -26,7 +27,7 @@ Examples:
   paxos-tui play --names Ann,Bob,Cleo
   paxos-tui play one-value-is-chosen
                                  step through a scenario
-  paxos-tui play mine.txt        or through your own, then continue freely
+  paxos-tui play mine.txt        step through your own scenario, then play on
 
 Exit codes:
   0 you quit, or all steps were printed   1 the printed run violates a property
@@ -43,7 +44,7 @@ export function addPlayCommand(
     .description('play Paxos by hand: you deliver, drop and duplicate every message')
     .argument('[scenario]', 'name of a scenario (such as case-1, case-2 or case-3), or a file')
     .option('--print', 'print all steps of a scenario (the default if there is no terminal)')
-    .addOption(new Option('--as <format>', 'write a web page to play in a browser').choices(['html']))
+    .addOption(new Option('--as <format>', 'write a web page on which you can play in a browser').choices(['html']))
     .option('--out <file>', 'with --as html: write the web page to this file')
     .option('--acceptors <n>', 'number of acceptors, if you give no scenario (default: 5)', parseCount)
     .option('--proposers <n>', 'number of nodes that may propose, if you give no scenario (default: all)', parseCount)

@@ -31,13 +31,13 @@ export async function playByHand(
 ): Promise<number> {
   const given = givenOptionNames(options);
   if (name !== null && given !== '') {
-    return exitWithUsageError(printable(`leave out ${given}: the scenario ${name} defines its own nodes`));
+    return exitWithUsageError(printable(`the scenario "${name}" defines its own nodes, so leave out ${given}`));
   }
   const hasTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env.TERM !== 'dumb';
   const prints = options.print === true || !hasTerminal;
   if (options.out !== undefined && options.as === undefined) return exitWithUsageError('--out needs --as html');
   if (name === null && prints && options.as === undefined) {
-    const why = options.print === true ? '--print needs a scenario' : 'free play needs a terminal';
+    const why = options.print === true ? '--print needs a scenario' : 'playing by hand needs a terminal';
     return exitWithUsageError(`${why}; try "paxos-tui play case-1 --print"`);
   }
   const source =
@@ -97,14 +97,14 @@ function summaryLines({ chosenValues, friends, messages, verdict }: PlayState): 
   const held = messages.filter(({ isHeld }) => isHeld).length;
   const flying = messages.length - held;
   const flight =
-    (flying === 0 ? 'nothing is in flight' : `${formatQuantity(flying, 'message')} still in flight`) +
-    (held === 0 ? '' : `, ${held} held`);
+    (flying === 0 ? 'no message is in flight' : `${formatQuantity(flying, 'message')} still in flight`) +
+    (held === 0 ? '' : `, ${held} held back`);
   const evidence = verdict.property === '' ? verdict.text : `${verdict.property}: ${verdict.text}`;
   const safety = {
     holds: 'Safety holds: no property was violated',
     violated: `Safety is VIOLATED: ${evidence}`,
     unknown: `Safety is unknown: ${evidence}`,
-    withheld: 'One rule is broken',
+    withheld: 'One rule of Paxos is broken on purpose in this run',
   }[verdict.state];
   return [...wrapText(`${choice}; ${flight}.`, textColumns), `${safety}.`];
 }

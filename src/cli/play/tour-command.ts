@@ -7,8 +7,8 @@ import { exitWithUsageError } from '../basics/say.js';
 
 const helpText = `
 Each step is a small task: deliver messages by hand, step through a simulation,
-or break a running cluster. Press ] for the next step, [ for the previous one, P
-for the menu.
+or break a running cluster. Press ] for the next step, [ for the previous step,
+and P for the menu.
 
 Examples:
   paxos-tui tour                 start with the first step
@@ -29,7 +29,11 @@ export function addTourCommand(
     .action(async (name: string | undefined) => {
       const options = program.opts<RunOptions>();
       if (isHeadless(options)) {
-        setExitCode(exitWithUsageError('the tour needs a terminal; without one, try "paxos-tui play case-1 --print"'));
+        setExitCode(
+          exitWithUsageError(
+            'the tour needs an interactive terminal; for an example in plain text, try "paxos-tui play case-1 --print"',
+          ),
+        );
         return;
       }
       const { showTarget } = await import('../dashboard/dashboard.js');

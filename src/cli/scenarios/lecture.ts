@@ -61,11 +61,14 @@ async function playLecture(text: string, file: string, installation: Installatio
     }
     const [, moment] = /^until +(.+)$/.exec(first) ?? [];
     if (moment === undefined) return refuse(`expected a line such as "run duel" or "until 2.0s", found "${first}"`);
-    if (records === null) return refuse('expected "run PRESET" before the first step');
+    if (records === null)
+      return refuse('this step has no run to show; add a line such as "run duel" before the first step');
     const last = steps.at(-1);
     const event = findMoment(records, moment, last?.records === records ? last.event : 0);
     if (event === null || event > records.length) {
-      return refuse(`cannot find "${moment}" in the rest of the run; after "until", write ${momentExamples}`);
+      return refuse(
+        `cannot find the moment "${moment}" in the rest of the run; after "until", write ${momentExamples}`,
+      );
     }
     steps.push({ records, event, text: others.join(' ') });
   }

@@ -125,7 +125,7 @@ export async function openQuestion(
     return {
       ok: false,
       reason:
-        `the answer to question ${number} rests on only ${formatQuantity(rules.length, 'rule')} of Paxos, ` +
+        `the answer to question ${number} depends on only ${formatQuantity(rules.length, 'rule')} of Paxos, ` +
         `so there is no rule ${withoutRule} to break`,
     };
   const galleryText = await readFile(path.join(installation.galleryFolder, `${rule.bug}.txt`), 'utf8');
@@ -151,8 +151,8 @@ export async function openQuestion(
     },
   };
   const next = !isBroken
-    ? 'At the end, press ] to replay the run with one Paxos rule broken.'
-    : `Then press ] ${isLast ? 'for the next question' : 'to break another rule'}.`;
+    ? 'When the run ends, press ] to replay it with one Paxos rule broken.'
+    : `Then press ] ${isLast ? 'for the next question' : 'to see another rule broken'}.`;
   const where =
     openingStepCount <= setUpStepCount
       ? 'An example run begins below.'
@@ -191,7 +191,10 @@ export async function openBrokenVersion(text: string, installation: Installation
   const steps = [
     { text: `${brokenVersionOf(name).sentence} ${keys}`, event: firstEvent },
     ...guideSteps(script, trace),
-    { text: 'This is the end of the run. Press v to see which properties are violated, and why.', event: null },
+    {
+      text: 'This is the end of the run. Press v to see which guarantees of Paxos were violated, and why.',
+      event: null,
+    },
   ];
   return openRecords(trace, { title: 'Broken Paxos', steps, index: 0, isLecture: false, firstEvent });
 }

@@ -45,7 +45,7 @@ export function createFreePlayScript({ names, acceptors, proposers }: FreePlayOp
     const option = (acceptors ?? 0) >= (proposers ?? 0) ? `--acceptors ${acceptors}` : `--proposers ${proposers}`;
     return {
       ok: false,
-      reason: `${option}: --names has only ${friends.length} names; add more`,
+      reason: `${option} needs ${wanted} names, but --names lists only ${friends.length}`,
     };
   }
   const voters = names === undefined ? (acceptors ?? defaultAcceptors) : acceptors;
@@ -89,7 +89,7 @@ function replayAsScript(text: string): ParsedScript {
   const replay = replayScenario(text, createMachine);
   if (!replay.ok) return { ok: false, line: replay.line, reason: replay.reason };
   if (replay.blocks.length === 0) {
-    const reason = 'has no commands; begin with "cluster friends=Amy,Ben,Cal"';
+    const reason = 'the scenario has no commands; begin it with a line such as "cluster friends=Amy,Ben,Cal"';
     return { ok: false, line: null, reason };
   }
   const steps = parseScript(text, replay.blocks);

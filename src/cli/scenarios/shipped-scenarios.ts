@@ -114,12 +114,16 @@ export async function readScenarioText(file: string): Promise<ScenarioTextResult
     const advice = recordingAdvice(file, bytes.toString());
     if (advice !== null) return { ok: false, isAbsent: false, reason: advice };
     if (stats.size > fileBytesMax)
-      return { ok: false, isAbsent: false, reason: `expected at most 1 MiB, found ${stats.size} bytes` };
+      return {
+        ok: false,
+        isAbsent: false,
+        reason: `the file is too large: ${stats.size} bytes, and the limit is 1 MiB`,
+      };
     const decoded = decodeUserText(bytes);
     if (decoded === null) return { ok: false, isAbsent: false, reason: 'expected a text file, found binary data' };
     const guessed = decoded.windows1252Lines.find((line) => !line.startsWith('#'));
     if (guessed === undefined) return { ok: true, text: decoded.text };
-    const reason = `invalid UTF-8 in the line ${quote(guessed.trim())}; save the file as UTF-8`;
+    const reason = `the line ${quote(guessed.trim())} is not valid UTF-8; save the file with the encoding UTF-8`;
     return { ok: false, isAbsent: false, reason };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

@@ -29,155 +29,170 @@ const describeBug = (
 export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugName]: BugDescription } = {
   'forgets-promise': describeBug(
     'promise-monotone',
-    'An acceptor does not store its promise, so after a restart it accepts what it had promised to reject.',
+    'Bug: an acceptor does not save its promise to disk. After a restart, it accepts ballots that it had promised ' +
+      'to reject.',
   ),
   'forgets-accepted': describeBug(
     'accept-respects-promise',
-    'An acceptor does not store what it accepted, so a chosen value can be lost in a restart.',
-    'The database ScyllaDB let its stored Paxos state expire, including the accepted value (issue 6149, 2020).',
+    'Bug: an acceptor does not save its accepted value to disk, so a restart can erase a chosen value.',
+    'The database ScyllaDB had a similar bug: its stored accepted values could expire (issue 6149, 2020).',
   ),
   'accepts-below-promise': describeBug(
     'accept-respects-promise',
-    'An acceptor accepts any ballot, even below its promise.',
+    'Bug: an acceptor accepts a proposal even if it has promised a higher ballot.',
   ),
   'promises-any-ballot': describeBug(
     'promise-monotone',
-    'An acceptor promises a lower ballot after a higher one, and forgets the higher one.',
+    'Bug: an acceptor promises a lower ballot after a higher one, and forgets its promise for the higher ballot.',
   ),
   'accept-keeps-promise': describeBug(
     'accept-respects-promise',
-    'When an acceptor accepts a proposal, it does not raise its promise to that ballot. So a proposal with a ' +
-      'lower ballot can still overwrite the accepted value.',
+    'Accepting a proposal must also count as a promise for its ballot. Bug: here it does not, so a proposal with ' +
+      'a lower ballot can still overwrite the accepted value.',
     'The database ScyllaDB had this bug in its Paxos-based transactions. A node could accept a lower ballot after ' +
       'accepting a higher one (issue 6139, 2020).',
   ),
   'promise-omits-accepted': describeBug(
     'safe-at',
-    'A promise does not report what its acceptor accepted, so the next proposer ' +
-      'believes that it may propose its own value.',
+    'Bug: an acceptor leaves its accepted value out of its promise. So the next proposer believes that any value ' +
+      'may be proposed.',
   ),
   'keeps-first-accepted': describeBug(
     'safe-at',
-    'An acceptor remembers and reports the first proposal that it accepted, not the one with the highest ballot.',
+    'Bug: an acceptor remembers and reports the first proposal that it accepted, not the one with the highest ' +
+      'ballot.',
   ),
   'reports-promised-ballot': describeBug(
     'safe-at',
-    'In a promise, an acceptor labels its accepted value with the wrong ballot: the one that it last promised. ' +
-      'So an old value may look like the newest.',
+    'Bug: in a promise, an acceptor reports its accepted value with the ballot that it last promised, not the ' +
+      'ballot in which it accepted the value. So an old value may look like the newest.',
   ),
   'votes-while-refusing': describeBug(
     'accept-respects-promise',
-    'An acceptor replies "accepted" to a proposal that it rejected, so a proposer counts a quorum that does not exist.',
+    'Bug: an acceptor rejects a proposal, but still replies "accepted". So the proposer counts a quorum that does ' +
+      'not exist.',
   ),
   'ballots-without-node': describeBug(
     'promise-monotone',
-    'Acceptors compare only the rounds of ballots, and ignore the node ids. So an acceptor that has promised 1.p1 ' +
-      'still accepts the lower ballot 1.p0.',
+    'A ballot such as 1.p0 is a round number and a proposer. Bug: acceptors compare only the round numbers. So an ' +
+      'acceptor that has promised 1.p1 still accepts the lower ballot 1.p0.',
   ),
   'answers-before-sync': describeBug(
     'promise-monotone',
-    'A node answers before its disk is synced, so a crash at that moment breaks a promise.',
+    'Bug: a node sends its promise or vote before it is safely on disk. If the node crashes just then, it forgets ' +
+      'what it sent.',
   ),
   'wiped-disk-votes': describeBug(
     'promise-monotone',
-    'A node that lost its disk continues to vote, as if it had never promised anything.',
+    'Bug: a node that lost its disk continues to vote, as if it had never promised anything.',
     'Paxos Made Live (2007), section 5.1, describes this problem: a replica that has lost its disk must not vote ' +
       'until it has watched a new instance of Paxos from start to finish.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
-    'Nodes treat half of the acceptors as a quorum instead of a majority, so two quorums might not overlap.',
+    'Bug: half of the acceptors count as a quorum, although a majority is needed. So two quorums may have no ' +
+      'acceptor in common.',
   ),
   'small-phase-1-quorum': describeBug(
     'safe-at',
-    'A proposer continues with one promise too few, so it may miss the acceptor that knows the chosen value.',
+    'Bug: a proposer proposes with one promise less than a quorum. So it may miss the acceptor that would have ' +
+      'reported the chosen value.',
   ),
   'small-phase-2-quorum': describeBug(
     'chosen-means-quorum',
-    'The phase-2 quorum is one vote too small, so the next proposer may miss every acceptor that voted.',
+    'Bug: a value counts as chosen with one vote less than a quorum. So the next proposer may hear from none of ' +
+      'the acceptors that voted.',
   ),
   'skips-prepare': describeBug(
     'safe-at',
-    'A proposer skips phase 1, so it never finds out whether a value may already be chosen.',
+    'Bug: a proposer skips phase 1 (prepare and promise), so it never finds out whether a value may already be ' +
+      'chosen.',
   ),
   'proposes-again-unprepared': describeBug(
     'safe-at',
-    'A rejected proposer sends its proposal again with a higher ballot, without new promises.',
+    'Bug: after a rejection, a proposer proposes its value again with a higher ballot, without first collecting ' +
+      'promises for that ballot.',
   ),
   'proposes-own-value': describeBug(
     'safe-at',
-    'A proposer proposes the value of its own client, even if a promise reports an accepted value.',
+    'Bug: a proposer proposes the value of its own client, even if a promise reports an accepted value.',
   ),
   'adopts-first-report': describeBug(
     'safe-at',
-    'A proposer adopts the first value reported in a promise instead of the value with the highest ballot.',
+    'Bug: if promises report several accepted values, a proposer takes the one that arrives first. It should take ' +
+      'the one with the highest ballot.',
   ),
   'adopts-lowest-report': describeBug(
     'safe-at',
-    'A proposer adopts the accepted value with the lowest ballot instead of the highest.',
+    'Bug: if promises report several accepted values, a proposer takes the one with the lowest ballot. It should ' +
+      'take the one with the highest ballot.',
   ),
   'compares-node-first': describeBug(
     'safe-at',
-    'A proposer must adopt the accepted value with the highest ballot. Here, it compares ballots by node id ' +
-      'first, not by round. So it may adopt an old value instead of the newest one.',
+    'A proposer must take the accepted value with the highest ballot. Bug: it compares ballots by node id first, ' +
+      'not by round number. So it may take an old value instead of the newest.',
   ),
   'takes-report-for-decision': describeBug(
     'chosen-means-quorum',
-    'A proposer treats a value as decided even if only one acceptor has accepted it.',
+    'Bug: a proposer treats a value as chosen just because one promise reports it as accepted.',
   ),
   'counts-late-promises': describeBug(
     'safe-at',
-    'A proposer counts late promises for its earlier ballot as promises for its new ballot.',
+    'Bug: a proposer counts late promises for its earlier ballot as promises for its new ballot.',
   ),
   'counts-promises-by-message': describeBug(
     'safe-at',
-    'A proposer counts promise messages, not their senders, so a duplicated promise can complete a quorum.',
+    'Bug: if the network duplicates a promise, a proposer counts it twice. So too few acceptors can look like a ' +
+      'quorum.',
   ),
   'takes-rejection-for-promise': describeBug(
     'safe-at',
-    'A proposer counts any answer to its prepare as a promise, even a rejection.',
+    'Bug: a proposer counts any answer to its prepare message as a promise, even a rejection.',
   ),
   'takes-rejection-for-vote': describeBug(
     'chosen-means-quorum',
-    'A proposer counts any answer to its accept as a vote, even a rejection.',
+    'Bug: a proposer counts any answer to its accept message as a vote, even a rejection.',
   ),
   'keeps-old-votes': describeBug(
     'chosen-means-quorum',
-    'A proposer counts the votes for its previous ballot together with the votes for its new ballot.',
+    'Bug: a proposer counts the votes for its previous ballot together with the votes for its new ballot.',
   ),
   'recomputes-value': describeBug(
     'one-value-per-ballot',
-    'A proposer changes its proposed value when a late promise arrives. If it then resends its accept message, ' +
-      'one ballot has two values.',
+    'Bug: a proposer changes its proposed value when a late promise arrives. If the proposer then resends its ' +
+      'accept message, one ballot has two values.',
   ),
   'reuses-ballot': describeBug(
     'one-value-per-ballot',
-    'A proposer does not store which ballot it uses, and after a restart uses it again for another value.',
-    'Paxos Made Simple (2001), section 2.5, warns of this bug: a proposer must keep the highest number it tried ' +
-      'in stable storage.',
+    'Bug: a proposer does not save its ballot to disk. After a restart, it uses the same ballot again for another ' +
+      'value.',
+    'Paxos Made Simple (2001), section 2.5, warns of this bug: a proposer must save the highest ballot that ' +
+      'it has used to disk.',
   ),
   'believes-one-vote': describeBug(
     'learned-means-chosen',
-    'A learner treats the first vote that it receives as a decision.',
+    'Bug: a learner treats a value as chosen after a single vote, without waiting for a quorum.',
   ),
   'counts-votes-by-message': describeBug(
     'learned-means-chosen',
-    'A learner counts votes instead of voters, so a duplicated vote can complete a quorum.',
+    'Bug: if the network duplicates a vote, a learner counts it twice. So too few acceptors can look like a ' +
+      'quorum.',
   ),
   'counts-across-ballots': describeBug(
     'learned-means-chosen',
-    'A learner adds up votes from different ballots, so it may decide although no ballot has a quorum.',
+    'Bug: a learner adds up votes from different ballots. So it may treat a value as chosen although no ballot ' +
+      'has a quorum of votes.',
     'The Raft paper (2014), section 5.4.2 and figure 8, warns of a similar bug: a leader treats an entry of an ' +
       'earlier leader as decided, just because a majority has a copy of it.',
   ),
   'answers-with-a-vote': describeBug(
     'learned-means-chosen',
-    'When asked for the decision, a learner answers with a value for which it has only seen a vote.',
+    'Bug: when asked which value is chosen, a learner names a value for which it has seen just one vote.',
   ),
   'never-asks-itself': describeBug(
     'progress',
-    'A node is both learner and acceptor. It asks the other nodes for their votes, but leaves out its own vote, ' +
-      'so it may never find a quorum.',
+    'A node is both learner and acceptor. Bug: it asks the other nodes for their votes, but leaves out its own ' +
+      'vote. So it may never learn the chosen value.',
   ),
 };
 
@@ -192,130 +207,136 @@ const describeLogBug = (breaks: PropertyName, sentence: string, known: string | 
 export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription } = {
   'omits-slots-from-promise': describeLogBug(
     'safe-at',
-    'A prepare asks about a range of slots, but the promise leaves out the first of them. So the new leader ' +
+    'A promise must report the votes for a range of slots. Bug: it leaves out the first slot. So the new leader ' +
       'believes that this slot is empty.',
   ),
   'forgets-mark': describeLogBug(
     'safe-at',
-    'An acceptor discards old slots after a snapshot, but does not say so in its promise. So a new leader ' +
-      'believes that these slots are empty.',
+    'An acceptor replaces old slots with a snapshot (a copy of the state). Bug: its promise does not mention ' +
+      'this. So a new leader believes that these slots are empty.',
   ),
   'one-part-is-a-promise': describeLogBug(
     'safe-at',
-    'A long promise is split into several messages. The leader reads only the first message and ignores the rest.',
+    'A long promise is split into several messages. Bug: the leader reads only the first message, and misses the ' +
+      'votes that the others report.',
   ),
   'joiner-votes': describeLogBug(
     'membership',
-    'A joining replica starts to vote before it is a member, and leaders count its votes.',
+    'Bug: a new replica votes before it has become a member of the cluster, and leaders count its votes.',
   ),
   'wiped-member-votes': describeLogBug(
     'membership',
-    'A replica loses its disk, and so forgets its promises. It should no longer vote, but the other replicas still ' +
-      'count its votes.',
+    'A replica loses its disk, and with it all its promises, so it must no longer vote. Bug: the other replicas ' +
+      'still count its votes.',
   ),
   'snapshot-lowers-promise': describeLogBug(
     'promise-monotone',
-    'Installing a snapshot also resets the acceptor, which forgets what it had promised.',
+    "Bug: when a replica loads a snapshot (a copy of another replica's state), it forgets what it had promised.",
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'A restarted replica wrongly reports that it has replaced some votes with a snapshot. So a new leader waits ' +
-      'for that snapshot. If the replica goes down before sending it, the leader may wait forever.',
+    'Bug: a restarted replica falsely reports that it has replaced some votes with a snapshot (a copy of the ' +
+      'state). A new leader waits for that snapshot, and may wait forever if the replica goes down.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
-    'For each slot, a new leader adopts the accepted value with the lowest ballot instead of the highest.',
+    'Bug: if promises report several accepted values for a slot, a new leader takes the one with the lowest ' +
+      'ballot. It should take the one with the highest ballot.',
   ),
   'proposes-over-reports': describeLogBug(
     'safe-at',
-    'A new leader proposes no-ops instead of the accepted commands that the promises report.',
+    'Bug: a new leader ignores the accepted commands that the promises report, and proposes no-ops (empty ' +
+      'commands) in their slots.',
   ),
   'fills-holes-early': describeLogBug(
     'safe-at',
-    'A leader proposes commands or no-ops too early, before it has a quorum of promises for their slots.',
+    'Bug: a leader proposes values for slots before it has a quorum of promises for these slots.',
   ),
   'recomputes-batch': describeLogBug(
     'one-value-per-ballot',
-    'When a leader resends an accept message, it adds new commands to the proposed batch, so one ballot has two ' +
-      'values.',
+    'Bug: when a leader resends an accept message, it adds new commands to the proposed value. So one ballot has ' +
+      'two values for the same slot.',
   ),
   'counts-refusals': describeLogBug(
     'learned-means-chosen',
-    'A leader counts any answer to its accept as a vote, even a rejection.',
+    'Bug: a leader counts any answer to its accept message as a vote, even a rejection.',
   ),
   'counts-votes-of-other-ballots': describeLogBug(
     'learned-means-chosen',
-    'A leader that is elected again counts votes for its earlier ballot as votes for its new one.',
+    'Bug: a leader that is elected again counts votes for its earlier ballot as votes for its new one.',
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'An old leader proposes x for a slot, then learns that y won under a new leader. It should step down, but ' +
-      'instead tells its followers "this slot is decided". A follower that accepted x assumes that x won.',
+    'An old leader proposes x for a slot, then learns that y was chosen there. Bug: it keeps leading, and ' +
+      'announces "this slot is decided". A replica that accepted x concludes that x was chosen.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'An old leader proposes x for a slot, then installs a snapshot in which y won that slot. It should step down, ' +
-      'but instead tells its followers "this slot is decided". A follower that accepted x assumes that x won.',
+    'An old leader proposes x for a slot, then loads a snapshot (a copy of the state) in which y was chosen. Bug: ' +
+      'it keeps leading, and announces "this slot is decided". A replica that accepted x concludes that x was ' +
+      'chosen.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
-    'A candidate learns that a slot is decided, but still becomes leader and proposes a different value for it.',
+    'A replica that is trying to become leader learns that a slot is decided. Bug: it still becomes leader, and ' +
+      'proposes a different value for that slot.',
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
-    'When a slot is decided, a replica applies whichever value it has accepted there, even from a ballot that ' +
-      'lost.',
+    'Bug: when a slot is decided, a replica executes the value that it accepted for that slot, even if another ' +
+      'value was chosen in another ballot.',
   ),
   'applies-over-holes': describeLogBug(
     'total-order',
-    'A replica skips a missing slot instead of waiting for it, and applies the next decided slot.',
+    'Bug: a replica that lacks the decision for a slot does not wait for it. The replica skips that slot and ' +
+      'executes the next one.',
   ),
   'remembers-last-sequence': describeLogBug(
     'executed-once',
-    'Replicas remember only the highest command number of each client. If command 2 arrives before command 1, ' +
-      'they take command 1 for a duplicate and never execute it.',
+    "Each client numbers its commands. Bug: replicas remember only a client's highest number. If command 2 " +
+      'arrives before command 1, they mistake command 1 for a duplicate and never execute it.',
   ),
   'executes-again': describeLogBug(
     'executed-once',
-    'A command that is decided a second time is executed a second time.',
+    'A resent command can be chosen in two slots. Bug: the replicas then execute it twice instead of once.',
   ),
   'reads-below-decided': describeLogBug(
     'linearizability',
-    'A new leader answers a read before it has finished the slots that it took over. So the read may miss a ' +
-      'write that the previous leader had completed.',
+    "Bug: a new leader answers a read before it has executed the previous leader's slots. So the read may miss a " +
+      'write that was already completed.',
   ),
   'reads-unconfirmed': describeLogBug(
     'linearizability',
-    'A leader answers reads without waiting for a quorum to confirm that it still leads. So a leader that was ' +
+    'Bug: a leader answers reads without asking a quorum whether it is still the leader. So a leader that was ' +
       'replaced returns outdated values.',
   ),
   'snapshot-without-clients': describeLogBug(
     'executed-once',
-    'Snapshots do not record which commands were executed, so a resent command is executed again.',
+    'Bug: a snapshot (a copy of the state) does not record which commands were executed. So a replica that loads ' +
+      'it executes a resent command a second time.',
   ),
   'answers-end-once': describeLogBug(
     'progress',
-    'A client asks to end its session, and the answer is lost. The client asks again, but the replicas wrongly ' +
-      'ignore the repeated request. So the client waits forever.',
+    'A client asks to end its session, but the answer is lost, so the client asks again. Bug: the replicas ignore ' +
+      'the repeated request, and the client waits forever.',
   ),
   'counts-old-members': describeLogBug(
     'membership',
-    'Votes of a removed member still count, even in slots that come after its removal.',
+    'Bug: after a replica is removed from the cluster, its votes still count in later slots.',
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A membership change takes effect too early, in the very next slot. The old members may already be voting on ' +
-      'that slot.',
+    "Bug: a change of the cluster's members takes effect in the very next slot. That is too early: the old " +
+      'members may already be voting on that slot.',
   ),
   'founds-twice': describeLogBug(
     'membership',
-    'A replica that lost its disk forms a new cluster, although the other replicas still have the old one.',
+    'Bug: a replica that lost its disk forms a new cluster, although the other replicas still have the old one.',
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'The members of a cluster lose their disks and start a new log. One other replica still has the old log. The ' +
-      'members trust this replica just because it has the same cluster id. So they copy its old decisions into the ' +
-      'new log.',
+    'All members lose their disks and start a new log, but one other replica still has the old log. Bug: the ' +
+      'members trust this replica because it has the same cluster id, and copy its old decisions into the new log.',
   ),
 };
 
@@ -325,72 +346,71 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'founds-alone': {
     breaks: 'membership',
     sentence:
-      'A quorum must store a new list of acceptors (a configuration) before anyone uses it. Here, proposers and ' +
-      'learners use the list as soon as one acceptor has stored it.',
+      'A new list of acceptors may be used only after a quorum has stored it. Bug: proposers and learners use the ' +
+      'list as soon as one acceptor has stored it.',
     known: null,
   },
   'believes-any-table': {
     breaks: 'membership',
     sentence:
-      'A learner asks for the list of acceptors. A delayed list from an old cluster arrives, and the learner ' +
-      'wrongly trusts it. So the learner ignores the votes of the real acceptors.',
+      'A learner asks for the list of acceptors, and a delayed list from an old cluster arrives. Bug: the learner ' +
+      'trusts that list, and so ignores the votes of the real acceptors.',
     known: null,
   },
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'Proposers maintain the list of acceptors. Here, a proposer adds an acceptor that still has votes from an old ' +
-      'cluster. An old vote can then replace a value that the new cluster has chosen.',
+      'Bug: a proposer adds an acceptor to the cluster, although that acceptor still has votes from an old cluster. ' +
+      'An old vote can then replace a value that the new cluster has chosen.',
     known: null,
   },
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'A proposer tries to change the list of acceptors, but fails. After a restart, one acceptor wrongly believes ' +
-      'that the change succeeded. It then refuses valid prepare messages, so the cluster may be unable to elect a ' +
-      'leader.',
+      'A proposer tries to change the list of acceptors, but fails. Bug: after a restart, one acceptor believes ' +
+      'that the change succeeded, and refuses valid prepare messages. So there may never be a leader.',
     known: null,
   },
   'heeds-unseated-proposers': {
     breaks: 'agreement',
     sentence:
-      'Acceptors must ignore a proposer that is left over from an old cluster. Here, they give it promises. So the ' +
-      'old proposer can overwrite a value that the new cluster has chosen.',
+      'Acceptors must ignore a proposer that is left over from an old cluster. Bug: they send promises to that ' +
+      'proposer, which can then overwrite a value that the new cluster has chosen.',
     known: null,
   },
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Acceptors report a slot as decided before they save the decision to disk. So a new leader skips that slot. ' +
-      'If the acceptors then restart, they forget the decision, and the learners may never get the value.',
+      'Bug: acceptors report a slot as decided before they save the decision to disk. So a new leader skips that ' +
+      'slot. If the acceptors then restart, they forget the decision, and the learners may never get the value.',
     known: null,
   },
   'counts-twins-promises': {
     breaks: 'agreement',
     sentence:
-      'Two proposer processes were started with the same id. Each also counts the promises given to the other, so ' +
-      'both lead with the same ballot.',
+      'Two proposers were started with the same id. Bug: each also counts the promises given to the other, so both ' +
+      'lead with the same ballot.',
     known: null,
   },
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer asks the acceptors which ballots were already used. It wrongly ignores the answer of a ' +
-      'newly added acceptor. So it may use the same ballot twice.',
+      'A restarted proposer asks the acceptors which ballots were already used. Bug: it ignores the answer of a ' +
+      'newly added acceptor, and so may use the same ballot twice.',
     known: null,
   },
   'counts-votes-without-digest': {
     breaks: 'agreement',
     sentence:
-      'Values and votes reach a learner in separate messages. The learner does not check which value a vote is for. ' +
-      'So it may count votes for x as votes for y.',
+      'Values and votes reach a learner in separate messages. Bug: the learner does not check which value a vote is ' +
+      'for. So it may count votes for x as votes for y.',
     known: null,
   },
   'tells-each-value-once': {
     breaks: 'all-learned',
     sentence:
-      'A value that is submitted twice must be printed twice. But if both copies are batched into one slot, a ' +
-      'learner prints only one.',
+      'A learner must print a value twice if it was submitted twice. Bug: if both copies are chosen together in one ' +
+      'slot, the learner prints only one.',
     known: null,
   },
 };

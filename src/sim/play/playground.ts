@@ -328,7 +328,7 @@ function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   if (own !== undefined) return { state: 'violated', property: own.property, text: own.text };
   const [consequence] = beside.violations;
   if (consequence === undefined) return { state: beside.state, property: '', text: beside.unknown[0] ?? fine };
-  const why = 'possibly because of injected messages that no node sent';
+  const why = 'perhaps because you injected a forged message';
   return { state: 'unknown', property: consequence.property, text: `${consequence.text}, ${why}` };
 }
 

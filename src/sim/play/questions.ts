@@ -235,6 +235,6 @@ function worstFailure(played: readonly CommandBlock[], trace: readonly TraceReco
   const text = worst?.text.replace(/;.*$/, '') ?? breaks;
   return {
     commandCount: index < 0 ? played.length : index + 1,
-    text: `Without this rule, the run fails because ${text}.`,
+    text: `With the rule broken, the run goes wrong: ${text}.`,
   };
 }

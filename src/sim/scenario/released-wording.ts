@@ -6,6 +6,7 @@
  * verdicts, explanations of why nothing is decided (the `obstacle` command), and a node's reasons for refusing a
  * message.
  */
+import { obstacleWords } from '../../checker/blocked/obstacles.js';
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { datagramRefusalWords } from '../../views/words/message-words.js';
@@ -93,7 +94,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/ \([RAC]\d(?:, [RAC]\d)?\)$/, ''],
   [/^not everything is known: /, 'the check is incomplete: '],
   ['nobody leads yet: ', 'there is no leader yet: '],
-  ['nobody leads yet, and START was not heard: the ring election goes on', 'the ring election has no winner yet'],
+  ['nobody leads yet, and START was not heard: the ring election goes on', obstacleWords.noWinner],
   ['nobody knows the members of the log yet', 'no replica knows yet which replicas belong to the cluster'],
   [
     'the log was founded by others than it should',

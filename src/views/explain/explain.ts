@@ -68,7 +68,9 @@ export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, n
       return [`${self} ignores a message from ${from}: ${refusalText(record, from, self)}.`];
     }
     case 'decree':
-      return [`Decree ${record.decree} is open: a new instance of Paxos, with its own ballots and votes.`];
+      return [
+        `A new instance of Paxos begins (decree ${record.decree}). It chooses one value, with new ballots and votes.`,
+      ];
     default:
       return [];
   }
@@ -85,15 +87,15 @@ export function explainManualMoves(
     const [from, to, type] = [naming.label(moved.from), naming.label(moved.to), moved.message.type];
     switch (how) {
       case 'twice':
-        return `The ${messageNoun(type)} from ${from} to ${to} is in flight twice: Paxos must tolerate duplicates.`;
+        return `The ${messageNoun(type)} from ${from} to ${to} now exists twice. Paxos must cope with duplicates.`;
       case 'nobody':
-        return `${to} is not running: the ${messageNoun(type)} from ${from} is lost.`;
+        return `${to} is not running, so the ${messageNoun(type)} from ${from} is lost.`;
       case 'held':
-        return `The ${messageNoun(type)} from ${from} is held at ${to} until you release it.`;
+        return `The ${messageNoun(type)} from ${from} is held back: ${to} gets it only when you release it.`;
       case 'waits':
-        return `The ${messageNoun(type)} from ${from} waits at ${to}.`;
+        return `The ${messageNoun(type)} from ${from} has reached ${to}, and is queued until ${to} can read it.`;
       case 'put':
-        return `You inject ${/^a/.test(type) ? 'an' : 'a'} ${messageNoun(type)} from ${from} to ${to}.`;
+        return `You forge ${/^a/.test(type) ? 'an' : 'a'} ${messageNoun(type)} to ${to}, with ${from} as the sender.`;
       default:
         return unreachable(how);
     }
@@ -108,7 +110,7 @@ function explainStep(step: StepToExplain): string[] {
     const self = step.label(record.node);
     return step.statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true
       ? [`${self}'s disk was lost, along with all earlier promises, so ${self} no longer votes.`]
-      : [`${self} refuses: ${ignoredReasonWords(refusal.reason, step.ballotText)}.`];
+      : [`${self} ignores the message: ${ignoredReasonWords(refusal.reason, step.ballotText)}.`];
   }
   const wrongStep = explainWrongStep(step, input);
   if (wrongStep !== null) return wrongStep;
@@ -138,7 +140,7 @@ function refusalText({ reason }: RefusedDatagramRecord, from: string, self: stri
   if (reason === 'not the disk of that seat')
     return `${from}'s disk was lost, along with all earlier promises, so ${from} may no longer vote or propose`;
   if (reason !== 'not for this disk') return reason;
-  return `${self} has a new disk, and the message is addressed to the disk that was lost`;
+  return `${self} has a new, empty disk, and the message was meant for ${self} with the old disk`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {
@@ -148,7 +150,7 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
   const { record, statusBefore } = step;
   const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;
   if (isVote && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${self} votes, despite having lost the disk with all earlier promises.`];
+    return [`${self}'s disk was lost, along with all earlier promises. So ${self} must not vote, but votes anyway.`];
   }
   switch (message.type) {
     case 'request':
@@ -168,7 +170,7 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
     case 'decision-ack':
       return [
         `${step.label(step.record.node)} hears that ${step.label(from)} knows the decision, ` +
-          'and stops resending it.',
+          `and stops resending the decision to ${step.label(from)}.`,
       ];
     case 'query':
       return explainQuery(step, from);

@@ -53,5 +53,5 @@ export function knownDecisionText({ statusBefore }: StepToExplain, node: NodeId)
     held === undefined ||
     statusBefore.isPaxosIntact ||
     (statusBefore.isChosen(held) && statusBefore.chosenProposals.length === 1);
-  return isTrue ? 'knows what is chosen' : `believes that ${held} is chosen`;
+  return isTrue ? 'knows which value is chosen' : `believes that ${held} is chosen`;
 }

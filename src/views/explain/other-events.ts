@@ -21,11 +21,11 @@ export function explainSubmit(step: StepToExplain, value: string, proposer: Node
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   const isSelf = receiversOf(step.record, 'request').includes(record.node);
-  const to = isSelf || proposer === null ? '' : `, and asks ${step.label(proposer)} to propose it`;
+  const to = isSelf || proposer === null ? '' : `, and asks ${step.label(proposer)} to propose that value`;
   const irony =
     statusBefore.chosenProposals.length > 0 && !statusBefore.hasLearned(record.node) && !statusBefore.isChosen(value);
   const late = irony ? ` ${self} does not know that ${chosenValuesText(statusBefore)} chosen already.` : '';
-  return [`${self} wants ${value}${to}.${late}`];
+  return [`${self} wants ${value} to be chosen${to}.${late}`];
 }
 
 /** Explains that a proposer receives the value of a client. */
@@ -36,7 +36,7 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
     return from === record.node
       ? [`${self} already ${knownDecisionText(step, record.node)}: there is nothing left to propose.`]
       : [
-          `${self} ${knownDecisionText(step, record.node)}, and sends ${step.label(from)} the decision ` +
+          `${self} ${knownDecisionText(step, record.node)}, and sends that decision to ${step.label(from)} ` +
             `instead of proposing ${value}.`,
         ];
   }
@@ -44,11 +44,11 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
     return [`${self} ${knownDecisionText(step, record.node)}; there is nothing left to propose.`];
   }
   if (statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${self} has lost the disk, and cannot tell which ballots are still unused. So ${self} must not propose.`];
+    return [`${self}'s disk was lost, so ${self} might use a ballot twice. Therefore ${self} must not propose.`];
   }
   if (!persistsRecord(step.record, 'round')) {
     const own = statusBefore.requestedValues.get(record.node);
-    const kept = own === undefined || own === value ? '' : `, and ${self}'s value stays ${own}`;
+    const kept = own === undefined || own === value ? '' : `, and still wants ${own}`;
     return [`${self} is already working on a ballot${kept}: a proposer proposes one value at a time.`];
   }
   return explainNewBallot(step);
@@ -62,8 +62,8 @@ function explainNewBallot(step: StepToExplain): string[] {
   const self = step.label(record.node);
   const ballot = step.ballotText(prepare.ballot);
   const asked = receiversOf(step.record, 'prepare');
-  const asking = `${self} picks ballot ${ballot}, which nobody has used yet, and sends a prepare to`;
-  return [`${asking} ${nodeNames(step, asked)} (phase 1). A prepare asks for a promise. It names no value yet.`];
+  const asking = `${self} picks ballot ${ballot}, which nobody has used yet, and sends a prepare message to`;
+  return [`${asking} ${nodeNames(step, asked)} (phase 1). A prepare asks for a promise, but names no value yet.`];
 }
 
 export function explainTimer(step: StepToExplain, timer: Timer): string[] {
@@ -71,7 +71,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
   const self = step.label(record.node);
   const others = (type: 'prepare' | 'accept' | 'decision' | 'query'): string =>
     nodeNames(step, receiversOf(step.record, type));
-  if (record.effects.length === 0) return [`${self}'s timer is no longer needed, so nothing happens.`];
+  if (record.effects.length === 0) return [`${self}'s timer fires, but is no longer needed, so nothing happens.`];
   if (isLogTimer(timer)) return []; // Replicated-log timers never occur in single-decree Paxos.
   switch (timer.type) {
     case 'back-off':
@@ -89,7 +89,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
           'The copy has the same ballot and value as the original, so it does no harm.',
       ];
     case 'decision-resend':
-      return [`${self} sends the decision again to ${others('decision')}, who did not acknowledge it.`];
+      return [`${self} got no confirmation from ${others('decision')}, and sends the decision again.`];
     case 'learn-query':
       return [`${self} does not know the decision yet, and asks ${others('query')} what was decided.`];
     case 'request-due':
@@ -97,7 +97,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
       return hasEffect(step.record, 'failover')
         ? [`${self} asked a proposer to propose a value, but got no answer. So ${self} asks another proposer.`]
         : [
-            `${self} got no answer, and asks again.`,
+            `${self} has not heard of a decision yet, and sends the request again.`,
             ...(persistsRecord(step.record, 'round') ? explainNewBallot(step) : []),
           ];
     case 'token-resend':
@@ -119,8 +119,8 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
 function retryText(step: StepToExplain): string {
   const tally = step.statusBefore.progressByProposer.get(step.record.node);
   if (tally === undefined || tally.phase === 'backing off') return 'tries again';
-  const left = `gives up ${step.ballotText(tally.ballot)}`;
-  return `${left}, as a proposer may at any time. Votes already cast in that ballot still count`;
+  const left = `gives up ballot ${step.ballotText(tally.ballot)}`;
+  return `${left}. A proposer may do that at any time. Votes already cast in that ballot still count`;
 }
 
 export function explainDecision(
@@ -131,11 +131,11 @@ export function explainDecision(
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   if (statusBefore.hasLearned(record.node))
-    return [`${self} already knows this decision, and acknowledges the message.`];
+    return [`${self} already knows this decision, and only confirms that the message arrived.`];
   const own = statusBefore.requestedValues.get(record.node);
   const phase = statusBefore.progressByProposer.get(record.node)?.phase;
   const isAtIt = own !== undefined && own !== proposal.value && phase !== undefined && phase !== 'chosen';
-  const end = isAtIt ? ` ${self} no longer proposes ${own}.` : '';
+  const end = isAtIt ? ` So ${self} stops trying to get ${own} chosen.` : '';
   return [`${self} learns from ${step.label(from)} that ${proposal.value} is chosen.${end}`];
 }
 
@@ -147,18 +147,18 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
   const self = step.label(step.record.node);
   const who = step.label(from);
   if (receiversOf(step.record, 'decision').length > 0)
-    return [`${self} ${knownDecisionText(step, step.record.node)}, and tells ${who}.`];
+    return [`${self} ${knownDecisionText(step, step.record.node)}, and sends that decision to ${who}.`];
   const inquiry = persistsRecord(step.record, 'round')
-    ? [`To find out whether a value was chosen, ${self} starts a ballot.`]
+    ? [`To find out whether a value was chosen, ${self} starts a new ballot.`]
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
-      `${who} asks what was decided, but ${self} does not know. ` +
+      `${who} asks ${self} what was decided, but ${self} does not know. ` +
         `${self} has voted, though, and tells ${who} about that vote. A vote is not yet a decision.`,
       ...inquiry,
     ];
   }
-  return [`${who} asks what was decided. ${self} does not know, and does not answer.`, ...inquiry];
+  return [`${who} asks ${self} what was decided. ${self} does not know, and does not answer.`, ...inquiry];
 }
 
 /** Explains what the disk still contains after a restart, and what is lost. */
@@ -169,7 +169,7 @@ export function explainRestart(step: StepToExplain): string[] {
   const self = step.label(record.node);
   if (!input.canVote) {
     return [
-      `${self} restarts with an empty disk, and might now break an earlier promise or reuse an old ballot. ` +
+      `${self} restarts with an empty disk, and could unknowingly break an earlier promise or reuse a ballot. ` +
         `So ${self} must not vote or propose any more.`,
     ];
   }
@@ -206,7 +206,7 @@ function durableStateTexts(
     ...(promisedBallot === null ? [] : [`the promise for ballot ${ballotText(promisedBallot)}`]),
     ...(acceptedProposal === null
       ? []
-      : [`the vote for ${acceptedProposal.value} in ${ballotText(acceptedProposal.ballot)}`]),
+      : [`the vote for ${acceptedProposal.value} in ballot ${ballotText(acceptedProposal.ballot)}`]),
   ];
 }
 
@@ -224,9 +224,9 @@ export function explainProcessEvent(
       return [`${self} crashes and loses everything that is not on disk${lost}.`];
     }
     case 'paused':
-      return [`${self} is paused: messages to ${self} are queued.`];
+      return [`${self} is paused: messages to ${self} wait in a queue until ${self} resumes.`];
     case 'resumed':
-      return [`${self} resumes, and first reads the queued messages.`];
+      return [`${self} resumes, and first reads the messages that arrived during the pause.`];
     default:
       return [];
   }
@@ -255,16 +255,16 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'accept':
       return `So ${to} cannot answer`;
     case 'promise':
-      return `${from} must keep the promise, although ${to} did not receive it`;
+      return `${from} must keep the promise, although the promise never reached ${to}`;
     case 'accepted':
-      return 'A vote counts even if nobody hears of it';
+      return 'A vote counts towards choosing a value even if nobody hears of the vote';
     case 'rejected':
-      return `${to} does not learn of the higher ballot, and will ask again later`;
+      return `${to} does not learn of the higher ballot, and will try again later`;
     case 'decision':
-      return `The value stays chosen, and ${to} can ask for it later`;
+      return `The value stays chosen, and ${to} can ask for the decision later`;
     case 'query':
       return `${from} will ask for the decision again later`;
     default:
-      return 'Such a message is sent again later, if it is still needed';
+      return 'The sender will try again later, if that is still needed';
   }
 }

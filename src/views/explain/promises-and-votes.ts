@@ -24,23 +24,25 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
   const sender = step.label(from);
   const tally = statusBefore.progressByProposer.get(record.node);
   const bound = `Even so, ${sender} must go on rejecting ballots below ${step.ballotText(ballot)}.`;
-  if (tally === undefined) return [`${self} has no ballot in progress: this promise does not count.`];
+  if (tally === undefined) return [`${self} has no ballot in progress, and so ignores this promise.`];
   if (!isSameBallot(ballot, tally.ballot)) {
     const now = step.ballotText(tally.ballot);
     return [
-      `This promise is for the old ballot ${step.ballotText(ballot)} and does not count: ${self} is now at ${now}.`,
+      `This promise is for the old ballot ${step.ballotText(ballot)} and does not count: ${self} now uses ${now}.`,
     ];
   }
   if (tally.phase === 'backing off') {
     return [`${sender}'s promise comes too late: ${self} has given up that ballot. ${bound}`];
   }
   if (tally.phase !== 'preparing') {
-    if (tally.phase === 'over') return [`${self} already knows what is chosen, and ignores this promise. ${bound}`];
-    const late = `${sender}'s promise comes too late: ${self} already has a quorum and is in phase 2.`;
+    if (tally.phase === 'over')
+      return [`${self} already knows which value is chosen, and ignores this promise. ${bound}`];
+    const late = `${sender}'s promise comes too late: ${self} already has a quorum and has proposed a value.`;
     if (accepted === null) return [`${late} ${bound}`];
     const { value } = accepted;
-    const safe = ` That is safe: if this vote helped to choose ${value}, ${self} is already proposing ${value}.`;
-    return [`${late} So ${self} ignores ${sender}'s vote for ${value}.${statusBefore.isPaxosIntact ? safe : ''}`];
+    const ignored = `So ${self} ignores the vote for ${value} that this promise reports.`;
+    const safe = ` That is safe: if a lower ballot had chosen ${value}, the quorum would have reported ${value} too.`;
+    return [`${late} ${ignored}${statusBefore.isPaxosIntact ? safe : ''}`];
   }
   if (tally.promisedBy.includes(from)) {
     return [`${self} has counted ${sender}'s promise already: each acceptor counts only once.`];
@@ -63,48 +65,50 @@ function explainPromiseCount(
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
-    const proof = `Nobody in the quorum has voted, so no ballot below ${step.ballotText(ballot)} has chosen one`;
+    const proof = `Nobody in the quorum has voted, so no value was chosen in a ballot below ${step.ballotText(ballot)}`;
     const why = ` ${self} only wanted to find out whether a value was chosen. ${proof}.`;
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
-  const noun = promisedBy.length === 1 ? 'promise' : 'promises';
+  const noun = promisedBy.length === 1 ? 'a promise' : 'promises';
   const isOwn = promisedBy.length === 1 && from === record.node;
-  const promises = isOwn ? `${self}'s own promise counts` : `${self} has the ${noun} of ${nodeNames(step, promisedBy)}`;
+  const promises = isOwn ? `${self}'s own promise counts` : `${self} has ${noun} from ${nodeNames(step, promisedBy)}`;
   const count = `${promises}: ${quorumProgressText(promisedBy.length, statusBefore)}.`;
   const report = proposalsInPromises.find((each) => each.reporter === from);
   if (report === undefined) return [count];
   const { proposal } = report;
   const what = `${step.label(from)} reports a vote for ${proposal.value} in ballot ${step.ballotText(proposal.ballot)}`;
-  return [count, `${what}. Unless another promise reports a higher ballot, ${self} must propose ${proposal.value}.`];
+  const unless = 'unless another promise reports a vote in a higher ballot';
+  return [count, `${what}. So ${self} must propose ${proposal.value}, ${unless}.`];
 }
 
 function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises, ballot }: BallotProgress): string[] {
   const { record, statusBefore } = step;
   const self = step.label(record.node);
-  const noun = promisedBy.length === 1 ? 'promise' : 'promises';
+  const noun = promisedBy.length === 1 ? 'a promise' : 'promises';
   const isOwn = promisedBy.length === 1 && promisedBy[0] === record.node;
-  const promises = isOwn ? `${self}'s own promise is enough` : `the ${noun} of ${nodeNames(step, promisedBy)}`;
+  const promises = isOwn ? `${self}'s own promise is enough` : `${noun} from ${nodeNames(step, promisedBy)}`;
   const quorum = `${self} has a quorum: ${promises}.`;
   const own = statusBefore.requestedValues.get(record.node) ?? null;
   const highest = highestProposalInPromises(proposalsInPromises);
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none = `This quorum has accepted nothing, and now rejects all ballots below ${step.ballotText(ballot)}.`;
+      const none = `These acceptors have not voted yet, and now reject ballots below ${step.ballotText(ballot)}.`;
       const picks = own === null ? '' : `, and picks ${own}`;
-      return [quorum, `${none} So those ballots cannot choose a value. ${self} may propose any value${picks}.`];
+      return [quorum, `${none} So no lower ballot can choose a value. ${self} may propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
     const wanted = own === null ? 'any value' : `the value ${own}`;
     const chosen = statusBefore.chosenProposals.length === 1 ? 'the value' : 'the values';
     return [
       `A quorum has promised: ${nodeNames(step, promisedBy)}.`,
-      `No promise reports a vote, so ${self} feels free to propose ${wanted}. ` +
+      `No promise reports a vote, so ${self} assumes that it is safe to propose ${wanted}. ` +
         `But ${chosen} ${chosenValuesText(statusBefore)} already chosen.`,
     ];
   }
   const { proposal, reporter } = highest;
-  const several = proposalsInPromises.length > 1 ? 'Only the vote with the highest ballot matters: ' : '';
+  const several =
+    proposalsInPromises.length > 1 ? 'Of the reported votes, only the one with the highest ballot matters: ' : '';
   const reporters = nodeNames(
     step,
     proposalsInPromises
@@ -115,9 +119,9 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   const verb = who.includes(' and ') ? 'report' : 'reports';
   const vote = `a vote for ${proposal.value} in ballot ${step.ballotText(proposal.ballot)}`;
   const reported = `${several}${who} ${verb} ${vote}.`;
-  const may = `${self} cannot rule out that this value is already chosen`;
+  const may = `For all ${self} knows, this value may already be chosen`;
   const value = valueWithSubmitter(step, proposal.value, record.node);
-  const notOwn = own === null || own === proposal.value ? '' : ` instead of ${self}'s own ${own}`;
+  const notOwn = own === null || own === proposal.value ? '' : ` instead of ${own}`;
   return [quorum, reported, `${may}, so ${self} must propose ${value}${notOwn}.`];
 }
 
@@ -133,8 +137,7 @@ export function explainAccepted(
   const ballot = step.ballotText(proposal.ballot);
   const told = receiversOf(step.record, 'decision');
   if (statusBefore.hasLearned(record.node)) {
-    const hint =
-      told.length === 0 ? '' : ` The decision may be news to ${nodeNames(step, told)}, so ${self} passes it on.`;
+    const hint = told.length === 0 ? '' : ` ${nodeNames(step, told)} may not know yet, so ${self} sends the decision.`;
     return [`${self} already ${knownDecisionText(step, record.node)}.${hint}`];
   }
   if (heard.includes(from)) {
@@ -142,17 +145,17 @@ export function explainAccepted(
   }
   const voters = [...heard, from];
   if (hasEffect(step.record, 'chosen') || hasEffect(step.record, 'decide')) {
-    const votes = voters.length === 1 ? 'vote' : 'votes';
-    const quorum = `a quorum for ${proposal.value} in ballot ${ballot}: the ${votes} of ${nodeNames(step, voters)}`;
+    const votes = voters.length === 1 ? 'a vote' : 'votes';
+    const quorum = `a quorum for ${proposal.value} in ballot ${ballot}: ${votes} from ${nodeNames(step, voters)}`;
     const spread = told.length === 0 ? '' : `, and tells ${nodeNames(step, told)}`;
     return [`${self} has ${quorum}. Now ${self} KNOWS that ${proposal.value} is chosen${spread}.`];
   }
-  const noun = voters.length === 1 ? 'vote' : 'votes';
+  const noun = voters.length === 1 ? 'a vote' : 'votes';
   const isOwn = voters.length === 1 && from === record.node;
   const what = `for ${proposal.value} in ballot ${ballot}`;
   const votes = isOwn
     ? `${self}'s own vote ${what} counts`
-    : `${self} has the ${noun} of ${nodeNames(step, voters)} ${what}`;
+    : `${self} has ${noun} from ${nodeNames(step, voters)} ${what}`;
   return [`${votes}: ${quorumProgressText(voters.length, statusBefore)}.${explainUnlearnedChoice(step, proposal)}`];
 }
 
@@ -186,7 +189,7 @@ export function explainRejected(
       explainPreemption(step, tally),
     ];
   }
-  return [`${self} hears that ${sender} has promised ${higher}, so ${self}'s next ballot will be higher than that.`];
+  return [`${self} hears that ${sender} has promised ballot ${higher}, so ${self}'s next ballot will be higher.`];
 }
 
 /**
@@ -201,14 +204,14 @@ function higherBallotText(step: StepToExplain, higher: Ballot, lower: Ballot): s
 /** Says in brackets why a ballot is higher than another one of the same round. */
 function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
   if (higher.round !== lower.round || higher.node === lower.node) return '';
-  return ` (same round, and ${step.label(higher.node)} wins a tie with ${step.label(lower.node)})`;
+  return ` (the round numbers are equal, and ${step.label(higher.node)} ranks above ${step.label(lower.node)})`;
 }
 
 function explainPreemption(step: StepToExplain, { ballot, proposal }: BallotProgress): string {
   const self = step.label(step.record.node);
   const name = step.ballotText(ballot);
-  const next = 'will try a higher one when the back-off timer fires';
-  const votes = proposal === null ? '' : ` Any votes already cast in ${name} still count.`;
+  const next = 'will try a higher ballot after a wait (the back-off timer)';
+  const votes = proposal === null ? '' : ` Any votes already cast in ballot ${name} still count.`;
   return `${self} gives up ballot ${name}, and ${next}.${votes}`;
 }
 
@@ -230,16 +233,16 @@ export function explainPrepare(
     return [`${self} rejects ballot ${asked}, because ${why}${sameRoundText(step, rejection.promised, ballot)}.`];
   }
   if (promised !== null && isSameBallot(promised, ballot)) {
-    return [`${self} has already promised ${asked} and repeats the promise: being asked twice does no harm.`];
+    return [`${self} has already promised ballot ${asked} and repeats the promise: being asked twice does no harm.`];
   }
   const report = explainProposalInPromise(step, accepted);
-  const what = from === record.node ? `ballot ${asked}` : `ballot ${asked} to ${step.label(from)}`;
+  const what = from === record.node ? `ballot ${asked}` : `${step.label(from)}'s ballot ${asked}`;
   if (promised !== null && compareBallots(ballot, promised) < 0) {
     const higher = step.ballotText(promised);
-    return [`${self} promises ${what}, although ${self} has promised ${higher}, which is higher.`, report];
+    return [`${self} wrongly promises ${what}, although ${self} has promised the higher ballot ${higher}.`, report];
   }
   if (!persistsRecord(step.record, 'promised')) {
-    return [`${self} promises ${what}, but does not write this to disk: a crash would make ${self} forget it.`, report];
+    return [`${self} promises ${what}, but does not write the promise to disk: a crash would erase it.`, report];
   }
   const promise = `${self} promises ${what}: from now on ${self} must reject all lower ballots`;
   if (promised === null || promised.node === ballot.node) return [`${promise}.`, report];
@@ -253,10 +256,10 @@ function explainProposalInPromise(step: StepToExplain, accepted: Proposal | null
   if (accepted === null) return `The promise reports that ${self} has accepted nothing so far.`;
   const truth = `${self} has accepted ${accepted.value} in ballot ${step.ballotText(accepted.ballot)}`;
   const told = findSentMessage(step.record, 'promise')?.accepted ?? null;
-  if (told === null) return `${truth}, but wrongly leaves this out of the promise.`;
+  if (told === null) return `${truth}, but wrongly leaves this vote out of the promise.`;
   if (told.value === accepted.value && isSameBallot(told.ballot, accepted.ballot))
-    return `${truth}, and must report this in the promise.`;
-  return `${truth}, but falsely reports ${told.value}, accepted in ${step.ballotText(told.ballot)}.`;
+    return `${truth}, and must report this vote in the promise.`;
+  return `${truth}, but falsely reports a vote for ${told.value} in ballot ${step.ballotText(told.ballot)}.`;
 }
 
 export function explainAccept(
@@ -271,41 +274,43 @@ export function explainAccept(
   const rejection = findSentMessage(step.record, 'rejected');
   if (rejection !== null) {
     const rival = step.label(rejection.promised.node);
-    const why = `${self} has promised ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
+    const why = `${self} has promised ballot ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
       `${rival} relies on that promise. If ${self} broke it, two different values could be chosen.`,
     ];
   }
   const isVote = persistsRecord(step.record, 'accepted');
-  if (!isVote && hasAcceptedBefore(step, proposal)) return [`${self} has already accepted this and repeats the vote.`];
+  if (!isVote && hasAcceptedBefore(step, proposal))
+    return [`${self} has already accepted this proposal, and sends the same vote again.`];
   const isBelow = promised !== null && compareBallots(proposal.ballot, promised) < 0;
-  const despite = isBelow ? `, although ${self} has promised ${step.ballotText(promised)}` : '';
+  const despite = isBelow ? `, although ${self} has promised the higher ballot ${step.ballotText(promised)}` : '';
   if (!isVote && isBelow)
     return [
       `${self} has promised ballot ${step.ballotText(promised)}, and so must reject the lower ballot ${ballot}.`,
       `Instead, ${self} sends a vote for ${proposal.value}, without even storing that vote.`,
     ];
   if (!isVote) {
-    const what = `${self} accepts ${proposal.value} in ballot ${ballot}, but does not write this to disk`;
-    return [`${what}: a crash would make ${self} forget it.`, ...explainVoteCount(step, proposal)];
+    const what = `${self} accepts ${proposal.value} in ballot ${ballot}, but does not write the vote to disk`;
+    return [`${what}: a crash would erase it.`, ...explainVoteCount(step, proposal)];
   }
   if (isBelow) {
     const what = `${self} accepts ${proposal.value} in ballot ${ballot}${despite}`;
-    return [`${what}, which is higher: this breaks the promise.`, ...explainVoteCount(step, proposal)];
+    return [`${what}. This breaks the promise.`, ...explainVoteCount(step, proposal)];
   }
   const forgotten = statusBefore.forgottenPromises.get(record.node);
   if (forgotten !== undefined && compareBallots(forgotten, proposal.ballot) >= 0) {
     const which = isSameBallot(forgotten, proposal.ballot)
       ? 'this ballot'
-      : `${step.ballotText(forgotten)}, a higher one`;
-    const promise = `${self} had promised ${which}, but forgot it in the restart`;
+      : `the higher ballot ${step.ballotText(forgotten)}`;
+    const promise = `${self} had promised ${which}, but forgot that promise in the restart`;
     return [`${self} accepts ${proposal.value} in ballot ${ballot}. ${promise}.`, ...explainVoteCount(step, proposal)];
   }
   const isPromised = promised !== null && compareBallots(promised, proposal.ballot) === 0;
   const how = isPromised
     ? `, the ballot that ${self} promised`
-    : ' without having promised that ballot. That is allowed: the vote also counts as a promise';
+    : ' without having promised that ballot. Only a promise for a higher ballot would forbid that. ' +
+      'The vote also counts as a promise';
   return [`${self} accepts ${proposal.value} in ballot ${ballot}${how}.`, ...explainVoteCount(step, proposal)];
 }
 
@@ -329,29 +334,34 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
     const votes = voters.length === 1 ? 'That is the first vote' : `That makes ${voters.length} votes`;
     const [other] = others;
     if (other === undefined || chosen !== null)
-      return [`${votes} in ${ballot}; a value needs ${quorumSize} to be chosen.`];
+      return [`${votes} in ballot ${ballot}; a value needs ${quorumSize} votes to be chosen.`];
     const already = `${other.value} was already chosen in ballot ${step.ballotText(other.ballot)}`;
     const outlook = isPaxosIntact
       ? 'This ballot will never reach a quorum, because too many acceptors have promised a higher ballot. ' +
         `In fact, ${already}`
-      : `But ${already}. If ${ballot} also reaches a quorum, a second value will be chosen`;
+      : `But ${already}. If ballot ${ballot} also reaches a quorum, a second value will be chosen`;
     return [`${votes} in ballot ${ballot}, and a quorum is ${quorumSize} votes. ${outlook}.`];
   }
   const who = nodeNames(step, voters);
   if (chosen !== null) {
-    const again = `the value chosen in ${step.ballotText(chosen.ballot)} is chosen again`;
+    const again = `${value}, already chosen in ballot ${step.ballotText(chosen.ballot)}, is chosen again`;
     return [
       `Ballot ${ballot} now has a quorum of votes, too (${who}): ` +
         `${again}${isPaxosIntact ? ', and no other value can ever be chosen' : ''}.`,
     ];
   }
   if (others.length > 0) {
-    const earlier = formatList(others.map((other) => `${other.value} was chosen in ${step.ballotText(other.ballot)}`));
+    const earlier = formatList(
+      others.map((other) => `${other.value} was chosen in ballot ${step.ballotText(other.ballot)}`),
+    );
     const are = voters.length === 1 ? 'is' : 'are';
-    return [`${who} ${are} a quorum in ${ballot}: ${value} is CHOSEN, too, although ${earlier}. Agreement is broken.`];
+    return [
+      `${who} ${are} a quorum of voters in ballot ${ballot}: ${value} is CHOSEN, too, although ${earlier}. ` +
+        'Agreement is broken: Paxos must choose only one value.',
+    ];
   }
   const isAlone = voters.length === 1;
-  const what = `A quorum (${who}) ${isAlone ? 'has accepted it' : 'has accepted it in the same ballot'}`;
-  const knowledge = isAlone ? '' : ', although nobody knows it yet';
-  return [`${what}: from this moment ${value} is CHOSEN${isPaxosIntact ? ', for good' : ''}${knowledge}.`];
+  const what = `A quorum (${who}) has accepted ${value}${isAlone ? '' : ' in the same ballot'}`;
+  const knowledge = isAlone ? '' : ', although no node knows that yet';
+  return [`${what}: from this moment ${value} is CHOSEN${isPaxosIntact ? ' forever' : ''}${knowledge}.`];
 }

@@ -52,7 +52,7 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
         `But a promise does not prove that. ${self} would need ${needed}.`,
     ];
   }
-  return [`${what}. To know that, ${self} needs ${needed}, but ${heard}.`];
+  return [`${what}. To be sure, ${self} would need ${needed}, but ${heard}.`];
 }
 
 /** Explains a wrong proposal: the node lacks a quorum of promises, or ignores the value that the promises require. */
@@ -70,10 +70,10 @@ function explainWrongProposal(step: StepToExplain, from: NodeId, message: Messag
   if (promises.length < statusBefore.quorumSize) {
     const held =
       promises.length === 0
-        ? 'without a promise'
+        ? 'without any promise'
         : promises.every((node) => node === record.node)
           ? 'with no promise from anyone else'
-          : `with only the ${promises.length === 1 ? 'promise' : 'promises'} of ${nodeNames(step, promises)}`;
+          : `with ${promises.length === 1 ? 'a promise' : 'promises'} only from ${nodeNames(step, promises)}`;
     return [
       `${self} proposes ${proposal.value} in ballot ${ballot} ${held}: ` +
         `${quorumProgressText(promises.length, statusBefore)}.`,
@@ -88,9 +88,9 @@ function explainWrongProposal(step: StepToExplain, from: NodeId, message: Messag
 function explainWrongPromise(step: StepToExplain, from: NodeId, message: Message | null, ballot: Ballot): string[] {
   const self = step.label(step.record.node);
   const sender = step.label(from);
-  if (message?.type === 'rejected') return [`${self} counts ${sender}'s rejection as a promise.`];
+  if (message?.type === 'rejected') return [`${self} wrongly counts ${sender}'s rejection as a promise.`];
   if (message?.type !== 'promise' || isSameBallot(message.ballot, ballot)) return [];
-  return [`${self} counts ${sender}'s promise, although it is for another ballot, ${step.ballotText(message.ballot)}.`];
+  return [`${self} wrongly counts ${sender}'s promise for a different ballot (${step.ballotText(message.ballot)}).`];
 }
 
 function explainIgnoredPromise(
@@ -106,7 +106,7 @@ function explainIgnoredPromise(
   const votedIn = step.ballotText(ballot);
   const reported =
     reports.length > 1
-      ? `Of the votes that they report, ${reporter}'s vote for ${value} has the highest ballot (${votedIn})`
+      ? `Of the votes that the promises report, ${reporter}'s vote for ${value} has the highest ballot (${votedIn})`
       : `${reporter} reports a vote for ${value} in ballot ${votedIn}`;
   return [
     `${self} has a quorum of promises. ${reported}. So ${value} may already be chosen, and ${self} must propose it.`,
@@ -136,7 +136,8 @@ function explainSecondValue(step: StepToExplain, input: Input): string[] | null 
   const ballot = step.ballotText(first.ballot);
   const self = step.label(step.record.node);
   return [
-    `${self} resends the accept with ${accept.proposal.value} instead of ${first.value}: ${ballot} now has two values.`,
+    `${self} resends the accept message, but with ${accept.proposal.value} instead of ${first.value}. ` +
+      `Ballot ${ballot} now has two values, which Paxos forbids.`,
   ];
 }
 

@@ -76,12 +76,12 @@ describe('why nothing is decided', () => {
   });
 
   test('no leader is elected yet', () => {
-    expect(stuck(up())).toBe('the ring election has no winner yet');
+    expect(stuck(up())).toBe('the node that assigns the roles is not elected yet');
   });
 
   test('no client has a value', () => {
     const preset = presetOf(small, { clients: [{ node: c6, value: null, proposerIndex: 0, afterMs: 0 }] });
-    expect(stuck(started(preset))).toBe('no client has a value: propose one with p');
+    expect(stuck(started(preset))).toBe('no client has a value: press p to propose one');
     expect(stuck(started(preset).exits(c6))).toBe('no client has a value: c6 is down');
     expect(stuck(started())).toBeNull(); // Its client is about to submit a value.
   });
@@ -103,12 +103,14 @@ describe('why nothing is decided', () => {
       script.process(node, { type: 'spawned', pid: 2 });
       script.process(node, { type: 'ready', port: 1, disk: 'fedcba9876543210', canVote: false });
     }
-    expect(stuck(script)).toBe('a2 and a3 are abstaining (new disk): 1 of 3 acceptors can vote, but a quorum needs 2');
+    expect(stuck(script)).toBe(
+      'a2 and a3 are unable to take part (disk lost): 1 of 3 acceptors can vote, but a quorum needs 2',
+    );
   });
 
   test('all proposers or all learners are down', () => {
     expect(stuck(busy().exits(p0).exits(p1))).toBe('no proposer can propose: p0 and p1 are down');
-    expect(stuck(busy().exits(l5).exits(c6))).toBe('no learner can learn: l5 is down');
+    expect(stuck(busy().exits(l5).exits(c6))).toBe('no learner can learn the decision: l5 is down');
     expect(stuck(busy().exits(l5))).toBeNull(); // The client can still learn from the proposers.
   });
 
@@ -117,7 +119,9 @@ describe('why nothing is decided', () => {
   });
 
   test('two proposers pre-empt each other', () => {
-    expect(stuck(preempts(busy(), 14))).toBe('p0 and p1 pre-empt each other, 14 ballots so far');
+    expect(stuck(preempts(busy(), 14))).toBe(
+      'p0 and p1 keep interrupting each other with higher ballots, 14 ballots so far',
+    );
   });
 
   test('the pre-emptions of an earlier decree do not count in a new one', () => {
@@ -139,13 +143,13 @@ describe('after a value is chosen', () => {
   });
 
   test('a learner that is down cannot learn it', () => {
-    expect(stuck(chosen().exits(l5))).toBe('x is chosen, but no learner can learn: l5 is down');
+    expect(stuck(chosen().exits(l5))).toBe('x is chosen, but no learner can learn the decision: l5 is down');
   });
 
   test('if no running node knows it, a quorum is needed to find it again', () => {
     expect(stuck(chosen().exits(p0))).toBeNull(); // p1 finds it with any two acceptors.
     expect(stuck(chosen().exits(p0).exits(a2).exits(a3))).toBe(
-      'x is chosen, but no running node knows it; a2 and a3 are down: 1 of ' +
+      'x is chosen, but no running node has learned that; a2 and a3 are down: 1 of ' +
         '3 acceptors can vote, but a quorum needs 2',
     );
   });
@@ -192,7 +196,7 @@ describe('partitions and cut links', () => {
     [
       'the learners are cut off',
       { groups: [[p0, p1, a2, a3, a4], [l5]] },
-      'because of the partition, the votes do not reach any learner (l5)',
+      'because of the partition, no learner can receive a quorum of votes (l5)',
     ],
     [
       'the clients are cut off',
@@ -252,7 +256,7 @@ test('nodes on the other side of a partition cannot learn the chosen value', () 
       [l5, c6],
     ],
   });
-  expect(stuck(late)).toBe('x is chosen, but no node that knows it can reach l5 and c6');
+  expect(stuck(late)).toBe('x is chosen, but the nodes that know this cannot reach l5 and c6');
 });
 
 describe('messages that are held', () => {
@@ -274,8 +278,8 @@ describe('messages that are held', () => {
 
   test('are given as the reason until the user releases them', () => {
     const script = held(faults(busy(), holding), 1);
-    expect(stuck(script)).toBe('1 message is held until you release it; it is from p0 to a2');
-    expect(stuck(held(script, 2))).toBe('2 messages are held until you release them; the first is from p0 to a2');
+    expect(stuck(script)).toBe('1 message is held back until you release it; it is from p0 to a2');
+    expect(stuck(held(script, 2))).toBe('2 messages are held back until you release them; the first is from p0 to a2');
   });
 
   test('are not the reason after the rule that holds them is removed, or if no message is held', () => {

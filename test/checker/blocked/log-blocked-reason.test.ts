@@ -55,7 +55,7 @@ describe('why a log makes no progress', () => {
     [
       'a partition leaves no member with a quorum',
       (script) => void script.supervisor(cut([[r0], [r1], [r2]])),
-      'slot 1: because of the partition, no member can reach a quorum (2 of 3): r0 reaches ' +
+      'slot 1: because of the partition, no member can reach a quorum (2 of 3 members): r0 reaches ' +
         'nobody, r1 reaches nobody, r2 reaches nobody',
     ],
     [
@@ -83,7 +83,7 @@ describe('why a log makes no progress', () => {
         script.invokes(2, 'get a');
         holdStatus(script);
       },
-      '1 message is held until you release it; it is from r1 to r0',
+      '1 message is held back until you release it; it is from r1 to r0',
     ],
     [
       'two leaders pre-empt each other',
@@ -95,7 +95,7 @@ describe('why a log makes no progress', () => {
           script.acts(round % 2 === 0 ? r0 : r2, { type: 'preempted', decree: slot(1), ballot, by });
         }
       },
-      'slot 1: r0 and r2 pre-empt each other, 4 ballots so far',
+      'slot 1: r0 and r2 keep interrupting each other with higher ballots, 4 ballots so far',
     ],
   ];
   test.each(cases)('%s', (_, hinders, sentence) => {
@@ -185,7 +185,7 @@ describe('why a log makes no progress', () => {
       expect(obstaclesIn(script.records).reasonText()).toBe(
         'slot 1: r1 and r2 are unable to vote (disk lost). That leaves ' +
           '1 of 3 members, but a quorum ' +
-          'needs 2 votes. Too many disks are lost, so this log cannot continue: start a new one',
+          'needs 2 votes. Too many disks are lost, so this log cannot continue: start a new cluster',
       );
     });
   });

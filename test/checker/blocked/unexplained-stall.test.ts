@@ -28,7 +28,7 @@ function judgedAfter(script: LogScript, seconds: number, everyS = 1): Verdict {
   return judge.verdict();
 }
 
-const unexplained = 'no reason was found, so this may be a bug in paxos-tui';
+const unexplained = 'no cause of this delay was found, so it may be a bug in paxos-tui';
 
 describe('a client waits and nothing happens', () => {
   test('with a running quorum, progress is violated after 100 s, but not after 80 s', () => {

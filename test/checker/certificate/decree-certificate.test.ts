@@ -85,14 +85,14 @@ describe('the certificate of an uncontested value', () => {
     expect(sentencesOf(TraceScript.decided())).toEqual([
       [
         'x was chosen in decree 0 at 0.008 s: by then a quorum (2 of 3 acceptors) had accepted it in ballot 1.p0.',
-        'a2 accepted x in ballot 1.p0 at 0.007 s; it had promised 1.p0 and nothing higher.',
-        'a3 accepted x in ballot 1.p0 at 0.008 s; it had promised 1.p0 and nothing higher.',
-        'a4 did not accept it in ballot 1.p0.',
-        'Ballot 1.p0: p0 proposed x at 0.006 s with promises from a2 and a3, which ' +
-          'reported no value, so it could propose any value.',
+        'a2 accepted x in ballot 1.p0 at 0.007 s; a2 had promised 1.p0 and no higher ballot.',
+        'a3 accepted x in ballot 1.p0 at 0.008 s; a3 had promised 1.p0 and no higher ballot.',
+        'a4 did not accept the value in ballot 1.p0.',
+        'Ballot 1.p0: p0 proposed x at 0.006 s with promises from a2 and a3. ' +
+          'No promise reported a vote, so p0 was free to propose any value.',
         'c6 submitted x at 0.001 s. This request reached p0 at 0.002 s.',
         'p0 and l5 received the votes of a quorum, starting at 0.010 s.',
-        'c6 learned it from another node at 0.013 s.',
+        'c6 learned the value from another node at 0.013 s.',
       ],
     ]);
   });
@@ -124,10 +124,10 @@ describe('the certificate of an adopted value', () => {
     expect(sentencesOf(adopted())[0]).toEqual(
       expect.arrayContaining([
         expect.stringMatching(
-          /^Ballot 2\.p1: p1 proposed x at .* s because a3 reported 1\.p0 = x\. The promises came from a3 and a4\.$/,
+          /^Ballot 2\.p1: p1 proposed x .* because a3 reported a vote for x in ballot 1\.p0\. .* from a3 and a4\.$/,
         ),
-        expect.stringMatching(/^Ballot 1\.p0 \(earlier\): p0 proposed x .* so it could propose any value\.$/),
-        expect.stringMatching(/^a4 accepted x in ballot 2\.p1 .*; it had promised 2\.p1 and nothing higher\.$/),
+        expect.stringMatching(/^Ballot 1\.p0 \(earlier\): p0 proposed x .* so p0 was free to propose any value\.$/),
+        expect.stringMatching(/^a4 accepted x in ballot 2\.p1 .*; a4 had promised 2\.p1 and no higher ballot\.$/),
       ]),
     );
   });
@@ -160,7 +160,9 @@ test('a chain of three ballots also shows the lower reported votes that were not
   const [certificate] = certify(script.records).certificatesOf(decree);
   expect(certificate?.chain.map(({ ballot }) => ballot)).toEqual([b('3.0'), b('2.1'), b('1.0')]);
   expect(sentencesOf(script)[0]).toContainEqual(
-    expect.stringMatching(/because a4 reported 2\.p1 = x; a3 reported 1\.p0 = x, but that ballot is lower\./),
+    expect.stringMatching(
+      /because a4 reported a vote for x in ballot 2\.p1; a3 reported .* ballot 1\.p0, but only the highest/,
+    ),
   );
 });
 
@@ -180,7 +182,9 @@ describe('certificates of broken or incomplete runs', () => {
     expect(both).toHaveLength(2);
     expect(both[0]?.[0]).toMatch(/^y was chosen .* ballot 2\.p1/);
     expect(both[1]).toContainEqual(
-      expect.stringMatching(/^a3 accepted x in ballot 1\.p0 .* promised 2\.p1, so it BROKE its promise\.$/),
+      expect.stringMatching(
+        /^a3 accepted x in ballot 1\.p0 .* promised the higher ballot 2\.p1, so this vote BROKE that promise\.$/,
+      ),
     );
   });
 
@@ -188,8 +192,8 @@ describe('certificates of broken or incomplete runs', () => {
     const { script } = interrupted(a2);
     script.acts(l5, { type: 'decide', decree, proposal: proposal('1.0', 'x'), counted: true });
     expect(sentencesOf(script)[0]?.[0]).toBe(
-      'x was reported as decided in decree 0, but only 1 of 3 acceptors accepted it in ballot 1.p0, ' +
-        'and a quorum needs 2.',
+      'x was reported as decided in decree 0, but only 1 of 3 acceptors accepted this value in ballot 1.p0. ' +
+        'A quorum needs 2 votes.',
     );
   });
 
@@ -198,9 +202,9 @@ describe('certificates of broken or incomplete runs', () => {
     script.acts(l5, { type: 'decide', decree, proposal: proposal('4.1', 'z'), counted: true });
     expect(sentencesOf(script)[0]).toEqual(
       expect.arrayContaining([
-        'Ballot 4.p1: its proposal is missing from the recording.',
+        'Ballot 4.p1: the recording does not show what was proposed in this ballot.',
         'The recording does not show which client submitted z.',
-        'No acceptor is known to have stored a vote for it.',
+        'No acceptor is known to have stored a vote for this value.',
       ]),
     );
   });
@@ -210,8 +214,8 @@ describe('certificates of broken or incomplete runs', () => {
     if (certificate === undefined) throw new Error('no certificate');
     const chain = [{ ballot: b('2.1'), atMs: 6, promises: [], adoptedFrom: b('1.0') }];
     expect(certificateParts({ ...certificate, chain }, small).flatMap(({ sentences }) => sentences)).toContain(
-      'Ballot 2.p1: p1 proposed x at 0.006 s, taking the value from ballot 1.p0. ' +
-        'The recording does not show the promise that reported it.',
+      'Ballot 2.p1: p1 proposed x at 0.006 s because a promise reported a vote for this value in ballot 1.p0. ' +
+        'That promise is missing from the recording.',
     );
   });
 
@@ -249,7 +253,7 @@ describe('certificates of broken or incomplete runs', () => {
     expect(certifier.certificatesOf(decreeNumber(7))).toEqual([]);
     expect(certifier.lastDecided()).toBeNull();
     expect(progressSentence(certifier.progressOf(decree), small)).toBe(
-      'the highest ballot is 1.p0, and 1 of 3 acceptors accepted its value x',
+      'the highest ballot is 1.p0, and 1 of 3 acceptors accepted x in that ballot',
     );
     expect(progressSentence(certify(new TraceScript().records).progressOf(decree), small)).toBe(
       'no proposer has started a ballot',
@@ -259,7 +263,7 @@ describe('certificates of broken or incomplete runs', () => {
   test('a value that a quorum accepted is described as chosen before any node knows it', () => {
     const { script } = interrupted(a2, a3);
     expect(progressSentence(certify(script.records).progressOf(decree), small)).toBe(
-      'the highest ballot is 1.p0, and 2 of 3 acceptors accepted its value x; so the value is chosen, ' +
+      'the highest ballot is 1.p0, and 2 of 3 acceptors accepted x in that ballot; so the value is chosen, ' +
         'but nobody knows this yet',
     );
   });

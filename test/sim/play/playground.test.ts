@@ -173,7 +173,7 @@ describe('a scenario', () => {
       commandCount: 3,
       nextComment: [],
       nextCommand: 'propose Amy value=Alien',
-      nextSentence: 'Amy asks for "Alien".',
+      nextSentence: 'Amy submits "Alien".',
     });
     playground.playNextStep();
     expect(playground.state().scenarioProgress).toMatchObject({
@@ -216,7 +216,7 @@ describe('an injected message', () => {
     const votes = ['inject a2->l5 accepted 1.0 = x', 'inject a3->l5 accepted 1.0 = x', 'deliver all accepted'];
     expect(verdictOf(...votes)).toMatchObject({
       state: 'unknown',
-      text: expect.stringMatching(/because of injected messages/),
+      text: expect.stringMatching(/because you injected a forged message/),
     });
   });
 

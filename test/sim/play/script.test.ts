@@ -11,15 +11,15 @@ import { replayScenario } from '../../../src/sim/scenario/replay.js';
 
 test.each([
   ['cluster replicas=3 clients=1 app=kv', '3 replicas and 1 client start.'],
-  ['quietly lead r1 with r2', 'r1 becomes the leader with the help of r2.'],
-  ['propose c3 value=put a 1', 'c3 asks for "put a 1".'],
-  ['quietly propose c4 value=get a to=r1', 'c4 asks r1 for "get a".'],
+  ['quietly lead r1 with r2', 'r1 becomes the leader, with promises from r2.'],
+  ['propose c3 value=put a 1', 'c3 submits "put a 1".'],
+  ['quietly propose c4 value=get a to=r1', 'c4 sends the request "get a" to r1.'],
   ['quietly deliver all client-request', 'All client-request messages arrive. r1 leads.'],
   ['drop all accept to=r2', 'All accept messages to r2 are lost.'],
   ['deliver r0->r1 accept 1.r0 slot 0: put a 1', "r1 receives r0's accept 1.r0 slot 0: put a 1. r1 leads."],
   ['drop all accepted', 'All "accepted" messages in flight are lost.'],
   ['drop all to=r0', 'All messages to r0 are lost.'],
-  ['campaign r2 with r1', 'r2 tries to become the leader; its messages reach r1.'],
+  ['campaign r2 with r1', 'r2 tries to become the leader; its prepare messages go to r1.'],
   ['deliver r0->r1 accept 1.r0 slot 0:', "r1 receives r0's accept 1.r0 slot 0. r1 leads."],
   ['deliver Amy->Cal accepted 1.Amy', `Cal receives Amy's message "accepted 1.Amy". r1 leads.`],
   ['deliver Amy->Amy rejected', `Amy's own message "rejected" arrives. r1 leads.`],
@@ -29,7 +29,7 @@ test.each([
   ['restart r0 wiped', 'r0 restarts with an empty disk.'],
   ['cut r1 -> r0', 'The link from r1 to r0 is cut: messages on it are lost.'],
   ['partition r0 | r1 r2', 'The network splits into (r0) and (r1 r2).'],
-  ['cluster friends=Amy,Ben quorum=1', 'Amy and Ben begin.'],
+  ['cluster friends=Amy,Ben quorum=1', 'Amy and Ben start.'],
 ])('%s', (command, sentence) => {
   expect(commandSentence(command, [], 'r1 leads.')).toBe(sentence);
 });
