@@ -40,11 +40,7 @@ const libPaxosWords =
 
 describe('a file that is loaded as a preset', () => {
   test.each([
-    [
-      'run.ndjson',
-      recording,
-      'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"',
-    ],
+    ['run.ndjson', recording, 'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"'],
     [
       'a long one.json',
       recording.padEnd(1024 * 1024 + 1, ' '),
@@ -124,12 +120,7 @@ describe('a file that is given to nodes that are started by hand', () => {
       config,
       /^hosts.txt: this command cannot use this file, because it lists the nodes of .*: paxos-tui hosts.txt$/,
     ],
-    [
-      'run.ndjson',
-      recording,
-      config,
-      'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"',
-    ],
+    ['run.ndjson', recording, config, 'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"'],
     ['paxos.conf', libPaxos, config, libPaxosWords],
     ['paxos.conf', libPaxos, groups, libPaxosWords],
   ])('%s, case %#', async (name, text, read, reason) => {

@@ -96,7 +96,7 @@ function hurt(world: World, { configuration }: Preset, random: Random): FaultSet
 /** Repairs only what the sentence names: restarts or resumes the named nodes, or heals the network. */
 function remedyOf(sentence: string, { view }: BlockedReason, world: World, faults: FaultSettings): string {
   const reason = sentence.replace(/^.* is chosen, but /, '');
-  if (/partition|cut links|network|can reach/.test(reason) && faults.rules.length + faults.groups.length > 0) {
+  if (/partition|cut links|network|can(?:not)? reach/.test(reason) && faults.rules.length + faults.groups.length > 0) {
     world.setFaults([], []);
     Object.assign(faults, { rules: [], groups: [] });
     return 'the network is whole again';
