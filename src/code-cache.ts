@@ -51,9 +51,8 @@ function startKind(words: readonly string[]): string {
 }
 
 /**
- * After `cacheSaveDelayMs`, saves the code cache if it is clearly larger than the stored cache. If the program exits
- * sooner, we save only when there is no stored cache: creating a cache just to compare sizes would delay the exit by 40
- * ms.
+ * Saves V8's code cache after a delay, if the cache has grown enough. Building the cache takes 40 ms. So a program that
+ * exits before the delay is over saves a cache only if none exists yet.
  */
 function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: number): void {
   const writtenBefore = fileModifiedAtMs(cacheFile);

@@ -87,22 +87,21 @@ export class DashboardReporting {
     return Math.max(0, elapsedSinceMs(this.#zeroMs));
   }
 
-  /**
-   * Whether steps are being reported. Also true while a state dump is pending, since every step after the dump will be
-   * reported.
-   */
+  /** Whether the node's next step will be reported to a dashboard. */
   isReporting(): boolean {
     return this.#isReporting || this.#pendingStateDump !== null;
   }
 
   /**
-   * Sends a record to the dashboard. Returns whether the record is a state dump. The caller must not pass a state dump
-   * to other listeners, since the dump is not a step of the node.
+   * Sends a record to the dashboard.
+   *
+   * When a dashboard connects to a running node, the node first describes its current state in a made-up step. For that
+   * record this method returns true, and the caller must not pass the record to other listeners.
    */
   report(record: NodeRecord): boolean {
     const isHoldings = record.kind === 'step' && this.#stateDumps.has(record.input);
-    // A state dump made for an earlier dashboard may still arrive here. Only the current dashboard's dump starts the
-    // reporting.
+    // A dashboard must get the node's full state first. So reporting starts with the state that was requested for this
+    // dashboard, not with one requested for an earlier dashboard.
     if (isHoldings && record.input === this.#pendingStateDump) this.#isReporting = true;
     if (this.#isReporting) this.#link.report(record);
     return isHoldings;

@@ -69,8 +69,8 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
 }
 
 /**
- * A new dashboard checks for an existing dashboard by pinging the replicas at this interval. It keeps pinging because a
- * replica forwards a dashboard's announcements only to addresses that were recently in contact.
+ * How often a new dashboard asks the replicas whether the cluster already has a dashboard. Asking once is not enough: a
+ * replica passes such news only to addresses that it has heard from recently.
  */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;

@@ -322,8 +322,8 @@ function createPeerTracker(
     known,
     /** Learns the sender's address from a datagram, if the node will accept the datagram. */
     learnAddress({ bytes, sender, peerIndex }: ReceivedDatagram): void {
-      // A client tracks only the address changes of replicas. Such a change is trusted only if the datagram is
-      // authenticated, that is, has a `peerIndex`.
+      // If this node is a client, it learns addresses only from authenticated datagrams, which are those with a
+      // `peerIndex`.
       if (!replicas.has(node) && peerIndex === undefined) return;
       const decoded = decodeHeader(bytes);
       if (!decoded.ok) return;
@@ -471,6 +471,6 @@ function parseMessage(bytes: Uint8Array): DuplicateIdMessage | null {
       ? (said as DuplicateIdMessage)
       : null;
   } catch {
-    return null; // Not JSON, so it is a notice about dashboards, not part of the duplicate-id check.
+    return null; // Not JSON, so it is some other kind of message.
   }
 }

@@ -26,8 +26,8 @@ export type ExpectationResult = { readonly state: ExpectationState['state'] | 'u
 export type ExpectationFold = {
   fold(record: TraceRecord): void;
   /**
-   * Returns the current state. `elapsedMs` is the time so far, divided by the slow-motion factor. A simulation counts
-   * virtual time.
+   * Returns the current state. `elapsedMs` is the time so far, corrected for slow motion: at half speed, two seconds
+   * count as one. In a simulation, pass the virtual time.
    */
   state(elapsedMs: number): ExpectationState;
   /** Returns the checks of the learners' output (docs/multicast.md). Empty until a broadcast learner prints a value. */
@@ -75,8 +75,8 @@ export function createExpectation(): ExpectationFold {
 export const noReasonFoundText = 'no reason was found; the cluster may just need more time';
 
 /**
- * Explains why the cluster did not finish its work. Returns null if the run went as the preset expected, with one
- * exception: for a preset that expects no decision, we still say what prevented the decision.
+ * Explains why the cluster did not finish its work. Returns null if the cluster did finish, or if there is nothing to
+ * explain.
  */
 export function undecidedReason(
   preset: Preset | null,
@@ -89,10 +89,10 @@ export function undecidedReason(
 }
 
 /**
- * Returns the result of the expectation for a truncated recording. A success or a definite failure is kept. A timeout
- * or a still open result becomes 'unknown'.
+ * Decides whether a truncated recording had the expected outcome. A success or a definite failure stands. Anything
+ * else, including a timeout, becomes 'unknown'.
  *
- * `last` is the result at the last record. `inTime` is the same check with timeouts ignored.
+ * `last` is the result so far. `inTime` is the result that we would get if there were no time limit.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;
@@ -197,8 +197,8 @@ class LogAnswerTracker {
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
   /**
-   * For each replica, the step in which it last answered a client. Our view of the replica's applied slots is out of
-   * date until the trace record of that step arrives.
+   * For each replica, the step in which it last answered a client. The client's trace may show the answer before the
+   * replica's trace shows that step. Until then, the replica may have applied more slots than we know of.
    */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;

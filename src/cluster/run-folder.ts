@@ -310,11 +310,11 @@ export function startRunFolderGuard(options: {
   readonly guardPath: string;
   readonly folder: RunFolder;
   readonly teardown: Teardown;
-  /** Returns the journal, which gets a warning if the clean-up process exits unexpectedly. */
+  /** Returns the journal in which to write warnings. */
   readonly journal: () => Journal;
   /**
-   * If the clean-up process dies, the user is warned: "If paxos-tui is killed now, <leftoverWarning>". An example value
-   * is "the nodes may keep running".
+   * The last words of the warning that the user sees if the clean-up process dies. Example: "the nodes may keep
+   * running".
    */
   readonly leftoverWarning: string;
 }): OrphanGuard {

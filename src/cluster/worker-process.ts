@@ -119,7 +119,8 @@ export class WorkerProcess {
     this.#subprocess.stderr?.on('data', (chunk: Buffer) => {
       stderrTail = Buffer.concat([stderrTail, chunk]).subarray(-stderrTailBytesMax);
     });
-    // The guard must forget the process id at once, since another process may get the same id.
+    // Reports the exit at once. The system may reuse the process id, and our cleanup must not kill the new owner of
+    // that id.
     this.#subprocess.once('exit', onProcessGone);
     const end = await new Promise<Omit<WorkerExit, 'stderrTail'>>((resolve) => {
       this.#subprocess.once('close', (code, signal) => resolve({ code, signal }));

@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream';
 import type { NodeId } from '../paxos/ballot.js';
 import type { GroupName } from '../paxos/groups.js';
 
-/** The addresses in one program's configuration: a multicast group for this program alone, and a port for each role. */
+/** The addresses that one program is given. Each program gets its own multicast group, and one port for each role. */
 export type ProgramAddress = {
   readonly node: NodeId;
   readonly group: string;
@@ -16,8 +16,8 @@ export type ProgramAddress = {
 };
 
 /**
- * Returns the address that a program uses to reach its own role, such as a proposer writing to the proposers. The relay
- * listens on this address.
+ * Returns the address at which the relay receives a program's datagrams for its peers, such as from one proposer to the
+ * other proposers.
  */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
@@ -34,8 +34,8 @@ export type RelayEvent =
   /** The node's process now listens to its group. */
   | { readonly type: 'listens'; readonly node: NodeId }
   /**
-   * The relay could not bind the port that this process listens on. So the relay misses the datagrams that the process
-   * sends to its own role. For example, a proposer's datagrams to the other proposers are lost.
+   * The process that forwards all datagrams (the relay) could not bind this node's port. Whatever the node sends to its
+   * own role is therefore lost, such as a proposer's datagrams to the other proposers.
    */
   | { readonly type: 'deaf'; readonly node: NodeId }
   /** The system dropped datagrams, since the process did not read them in time. */

@@ -29,9 +29,9 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Receives what the program sends to its own role, such as from proposer to proposers. This socket must share the
-   * program's port. We let the program bind first, since a program without port sharing would fail on a port that is in
-   * use.
+   * Receives what the program multicasts to its own group, such as from a proposer to all proposers. This socket needs
+   * the same port as the program. If we took the port first, a program that does not enable port sharing could not
+   * bind. So the socket is null until the program is listening.
    */
   ownRoleSocket: Socket | null;
   /** The source address of the program's latest datagram. Unicast replies to the program go there. */
@@ -111,8 +111,9 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   socket.addMembership(program.group);
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
-    // The sender is usually `program`, the only one configured with this multicast address. But another program may
-    // have taken the address from a message. So we first try to identify the sender by the source port.
+    // Each program is given its own multicast address, so the address normally identifies the sender. But a program may
+    // read another program's address in a message, and then send to that address. So we first try to identify the
+    // sender by the source port.
     if (proxyPorts.has(port)) return;
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
@@ -127,8 +128,8 @@ const nodeListeningOn = (port: number): NodeId | undefined =>
   [...programs.values()].find(({ ports, own }) => ports[own] === port)?.node;
 
 /**
- * Passes on a unicast reply. The reply arrived at the proxy socket that stands in for `node`, so `node` is the
- * receiver.
+ * Passes a unicast reply on to `node`. The relay forwards the datagrams of `node` from a dedicated socket, so every
+ * reply that arrives at that socket is meant for `node`.
  */
 function forwardReply({ node }: RelayedProgram, bytes: Buffer, port: number): void {
   const from = nodeListeningOn(port) ?? lastSenderByPort.get(port);
@@ -345,7 +346,8 @@ function ownSocketInodes(): ReadonlySet<string> {
       const inode = /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/self/fd/${name}`))?.[1];
       if (inode !== undefined) inodes.add(inode);
     } catch {
-      // The descriptor was the one that `readdirSync` itself used, and is already closed.
+      // The listing includes the file descriptor that `readdirSync` opened to read the folder. That descriptor is
+      // closed by now.
     }
   }
   return inodes;

@@ -266,9 +266,9 @@ class CourseSession {
       commandArguments,
       folder: this.#folderOf(name),
       encoding: 'latin1',
-      // Only paxos-tui's own Paxos implementation reads PAXOS_RUN, when it runs as the submission. Its nodes normally
-      // derive their cluster id from the multicast groups, but here each program has different groups. So the nodes
-      // derive the id from PAXOS_RUN.
+      // The program under test may be paxos-tui's own Paxos. Its nodes normally derive their cluster id from the
+      // multicast addresses, but here each node gets different addresses. PAXOS_RUN gives all nodes the same cluster
+      // id.
       environment: { PAXOS_RUN: this.#run.runId },
       onOutput: (lines) => this.#handleOutput(node, lines),
     });
@@ -448,8 +448,8 @@ class CourseSession {
   /** Waits until everything is learned or the time is over. Returns the reason why the run ends. */
   async #waitForEnd(limitMs: number): Promise<string> {
     const { extendsTimeLimit } = this.plan;
-    // The idle timeout used for grading (`extendsTimeLimit`) runs on a clock that slows down on a busy machine. Any
-    // other time limit is in real time.
+    // When we grade a submission, the time limit uses a clock that slows down while the machine is busy. Any other time
+    // limit is in real time.
     const clock = (): number => (extendsTimeLimit ? this.#run.loadAdjustedTimeMs() : this.#run.nowMs());
     let untilMs = clock() + limitMs;
     let learned = 0;

@@ -143,8 +143,8 @@ export class ClientLoad {
   }
 
   /**
-   * Sends the workload's `lastRequests`, which reveal lost data in workloads without a `finalRead`. We ask only the
-   * nodes in `able`, which currently serve requests. A follower would just refuse, and that would tell us nothing.
+   * Sends the workload's last requests, to find out whether data was lost. We ask only the nodes in `able`, since the
+   * others would refuse or stay silent.
    */
   async #readOnce(able: readonly NetworkParticipant[]): Promise<void> {
     const { run, clients, workload } = this.#options;

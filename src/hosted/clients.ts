@@ -68,8 +68,11 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * The id of the last request that timed out, or 0 if the program had other traffic meanwhile. If the answer arrives
-   * during the next request, the program probably holds each answer back until it gets more input.
+   * Helps to detect a program that holds each answer back until its next input. With such a program, a request times
+   * out, and the answer arrives once we send the next request.
+   *
+   * This is the id of the request that timed out. It is 0 if the program sent or received other messages during the
+   * wait, which rules out this bug.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -180,8 +183,8 @@ export class HostedClient {
   #handleTimeout(): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // Some programs hold each answer back until their next message arrives. We suspect this bug only if the request was
-    // the program's only traffic: any further message would have triggered the answer before the timeout.
+    // Some buggy programs print an answer only when the next message arrives. That bug can explain this timeout only if
+    // the program has sent and received nothing since our request.
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

@@ -357,8 +357,8 @@ class HostedSession {
     const isRunning = program !== null && !program.hasExited && program.requestedEnd !== 'kill';
     // Client requests are undeliverable until the program has answered `init`, also after a restart.
     if (!isRunning || (client !== undefined && !isUp)) {
-      // The network may have duplicated this request. If the program already received the other copy, the outcome of
-      // the request is unknown.
+      // We cannot deliver this request. But the network may have duplicated it, and the program may have received the
+      // first copy. The client then cannot assume that the request had no effect.
       const wasDelivered = this.#deliveredRequests.has(envelope);
       // Tell the client asynchronously, since we may still be inside the client's `sendRequest` call.
       setImmediate(() => client?.handleUndeliverable(envelope.body, wasDelivered));

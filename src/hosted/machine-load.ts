@@ -131,8 +131,8 @@ export function createProcessorReader(): () => ProcessorTimes | null {
 }
 
 /**
- * Reads the CPU times on any operating system. The result counts paxos-tui's own processes as other software, so use
- * this function only while no hosted programs are running.
+ * Reads the machine's CPU times on any operating system. It cannot tell our own processes from other software, so use
+ * it only while the user's programs are not running.
  */
 export function readSystemProcessorTimes(): ProcessorTimes {
   const all = cpus().map(({ times }) => ({ ...times, passed: Object.values(times).reduce((sum, each) => sum + each) }));
@@ -141,8 +141,10 @@ export function readSystemProcessorTimes(): ProcessorTimes {
 }
 
 /**
- * Returns this process and all its descendants. Also stores the descendants' Unix session ids in `sessions`, so that
- * the next call still finds processes whose parent has exited.
+ * Returns this process and all its descendants.
+ *
+ * If a parent exits, its children can no longer be found by their parent id. They keep their Unix session id, though.
+ * So `sessions` remembers those ids from one call to the next.
  */
 function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>): readonly ProcessEntry[] {
   const self = entries.find(({ pid }) => pid === process.pid);
@@ -159,7 +161,8 @@ function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>)
     }
   }
   sessions.clear();
-  // Leave out paxos-tui's own Unix session, which also contains unrelated software started from the same terminal.
+  // Do not remember our own session id. Other programs started from the same terminal share that id, and would be
+  // counted as ours.
   for (const { sessionId } of own) if (sessionId !== self?.sessionId) sessions.add(sessionId);
   return [...own];
 }

@@ -72,8 +72,8 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // Burst loss (several messages lost in a row) is off for client messages. `bursts` identifies each fault rule by
-    // its index in the full list of rules, and these indexes would be wrong for the filtered list in `#clientFaults`.
+    // Client messages are never lost in bursts. They use a shorter list of fault rules, and `bursts` is valid only for
+    // the full list.
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,

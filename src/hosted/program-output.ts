@@ -18,8 +18,8 @@ const linesPerWindowMax = 200;
 const lineWindowMs = 100;
 const lastErrorLengthMax = 500;
 /**
- * An error line counts as the program's last error until about this many lines have followed. Those lines may be mere
- * hints about the error.
+ * Programs often print hints after an error message. For about this many lines after an error, we still quote the error
+ * rather than the program's last line.
  */
 const errorHintLinesMax = 20;
 const errorPattern = /\b(?:\w*error|\w*exception|panic\w*|fatal|not found|no such file)\b/i;

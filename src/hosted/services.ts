@@ -101,9 +101,11 @@ function createSequentialStore(random: Random): KeyValueStore {
   return {
     read(key, from) {
       const all = writes.get(key) ?? [];
-      // A read sees the store as of a random write (`moment`), no earlier than the last write that this reader has
-      // seen. Old values of a key are discarded, so `moment` must also be no earlier than the oldest value still
-      // stored.
+      // Picks a random point in the history of writes, and reads the key as of that point. The point must not be
+      // earlier than:
+      //
+      // - the last write that this reader has seen;
+      // - the oldest value of the key that we still store.
       const knownFrom = all.length < oldValuesPerKeyMax ? 0 : (all[0]?.writeNumber ?? 0);
       const moment = Math.max(knownFrom, random.between(seen.get(from) ?? 0, now));
       seen.set(from, moment);

@@ -57,11 +57,10 @@ const ethernetMtu = 1_500;
 const udpHeaderBytes = 28;
 
 /**
- * Returns a function that gives the maximum datagram size for an address. `ways` lists the addresses of the local
- * interfaces that lead to other hosts.
+ * Returns a function that gives the maximum datagram size for an address.
  *
- * Datagrams to other hosts must fit the smallest MTU of these interfaces: tunnels and container networks have a smaller
- * MTU than Ethernet, and some drop fragments. Datagrams within this host have no such limit.
+ * Some networks drop IP fragments. So a datagram to another host must fit the MTU of every interface through which it
+ * might leave. `ways` has the local addresses of those interfaces.
  */
 export function createPathMtuLookup(ways: readonly string[]): HostAddresses['pathMtuTo'] {
   const frameBytes = Math.min(ethernetMtu, ...ways.map(interfaceMtu)) - udpHeaderBytes;

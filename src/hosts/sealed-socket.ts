@@ -213,8 +213,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const peer = peers[peerIndex] as Peer;
     const { incarnationId: theirs, recipientIncarnation, sequenceNumber, partIndex, partCount, payload } = sealed;
     if (recipientIncarnation !== 'this') {
-      // The sender does not know our current incarnation id, so we drop the datagram and reply with the id. If the
-      // datagram was addressed to our process from before a restart, we also report a refusal.
+      // Each start of this process has a new id, and the datagram lacks the current one. We drop the datagram and tell
+      // the sender the id.
       greet({ ...peer, incarnationId: theirs });
       if (recipientIncarnation === 'earlier') refuse('earlier start');
       return;

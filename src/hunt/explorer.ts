@@ -17,9 +17,10 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * Number of schedules that can run in parallel. A schedule reuses commands only from schedules at least this many
- * places earlier, since more recent ones may still be running. So a seed gives the same search on every machine,
- * whichever schedule finishes first.
+ * Maximum number of test runs (schedules) in parallel.
+ *
+ * A new run may reuse commands from an earlier run, but only from one that is sure to have finished. For run 100, those
+ * are the runs up to 84. So a seed gives the same search, whichever run finishes first.
  */
 export const scheduleDistance = 16;
 
@@ -47,8 +48,8 @@ export class Explorer {
   }
 
   /**
-   * Returns the plan for schedule number `schedule`. The plan may reuse commands from any schedule up to number
-   * `schedule - scheduleDistance`, so call `learn` for all of those first.
+   * Returns the plan for schedule number `schedule`. A plan may build on older schedules. So first call `learn` for
+   * every schedule that is at least `scheduleDistance` older than this one.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;

@@ -47,8 +47,8 @@ export type Habits = {
 /** How long we wait at most for an idle program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
 /**
- * Shortens the wait for programs with timers. Once we know the longest pause before a timer message (`longestPauseMs`),
- * we wait at most this many times that pause. That is often much less than `patienceMs`.
+ * Once we have measured how long a program takes to send a message on a timer, we wait at most this many times as long
+ * for such a message.
  */
 const patiencePauses = 4;
 /**
@@ -71,7 +71,7 @@ export class Hunt {
   readonly #teardown = new Teardown();
   readonly #clusters = new Set<HuntedCluster>();
   #clusterCount = 0;
-  /** Idle clusters that later schedules can reuse. `watchHabits` decides whether reuse is safe. */
+  /** Idle clusters, kept so that later schedules can reuse them. */
   readonly #idle: HuntedCluster[] = [];
   #isReusable = false;
   #isClosed = false;
@@ -100,11 +100,15 @@ export class Hunt {
   }
 
   /**
-   * Tests whether processes can be reused from one schedule to the next. Plays a fault-free schedule three times: twice
-   * on new processes, then on the used processes after sending them another `init`. If the programs react identically
-   * each time, `init` presumably resets them, and later schedules start new processes only after a kill.
+   * Finds out whether the tested programs can be reset with an `init` message, which saves starting new processes for
+   * each test.
    *
-   * This is a guess, so a failing schedule is reported only if it also fails on new processes.
+   * 1. Play a schedule without faults on new processes.
+   * 2. Play it again on new processes.
+   * 3. Send `init` to processes that were already used, and play it a third time.
+   *
+   * If the programs react identically all three times, we reuse processes from now on. The reset might still be
+   * incomplete. So a failure is reported only if it also occurs on new processes.
    */
   async watchHabits(): Promise<Habits | { readonly startProblem: string }> {
     let fulfilledRequests = 0;
@@ -176,8 +180,10 @@ export class Hunt {
   }
 
   /**
-   * Plays the commands, skipping any that are impossible, such as delivering a message that was never sent. If nothing
-   * has failed by then, delivers the messages still in flight, oldest first, up to a total of `stepsMax` commands.
+   * Plays the commands. Skips an impossible command, such as the delivery of a message that was never sent.
+   *
+   * Then delivers the remaining messages, oldest first. These deliveries stop at a failure, or once the whole replay
+   * has `stepsMax` steps.
    */
   async replay(commands: readonly HuntCommand[], isFresh = true, stepsMax = 0): Promise<PlayedSchedule> {
     const result = await this.#withCluster(isFresh, async (cluster) => {

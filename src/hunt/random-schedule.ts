@@ -35,10 +35,7 @@ type PlannedCommand = { readonly due: number; readonly command: () => HuntComman
 
 const spreadMax = 7;
 const commandsMax = 1_000;
-/**
- * If a program with timers refuses a client request, we send a new request this much later. Time is counted in commands
- * of the schedule.
- */
+/** After a client request is refused, we play this many commands before we try again. */
 const retryAfterCommands = 8;
 /** Maximum number of times that a schedule waits for the timers of programs. */
 const waitsMax = 10;
@@ -101,8 +98,8 @@ export async function playRandomSchedule(
     };
     planned.push({ due, command });
   };
-  // At least half of the schedules have just two requests: most consensus bugs need no more, and further requests would
-  // hide these bugs.
+  // At least half of the schedules have just two requests. That is enough for most consensus bugs, and further requests
+  // would hide these bugs.
   const requestCount = 2 + random.between(0, 1) * random.between(0, requestsMax - 2);
   for (let count = 0, due = 0; count < requestCount; count++) {
     // The first requests, one per client, come at about the same time. Each later request follows after a random gap.

@@ -99,8 +99,8 @@ export function createDatagramReceiver(options: {
     if (named !== null) options.reportMessageFate({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // If the user changes the speed (pace) while the message is delayed, the scheduler calls this function again for
-      // the new delay. Each call draws the same random numbers, so the message cannot suddenly be lost instead.
+      // The user may change the speed (`pace`) while the message waits. The delay is then computed again from the same
+      // random numbers, so a delayed message cannot turn into a lost one.
       else
         scheduler.hold(
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,

@@ -89,8 +89,9 @@ export function createScheduler(options: {
   };
 
   /**
-   * Postpones each overdue timer once, so that the datagrams just read from the socket are handled first. This is
-   * needed only in slow motion, where a datagram waits up to `baseDelayMaxMs` before it is handled.
+   * After a stall, timers are overdue, although the replies that they wait for may already be in the socket. We have
+   * just read those datagrams. In slow motion, however, each datagram is delayed by up to `baseDelayMaxMs`, so the
+   * timers would still fire first. We therefore postpone each overdue timer by that long, but only once.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;

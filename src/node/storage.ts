@@ -45,8 +45,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
   let owed: PersistRecord[] = [];
   let isPaying = false;
   /**
-   * An `append` call that is deferred because the disk has stopped lying and is still writing its backlog (`owed`). At
-   * most one call waits, since the node writes one batch at a time.
+   * A write that has to wait until the backlog of earlier writes is on disk. At most one write waits, since the node
+   * writes one batch at a time.
    */
   let waiting: (() => void) | null = null;
 
@@ -67,8 +67,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     if (isPaying) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // `owed` holds the records that we have reported as durable without writing them. A checkpoint supersedes all
-      // earlier records, so `owed` then starts afresh. This keeps the list bounded.
+      // Pretends to write: the records only go into `owed`, in memory. A checkpoint replaces all earlier records, which
+      // keeps that list short.
       owed = writing.replacesAllRecords ? [...records] : [...owed, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);
@@ -79,8 +79,10 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // Skips the torn write while the disk is lying, since nothing reaches the real disk then. Also skips it while the
-      // disk is writing its backlog after lying (`isPaying`), since the torn batch would overwrite that backlog.
+      // Skip the torn write in two cases:
+      // - `lies`: the disk only pretends to write, so there is nothing to tear.
+      // - `isPaying`: the disk is catching up on the writes that it pretended to make. A torn batch would overwrite
+      //   them.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

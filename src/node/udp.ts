@@ -120,8 +120,8 @@ const eventLoopTurnsMax = 256;
 const eventLoopTurnsMin = 2;
 
 /**
- * Creates the function `drain` of a socket, which reads all datagrams that the kernel holds. `received` returns the
- * number of datagrams that the socket has received so far.
+ * Returns a function that lets a socket read all waiting datagrams, and then calls `drained`. `received` must return
+ * the socket's total of datagrams so far.
  */
 export function createSocketDrain(received: () => number): (drained: () => void) => void {
   return (drained) => {

@@ -50,8 +50,8 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   return {
     lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
     branch([first, ...later]) {
-      // The recording may have a final `end` record, which the replay lacks. If the user branches off at that record,
-      // we apply the change after the last replayed event instead.
+      // The recording may be one record longer than the replay, since the replay has no `end` record. So we clamp the
+      // position of the change to the last replayed event.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
       return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);
     },

@@ -16,9 +16,11 @@ export type App<State> = {
   /** Executes an operation. The result goes to the client. */
   execute(state: State, operation: string): string;
   /**
-   * Fast path of `execute` for the operation `text.slice(start, end)`, which avoids copying the operation. Returns null
-   * if the caller must fall back to `execute`. `text` must be printable ASCII without double quotes
-   * (`isAsciiWithoutQuotes`). The state may hold slices of `text` until the next `save` copies those slices.
+   * An optional, faster `execute`. The operation is `text.slice(start, end)`, but is not copied out. Returns null if
+   * the caller must use `execute` instead.
+   *
+   * `text` must be printable ASCII without double quotes. The state may keep substrings of `text` until the next
+   * `save`.
    */
   executeSlice?(state: State, text: string, start: number, end: number): string | null;
   /** Whether the operation only reads, so that it needs no slot. */

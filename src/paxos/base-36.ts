@@ -16,10 +16,7 @@ function parseBase36(text: string, from: number, to: number): number {
   return number;
 }
 
-/**
- * `formatBase36` caches the strings for all numbers of one or two digits. For a longer number, it joins the leading
- * digits (`cachedLeadingDigits`) and the last two digits (`paddedTexts`).
- */
+/** We cache the text of every number that has one or two digits in base 36. */
 const cachedNumberCount = 36 ** 2;
 const paddedTexts: (string | undefined)[] = Array(cachedNumberCount);
 const unpaddedTexts: (string | undefined)[] = Array(cachedNumberCount);

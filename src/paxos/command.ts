@@ -55,10 +55,7 @@ export function createCommandFormatter(
 ): (sequence: number, operation: string) => string {
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
-  /**
-   * `third` caches the part `.acknowledgedUpTo:length:`. It is rebuilt only when an operation's length differs from
-   * that of the previous operation.
-   */
+  /** Caches the text between the sequence number and the operation. */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {
     if (operation.length !== length) {

@@ -139,8 +139,8 @@ const decisionUnitByProtocol: { readonly [Name in Protocol]: DecisionUnit } = {
 export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean => decisionUnitOf(configuration) === 'slot';
 
 /**
- * Whether the cluster can have voters. Only a single-decree cluster without acceptors cannot. With the other protocols,
- * voters need not be listed in `acceptors`, so the result is always true.
+ * False only for a single-decree cluster with no acceptors. The other protocols always have voters, even if `acceptors`
+ * is empty.
  */
 export const hasVoters = (configuration: ClusterLayout): boolean =>
   decisionUnitOf(configuration) === 'slot' || configuration.acceptors.length > 0;

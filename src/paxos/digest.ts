@@ -42,8 +42,8 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * Used to detect control characters without a branch. It is the bitwise AND of `code | (code << 1)` over all
-   * characters. For ASCII text, bit 6 is 0 if and only if some code is below 32.
+   * For ASCII text, bit 0x40 of this number is set if no character has a code below 32. This trick avoids a branch per
+   * character. It works because every code from 32 to 127 has bit 0x20 or bit 0x40 set.
    */
   readonly andedCharacterBits: number;
 };
@@ -83,10 +83,7 @@ function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, en
  */
 const cachedTextsMax = 32;
 const cachedTextLengthMin = 256;
-/**
- * A text of at least this length is assumed to be a snapshot. Snapshots can be huge, so only the latest one is cached,
- * in the cache's last entry.
- */
+/** A text of at least this length is treated as a snapshot. Snapshots can be huge, so the cache keeps only one. */
 const snapshotLengthMin = 65_536;
 const cachedTexts: string[] = Array(cachedTextsMax + 1).fill('');
 type CachedProperties = { readonly digest: number; readonly isAscii: boolean; readonly isPrintableUnquoted: boolean };

@@ -64,7 +64,7 @@ export type SingleDecreeRecord =
   /** The round that a proposer is about to use. It never uses this round again, even after a crash. */
   | { readonly type: 'round'; readonly decree: Decree; readonly round: number }
   | { readonly type: 'promised'; readonly decree: Decree; readonly ballot: Ballot }
-  /** An accepted proposal. The record also raises the promise to the proposal's ballot. */
+  /** An accepted proposal. Accepting a proposal also counts as promising its ballot. */
   | { readonly type: 'accepted'; readonly decree: Decree; readonly proposal: Proposal }
   | { readonly type: 'decided'; readonly decree: Decree; readonly proposal: Proposal };
 

@@ -13,7 +13,7 @@ import type { Effect } from './effect.js';
 import type { LogMessage } from './message.js';
 
 type SendEffect = Effect & { readonly type: 'send' };
-/** The position of a send that could still be merged with a later send. `bytes` is the size of its payload. */
+/** Where to find an outgoing message that may still be merged with a later one. `bytes` is the size of its payload. */
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
@@ -102,8 +102,8 @@ function payloadBytes(message: LogMessage): number {
 }
 
 /**
- * Returns the payload limit of a merged message. The limit is in bytes for `slot-accept`, but in characters for
- * requests and replies. The character limit is lower, because a character may take three bytes.
+ * Returns how large the payload of a merged message may be: in bytes for `slot-accept`, in characters for other
+ * messages. The limit in characters is lower, because a character may take three bytes.
  */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;

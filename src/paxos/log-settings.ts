@@ -39,8 +39,9 @@ export const logSettingsText = (log: LogSettings): string => `${commonSettingsTe
 /**
  * Serializes the broadcast settings on which all nodes must agree. The text is used in digests and cluster ids.
  *
- * The three constants keep the text equal to that of version 0.1.0. They stand in for batch size, snapshot interval and
- * window, which may differ between nodes. (In a broadcast, the window does not affect configurations.)
+ * In version 0.1.0, the text ended with three more settings: batch size, snapshot interval and window. We write fixed
+ * numbers in their place, so that the text stays compatible with that version. Nodes need not agree on these three
+ * settings. (In a broadcast, the window does not affect configurations.)
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

@@ -146,9 +146,9 @@ export type LogMessage =
   | { readonly type: 'join-reply'; readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
 /**
- * Number of `stateVersion` values reserved for each start of an acceptor. With a separate range per start, parts of a
- * promise from before and after a restart practically never have the same version. The ranges are reused after 2,048
- * starts.
+ * A long promise is sent in parts, which all carry the version number of the acceptor's state. Parts from before and
+ * after a restart must not be combined. So each restart moves on to a new range of this many version numbers. The
+ * ranges repeat after 2,048 restarts.
  */
 export const stateVersionsPerStart = 1 << 20;
 
@@ -214,9 +214,10 @@ export type BroadcastMessage =
       readonly isActive: boolean;
     }
   /**
-   * Phase 2b, to proposers and learners: votes for the values in consecutive slots from `first` on. Each vote names its
-   * value by a digest (see `digestOfText`). The ballot alone would not identify the value: if acceptors start over with
-   * empty disks, the same ballot may be used again for another value. See "run" in broadcast/configurations.ts.
+   * Phase 2b, to proposers and learners: votes for consecutive slots, starting at `first`.
+   *
+   * Each vote includes a digest of its value. The ballot alone is not enough: if the acceptors start over with empty
+   * disks, the same ballot may be used again for a different value.
    */
   | {
       readonly type: 'broadcast-accepted';

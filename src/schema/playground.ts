@@ -54,9 +54,12 @@ export type PlayMessage = {
   readonly deliverCommand: string;
   readonly dropCommand: string;
   readonly duplicateCommand: string;
-  /** Delivers all messages of this type to this receiver. For a held message, it is the same as `deliverCommand`. */
+  /**
+   * The command that delivers all messages of this type to this receiver. If `isHeld` is true, the command delivers
+   * only this message.
+   */
   readonly deliverSameTypeCommand: string;
-  /** Drops all messages of this type, whatever their receiver. For a held message, it is the same as `dropCommand`. */
+  /** Drops all messages of this type. If this message is held (`isHeld`), drops only this message. */
   readonly dropSameTypeCommand: string;
 };
 

@@ -11,10 +11,7 @@ export const runCost = v.object({
   /** Number of messages per client request. It counts messages among nodes, and messages to and from services. */
   messagesPerRequest: figure,
   answers: timeDistribution,
-  /**
-   * How long a written value takes to become visible on all nodes. The time runs from the acknowledgement of the write
-   * to the start of the last read that missed the value. Null if the workload adds no values.
-   */
+  /** How long reads keep missing a value after its write was acknowledged. Null if the workload adds no values. */
   shownByAll: v.nullable(timeDistribution),
 });
 

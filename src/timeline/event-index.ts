@@ -58,15 +58,15 @@ export class DecreeIndex {
   discardUpTo(event: number): readonly number[] {
     this.#entries = this.#entries.filter((mark) => mark.event >= event);
     this.#openings = this.#openings.filter((each) => each > event);
-    // Trims the oldest state changes, but keeps index 0: that event describes the whole run.
+    // Drops the oldest events, except the first one, which describes the whole run.
     if (this.#lastingEvents.length > clusterStateEventsMax)
       this.#lastingEvents.splice(1, this.#lastingEvents.length - clusterStateEventsMax);
     return this.#lastingEvents.filter((each) => each <= event);
   }
 
   /**
-   * Returns the event at which to start reading a decree's history. Finds the last index entry before the decree began,
-   * and goes back `marksBefore` more entries. If `decree` is null, the start is early enough for all recent decrees.
+   * Returns an event shortly before the decree began, from which to read its history. A larger `marksBefore` gives an
+   * earlier event. If `decree` is null, the event is early enough for all recent decrees.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -75,17 +75,18 @@ export class DecreeIndex {
     return Math.max(0, Math.min(opened - this.spacing, last) - marksBefore * this.spacing);
   }
 
-  /** Returns the event of the last index entry at or before `event`. */
+  /** Rounds `event` down to the nearest event that the index has an entry for. */
   indexedEventBefore(event: number): number {
     return this.spacing * Math.max(0, Math.floor(event / this.spacing));
   }
 
   /**
-   * Returns the events that a caller must process first in order to start reading the trace after `begin`:
+   * Returns the earlier events that a caller must process in order to start reading in the middle of the trace, after
+   * `begin`:
    * - every change of the cluster's state up to `begin`
    * - the latest event of each running process
    *
-   * The latest events are stored only at index entries. To get them, pass a result of `indexedEventBefore` as `begin`.
+   * Get `begin` from `indexedEventBefore`. For any other `begin`, the second group is missing.
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);

@@ -26,8 +26,8 @@ export type FeedOptions = TimelineOptions & {
   /** Whether records arrive in the order of time. If so, no record has to wait for earlier ones. */
   readonly isTimeOrdered: boolean;
   /**
-   * Whether the reorder buffer is flushed when no record has arrived for a while. False for a file, where a pause may
-   * just be a slow read.
+   * Records are held back briefly, to sort them by time. If this option is true, they are all released when no new
+   * record has arrived for a while. It is false for a file, where a pause may only mean that reading is slow.
    */
   readonly isCompleteWhenQuiet: boolean;
   /** Number of log lines, messages, turning points and violations that are kept. */
@@ -41,9 +41,9 @@ const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpoint
 
 export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOptions } = {
   /**
-   * For a live cluster, only the newest `recordsMax` records stay in memory; the recording has all records. The
-   * timeline's checkpoints for that many records use about 400 MB. Checkpoints are far apart, since frequent
-   * checkpoints would slow a busy dashboard.
+   * A live cluster keeps only its newest records in memory. To jump back in time, we also save copies of the state
+   * ("checkpoints"), about 400 MB in total. The copies are far apart, since making them often would slow a busy
+   * dashboard.
    */
   live: { isTimeOrdered: false, isCompleteWhenQuiet: true, recordsMax: 200_000, checkpointSpacing: 8_000 },
   recorded: { ...keepAllRecordsOptions, isTimeOrdered: false, isCompleteWhenQuiet: false },
@@ -223,8 +223,7 @@ export class RecordFeed {
       this.cluster.fold(record);
       if (isShelved) this.#places.set(record, this.#folded++);
       this.#reorder.add(record);
-      // The reorder buffer is checked after every record, so that the order of its output does not depend on batch
-      // sizes.
+      // Runs after every record, not once per batch, so that the resulting order does not depend on the batch sizes.
       this.#foldInOrder(isFirstOrLastRecord(record));
     }
     this.pendingRecordCount = Math.max(0, this.pendingRecordCount - recordsPerClockCheck);

@@ -14,9 +14,11 @@ const slotEventsMax = 25_000;
 /**
  * Returns the event that matches a search text such as "slot 7", "1.r0" or "crashed", or null.
  *
- * For a slot, the search covers the events around that slot. For other text, the search first covers the changes of the
- * cluster's state, starting after `event` and wrapping around. If nothing matches there, it covers the oldest
- * `eventsMax` events that are still kept.
+ * Only part of the run is searched:
+ *
+ * - For a slot: the events around that slot.
+ * - For other text: the events that changed the cluster's state, and then the oldest `eventsMax` events that are still
+ *   kept.
  */
 export function findMomentOfLongRun(
   timeline: SearchedTimeline,

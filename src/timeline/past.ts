@@ -12,15 +12,15 @@ import type { MessagesView } from '../views/trace/messages.js';
 import type { UpdatableSlotsView } from '../views/trace/slots.js';
 import type { UpdatableTrafficView } from '../views/trace/traffic.js';
 
-/** The records. Each record is one event, and events are numbered from 1. */
+/** The records of a run, looked up by event number. The first record is event 1. */
 export type PastRecords = {
   /** Adds the record of the next event. `place` is its position in the session, from 0. */
   add(record: TraceRecord, place: number): void;
   /** Returns a record. The result is null if the record was dropped, or does not exist yet. */
   recordAt(event: number): TraceRecord | null;
   /**
-   * Like `recordAt`, but for an isolated old record. Avoids loading a whole page from disk, and also finds the records
-   * that `discardUpTo` kept.
+   * Reads one old record without loading a whole page from disk. Unlike `recordAt`, also finds a record that was spared
+   * when its neighbours were dropped.
    */
   singleRecordAt(event: number): TraceRecord | null;
   /** Returns the first event after this time, or null if there is none. */
@@ -75,10 +75,7 @@ export class MemoryRecords implements PastRecords {
  * the checkpoint before that event.
  */
 const cachedPagesMax = 3;
-/**
- * Number of records that `singleRecordAt` reads at once. That function fetches old records that later events depend on,
- * such as node starts. These records are often neighbours in the file, so one read serves several calls.
- */
+/** When a single record is needed from the file, we read this many, since its neighbours are often needed next. */
 const readAheadMax = 200;
 
 type RecordPage = { readonly index: number; readonly records: readonly TraceRecord[] };
@@ -166,9 +163,9 @@ export class DiskRecords implements PastRecords {
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 
 export class PastVerdicts {
-  /** The verdicts. A verdict is not stored again if only `pending` or `pendingSinceMs` has changed. */
+  /** The verdicts, stored only when they change. Changes in the pending records do not count. */
   #changes: VerdictChange[] = [];
-  /** Event numbers. The next two arrays hold each event's `pending` and `pendingSinceMs` at the same index. */
+  /** Three parallel arrays: an event, the number of records that were pending at that event, and since when. */
   #events: number[] = [];
   #pending: number[] = [];
   #sinceMs: number[] = [];
@@ -235,7 +232,7 @@ export type Checkpoint = {
   restoreViews(): FoldedViews;
   /** Returns an empty event log for the events after this one. */
   eventLog(): EventLog;
-  /** Returns an empty list of messages for the events after this one. */
+  /** Returns an empty message view, ready to process the records after this checkpoint. */
   messages(): MessagesView;
 };
 

@@ -83,10 +83,7 @@ const nearCheckpointDistance = 100;
 const nearCheckpointSpacing = 4_000;
 const nearCheckpointsMax = 8;
 const explanationEventsMax = 50_000;
-/**
- * Number of events that `recordsAround` reads before its time range, so that statistics can include the operations that
- * were already pending. Also limits the backward search for the requests and quorum replies in a violation's evidence.
- */
+/** How many events we look back to find related earlier events, such as the request that belongs to an answer. */
 const lookBackEventCount = 10_000;
 const lateReportMaxMs = 5_000;
 const noLines: readonly EventLogLine[] = [];
@@ -116,7 +113,7 @@ export class Timeline {
    */
   readonly #verdicts = new PastVerdicts();
   #judgeStamp: string | number;
-  /** Number of log lines before the newest event, and so the id of that event's first line. */
+  /** The id of the first line that the newest event added to the event log. */
   #firstLineId = 0;
   #violations = 0;
 
@@ -145,10 +142,10 @@ export class Timeline {
   }
 
   /**
-   * Adds a record that all views have processed.
-   * - `lineFrom` is the id of the record's first line in the event log.
-   * - `isTurn` is true if this record makes a value chosen, even if no node knows this yet.
-   * - `place` is the record's position in the session.
+   * Adds a record, after all views have processed it.
+   * - `lineFrom`: the id of the record's first line in the event log.
+   * - `isTurn`: whether the record holds the vote that completes a quorum for a value.
+   * - `place`: the record's index among all records of the session.
    */
   add(record: TraceRecord, lineFrom: number, isTurn = false, place = this.total): void {
     this.#records.add(record, place);
@@ -179,8 +176,8 @@ export class Timeline {
     const event = Math.max(this.discarded, Math.min(this.total, wanted));
     // Starts from a checkpoint before `event`, so that `event` itself is replayed and its changes can be highlighted.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
-    // The extra checkpoints in `#nearCheckpoints` make it fast to step to a nearby event. Each holds thousands of list
-    // rows, so they are dropped when the user jumps elsewhere.
+    // These checkpoints take much memory, and help only near the event viewed last. Drop them when the user jumps
+    // elsewhere.
     if (!this.#nearCheckpoints.includes(start)) this.#nearCheckpoints = [];
     const folds = start.restoreViews();
     let firstLineId = nextLineId(folds.eventLog);
@@ -370,10 +367,10 @@ export class Timeline {
 
   /**
    * Returns the records up to `event` that show how a decree was decided. A null `decree` means the latest decrees.
+   * Older records that are needed to understand them, such as node starts, come first.
    *
-   * The range starts `marks` entries of the `DecreeIndex` before the decree began, and has at most 2 * `eventsMax`
-   * records. `isComplete` is false if the range had to be cut. The result begins with the older records that the range
-   * depends on, such as node starts.
+   * `marks` says how far before the decree to start, counted in index entries. A range of more than 2 * `eventsMax`
+   * records is cut, and `isComplete` is then false.
    */
   recordsOfDecree(
     decree: Decree | null,
@@ -382,8 +379,7 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // If the range has too many events, it is cut. For one decree, we keep the oldest events. For the latest decrees
-    // (`decree` is null), we keep the newest.
+    // If there are too many events, we keep the beginning of the range. If no decree is given, we keep the end instead.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);

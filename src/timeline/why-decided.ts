@@ -22,8 +22,9 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * How far before a decree's start to begin reading, counted in `DecreeIndex` entries. We try the small margin first. If
- * a needed record is missing, such as a much earlier client request, we try the large margin.
+ * To explain a decision, we also read some events from before the decree began, such as the client's request. We first
+ * go back by 1 index entry, and by 12 if a record is still missing. By default, the index has an entry every 8,000
+ * events.
  */
 const lookBackIndexEntries = [1, 12] as const;
 

@@ -51,9 +51,8 @@ function FooterContent({ state, facts }: Props) {
 }
 
 /**
- * Selects the key hints that fit into the footer, in order of priority. The hint for help is always shown. The
- * playground and the step-by-step guides are for beginners, so from 60 columns on they also always show "home",
- * "evidence" and `]` (next question).
+ * Selects the key hints that fit into the footer, in order of priority. Room is reserved for "help", and on beginners'
+ * screens for a few more hints.
  */
 function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   const bindings = availableBindings(state, facts);

@@ -372,9 +372,9 @@ export function helpLines(
 }
 
 /**
- * For each screen, the groups of key bindings that its help lists, including those of the views that open from the
- * screen. The playground's help omits the group 'pages', which reuses many of the playground's keys. The keys of yes/no
- * prompts are omitted too, since each prompt shows its own keys.
+ * The groups of keys that each screen's help lists. Two things are left out on purpose:
+ * - The group 'pages' in the playground, because it reuses many of the playground's keys.
+ * - The keys of yes/no prompts, because each prompt shows its own keys.
  */
 const keyScopesByScreen = {
   home: ['home', 'everywhere'],

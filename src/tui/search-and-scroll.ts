@@ -187,7 +187,8 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // The pane may have dropped some lines of its oldest event, so the search includes that event.
+  // One event can produce several lines, and the pane may have kept only the last of them. So the event of the first
+  // remaining line must be searched, too.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 

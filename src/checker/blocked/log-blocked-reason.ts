@@ -37,8 +37,9 @@ type BlockedEffect = Extract<Effect, { type: 'blocked' }>;
 
 export class LogBlockedReason {
   /**
-   * All known configurations, oldest first. An old configuration can be needed again: if every replica that applied a
-   * slot is down, that slot must be decided again by the members of its own configuration.
+   * All known configurations, oldest first. The old ones still matter. Suppose that every replica that applied slot 7
+   * is down. A new leader must then run Paxos for slot 7 again, and needs a quorum of the configuration that slot 7
+   * had.
    */
   private configurations: readonly MemberConfiguration[] = [];
   /** Replicas that do not know the cluster's members yet, each with the nodes that it waits for. */
@@ -181,8 +182,8 @@ export class LogBlockedReason {
   }
 
   /**
-   * Records a new leader. Clears `incompleteChange` and `blockedChange`, since the old leader reported them. If a
-   * membership change is still stuck, the new leader reports it again.
+   * Records a new leader, and forgets what the old leader reported about stuck membership changes. If a change is still
+   * stuck, the new leader will report that itself.
    */
   #adopted(leader: NodeId): void {
     this.hasLeader = true;

@@ -6,7 +6,9 @@ import { getOrAdd } from '../../paxos/update.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import { formatQuantity, formatList } from '../../views/words/words.js';
 
-/** Parts of the sentences about the obstacles that the dashboard shows in a special way. */
+/**
+ * Phrases from the sentences that explain why a cluster is stuck. The dashboard recognises the cause by these phrases.
+ */
 export const obstacleWords = {
   noLeader: 'there is no leader yet',
   noWinner: 'the node that assigns the roles is not elected yet',

@@ -123,7 +123,7 @@ class BroadcastChecker {
     this.#learners.recordStep(record);
   }
 
-  /** Whether the message comes from a process that was not started in this run. */
+  /** Whether the input is a message whose sender has a disk id that we have not seen in this run. */
   #isFromUnknownDisk({ input }: StepRecord): boolean {
     return input.type === 'message' && input.disk !== undefined && !this.#disks.has(input.disk);
   }

@@ -101,8 +101,9 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Notes that a node treats a configuration as active. If `isCausal` is set, also checks that a quorum of acceptors
-   * stored the configuration beforehand. That check needs trace level `steps`.
+   * Notes that a node treats a configuration as active. A quorum of acceptors must have stored the configuration first.
+   * We check this rule only if the caller sets `isCausal`, which means that we have already seen the steps that led
+   * here.
    */
   recordActiveConfiguration(
     node: NodeId,
@@ -124,8 +125,8 @@ export class ConfigurationChecker {
       );
     };
     if (!this.#inForce.has(configuration.number)) {
-      // Validates each configuration number only once. Two different configurations with the same number are caught by
-      // `Configurations` in log/acceptors.ts.
+      // We see this configuration number for the first time. If a different configuration later has the same number,
+      // log/acceptors.ts reports the conflict.
       this.#inForce.set(configuration.number, configuration);
       const flaw = this.#flawOf(configuration);
       if (flaw !== null) charge(flaw);

@@ -19,12 +19,11 @@ import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js
 
 type CertificateNames = {
   /**
-   * Returns a node's label. Also accepts a member id from a ballot: node 3, removed and added again, has member id 103.
+   * Returns a node's label. The argument may also be the id in a ballot, which can differ from the node's id. For
+   * example, after node 3 is removed and added again, its ballots carry the id 103.
    */
   readonly nodeLabel: (node: NodeId) => string;
-  /**
-   * Returns a client's label. Do not use `nodeLabel` for clients: it would take client 103 for a member id of node 3.
-   */
+  /** Returns a client's label. `nodeLabel` would be wrong here: it would label client 103 as node 3. */
   readonly clientLabel: (node: NodeId) => string;
   readonly ballotText: BallotFormatter;
   readonly value: (value: string) => string;

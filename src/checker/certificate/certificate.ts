@@ -56,14 +56,11 @@ export type Certificate = VoterSet & {
   /** The chosen proposal, then the earlier proposal from which it took its value, and so on. */
   readonly chain: readonly ProposalOrigin[];
   /**
-   * The client submission that led to the oldest proposal in `chain`. If that link is unknown, falls back to the first
-   * submission of the same value. Null if no submission is known.
+   * The client submission that the chosen value came from. If the trace does not show which one, this is the first
+   * submission with that value. Null if there is none.
    */
   readonly submission: ClientSubmission | null;
-  /**
-   * The client request that brought the value to its first proposer (the node that made the oldest proposal in
-   * `chain`). Null if the request is unknown.
-   */
+  /** The client request from which a proposer first got this value. Null if the request is unknown. */
   readonly request: ClientSubmission | null;
   /** Nodes that learned the decision, in the order in which they learned it. */
   readonly knowers: readonly LearnedDecision[];

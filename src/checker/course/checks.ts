@@ -363,8 +363,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
-  // Fails this check if a value is missing or was never proposed, but does not list such values. The course's checks 2
-  // and 3 already list them.
+  // Missing or unproposed values make this check fail too. We do not list them here, since the course's checks 2 and 3
+  // do.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const others = 'some values were not learned as often as they were proposed; see checks 2 and 3';
   const bad =

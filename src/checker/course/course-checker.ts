@@ -18,8 +18,8 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * Upper limit on how often a learner may print this value: the number of its submissions up to the last moment at
-   * which a quorum of acceptors was running. Later submissions cannot have been decided.
+   * How many of the value's submissions could have been decided. A submission made while no quorum of acceptors is
+   * running counts only once a quorum is back.
    */
   countWithQuorum: number;
 };

@@ -196,8 +196,8 @@ export class CounterChecker extends FinalReadChecker {
   #last: HostedOperation | null = null;
   readonly #open = new Map<HostedOperation, number>();
   /**
-   * The lowest and the highest possible sum. `#lowest` adds up all negative additions, and `#highest` all positive
-   * ones, whether they were acknowledged or not.
+   * The lowest and the highest value that a read may return. After requests to add 5, -2 and 3, the bounds are -2 and
+   * 8, whether or not the requests were acknowledged.
    */
   #lowest = 0;
   #highest = 0;

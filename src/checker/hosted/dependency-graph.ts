@@ -72,8 +72,8 @@ export class DependencyGraph {
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
-    // `earliest[state]` is the earliest answer time of any transaction that the search can reach from this state. One
-    // pass is enough, since a state comes after its successors in the list `finished`.
+    // For each starting point in the graph, computes the earliest time at which a reachable transaction was answered.
+    // One pass is enough, since `finished` lists successors first.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
     for (const state of finished) {
@@ -91,8 +91,8 @@ export class DependencyGraph {
   }
 
   /**
-   * Visits the successors of a search state. A state is `2 * transaction + memory`, where `memory` is the bit in which
-   * `rule` remembers something about the previous edge (see `PathRule`).
+   * Follows each edge out of a transaction, if `rule` allows that edge. `state` packs two things into one number: the
+   * transaction, and (in the lowest bit) what `rule` remembers about the path so far.
    */
   #forEachNext(state: number, rule: PathRule, visit: (next: number, edge: Dependency) => void): void {
     const node = state >> 1;
@@ -138,8 +138,8 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // A search state is `2 * transaction + memory`, where `memory` is the bit that a `PathRule` keeps about the
-    // previous edge. A path begins with this bit at 0, so the search starts only from even states.
+    // Each transaction t has two states in this search, 2t and 2t + 1. The lowest bit remembers something about the
+    // previous edge. A new path has no previous edge, so it begins at the even state.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

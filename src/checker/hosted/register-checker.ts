@@ -147,8 +147,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // The read returned the value `seen`, whose write was acknowledged at `writtenAt`. Only an operation that began after
-  // `writtenAt` can prove that the read is stale.
+  // Look for proof that the value `seen` was stale. The proof is an operation that found or wrote a different value.
+  // That operation must have begun after the write of `seen` was acknowledged.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -284,23 +284,23 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
 }
 
 /**
- * Drops old operations that can no longer affect the linearizability check, and returns the rest. The history is cut at
- * a moment when the register's value is certain:
- * - No operation was running at that moment.
- * - The value was written before the cut and read after the cut.
+ * Shortens the history for the linearizability check, by dropping old operations that can no longer matter.
+ *
+ * We cut the history at a moment when the register's value is certain. For example: a write of 5 finishes, then no
+ * operation is running, and then a read returns 5. The register must have held 5 during the pause.
  *
  * `pendingFrom` is the position of the earliest call that may still be answered.
  */
 export function relevantAccesses(accesses: readonly Access[], pendingFrom: number): readonly Access[] {
   const spans = [...accesses].sort((a, b) => a.from - b.from);
   const writerOf = new Map(spans.flatMap((span, at) => (span.writtenValue === null ? [] : [[span.writtenValue, at]])));
-  // If a value was written twice, a read does not show which write it saw, so nothing can be dropped.
+  // If a value was written twice, we cannot tell which of the writes a read saw. So we keep all operations.
   if (writerOf.size < spans.filter(({ writtenValue }) => writtenValue !== null).length) return accesses;
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // Tries each cut point, latest first. A cut falls just before `spans[at]`. `earliest` is the oldest write whose value
-  // is read after the cut; that write must be kept.
+  // Looks for the latest index `at` before which the history can be dropped. The remaining operations may read values
+  // that were written earlier. `earliest` is the oldest such write, which we must keep.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];

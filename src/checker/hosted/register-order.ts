@@ -33,15 +33,15 @@ type RegisterValue = {
 type ValueChain = readonly RegisterValue[];
 
 /**
- * The choices made so far in the backtracking search for a linearization. Each choice is a guess about the order of
- * operations that would explain a failed `cas`.
+ * The guesses made so far in the backtracking search for a linearization. A failed `cas` does not say which value it
+ * found, so the search has to guess the order of the operations around it.
  */
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
   /**
-   * Pairs of `ValueChain`s whose order is guessed. [a, b] means that the chain starting with value `a` comes entirely
-   * before the chain starting with value `b`.
+   * Successful `cas` operations link values into chains, such as 1 -> 2 -> 3. Each pair [a, b] is a guess: the whole
+   * chain that starts with value a comes before the chain that starts with value b.
    */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
@@ -166,8 +166,8 @@ function orderChains(
 }
 
 /**
- * Returns the latest call time and the earliest answer time among the operations of a `ValueChain`. Returns null if the
- * order of the chain's values contradicts real time.
+ * Takes a chain of values, such as 1 -> 2 -> 3. Among all reads and writes of these values, finds the latest start and
+ * the earliest end. Returns null if the timing of these operations rules out the chain's order.
  */
 function boundsOf(
   valueChain: ValueChain,
@@ -188,12 +188,11 @@ function boundsOf(
 }
 
 /**
- * Tries to place each failed `cas` in `order`, at a point where the register does not hold the expected value. Returns
- * null on success. Otherwise returns the `cas` on which the backtracking search should branch next.
+ * A failed `cas` must fit into `order` at a point where the register does not hold the expected value. Returns null if
+ * all of them fit. Otherwise returns the `cas` for which the search should try alternatives next.
  *
- * Normally that is the first `cas` that cannot be placed. But the search may have branched on that `cas` already (see
- * `decided`). The cause may then be the placement of an earlier failed `cas`. So we return an earlier `cas` that is not
- * in `decided`, if there is one.
+ * Normally that is the first `cas` that does not fit. If the search has already fixed the place of that one (it is in
+ * `decided`), an earlier `cas` may be in the way. We then prefer an earlier `cas` whose place is still open.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -220,8 +219,8 @@ function firstUnplacedAccess(
 }
 
 /**
- * Returns the branches of the backtracking search for a failed `cas`: one for each way in which the register could have
- * held an unexpected value. The likeliest branch comes last, since the search pops branches from a stack.
+ * A compare-and-set has failed, so the register did not hold the expected value at that time. Returns the possible
+ * explanations, for the backtracking search to try. The likeliest comes last, since the search pops them from a stack.
  */
 function assumptionsFor(
   access: RegisterAccess,
@@ -263,9 +262,9 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // Picks the unanswered writes that the search will try. If some failed `cas` expected a write's value, that write
-    // is always tried (`told`). The other writes are interchangeable, since no operation mentions their values, so only
-    // the earliest is tried (`first`).
+    // Picks which unanswered writes to try. A write matters individually if a failed `cas` expected its value, so we
+    // try all such writes. No operation mentions the values of the other writes, so trying the earliest of them is
+    // enough.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

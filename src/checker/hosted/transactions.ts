@@ -44,10 +44,13 @@ type Transaction = {
   place: number;
 };
 
-/** The history of one key, as far as the transactions show it. */
+/** What the transactions have shown about one key. */
 class KeyHistory {
   readonly writers = new Map<string, Transaction>();
-  /** The list's elements, as the longest read returned them, each with the first transaction that read it. */
+  /**
+   * The longest version of the list that any transaction has read. `reader` is the first transaction found to have read
+   * the element.
+   */
   readonly order: { readonly element: string; readonly reader: Transaction }[] = [];
   readonly places = new Map<string, number>();
   /** Reads that contradict `order`. */
@@ -171,10 +174,7 @@ export class TransactionChecker implements WorkloadChecker {
     if (!this.hasLists) this.violations.limits = this.#unorderedWritesText();
   }
 
-  /**
-   * Describes the writes whose order is unknown. Two writes to a register can be ordered only if the later transaction
-   * read the key before writing it.
-   */
+  /** Returns a warning for the user if some writes could not be put in order. */
   #unorderedWritesText(): readonly string[] {
     let [all, unordered] = [0, 0];
     for (const { outcome, steps } of this.#transactions) {
@@ -345,8 +345,8 @@ export class TransactionChecker implements WorkloadChecker {
       if (from !== undefined) graph.add(from.place, to.place, kind, key.number);
     };
     /**
-     * For each key, the committed transactions whose writes have no known order, sorted by call time. An append that
-     * was read is left out, since the read shows its position in the list.
+     * For each key, the committed transactions whose writes we cannot put in order. For a list, these are the
+     * transactions that appended an element which no read has returned. The transactions are sorted by call time.
      */
     const unordered = new Map<KeyHistory, Transaction[]>();
     for (const transaction of this.#transactions) {
@@ -373,8 +373,9 @@ export class TransactionChecker implements WorkloadChecker {
           continue;
         }
         for (const each of replacements.get(versionId(key, value))?.writers ?? []) link(reader, each, overwrite, key);
-        // Adds an edge from the reader to each write that is certainly newer than the version read. All writes are
-        // newer than the initial version. A write is newer than write W if it began after W was answered.
+        // The reader must come before every write that is newer than the value it read. If it read the initial value,
+        // all writes are newer. Otherwise a write is certainly newer if it began after the writer of that value got its
+        // answer.
         const answeredAt = value === null ? -1 : (writer?.answeredAt ?? Number.POSITIVE_INFINITY);
         const from = firstPlace(writers, ({ calledAt }) => calledAt > answeredAt);
         for (const each of writers.slice(from, from + unorderedWritesMax))
@@ -520,9 +521,11 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Reports two reads that show the same list in different orders. If committed appends are ordered differently, this
-   * violates even `read-uncommitted`. If the difference involves only aborted or unanswered appends, the weakest
-   * violated model is `read-committed`.
+   * Reports two reads that show the same list in different orders, such as [a, b] and [b, a].
+   *
+   * If the reads disagree about committed appends, we report a violation of `read-uncommitted`. Otherwise the cause is
+   * an append that was aborted or never answered. `read-uncommitted` lets a read see such an append, so we report a
+   * violation of `read-committed`.
    */
   #judgeConflict(key: KeyHistory, reader: Transaction, elements: readonly string[], report: ReportAnomaly): void {
     const longest = key.order.map(({ element }) => element);

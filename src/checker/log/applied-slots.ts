@@ -295,8 +295,8 @@ export class AppliedSlots {
 const hexDigest = (digest: number): string => digest.toString(16).padStart(8, '0');
 
 /**
- * Returns the digest that this version of the program computes for a snapshot. Returns null if the snapshot's text is
- * missing or cannot be parsed.
+ * Recomputes the digest of a snapshot, since another version of paxos-tui may have written the same state differently.
+ * Returns null if the snapshot's text is missing or cannot be parsed.
  */
 function digestInThisVersion(
   app: AppName,

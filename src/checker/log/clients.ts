@@ -114,9 +114,10 @@ export class ClientChecker {
   }
 
   /**
-   * Checks this client's executed commands that still have no matching call in the trace. `origin` is the client's
-   * latest reported step. Only commands executed before that step are checked: a client reports in order, so their
-   * calls can no longer arrive.
+   * Checks for commands that were executed in this client's name, but that the client never reported sending.
+   *
+   * A client's reports arrive in order, and `origin` is the latest one. If a command was executed after `origin`, its
+   * report may still come. So we check only the commands executed before `origin`.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -201,7 +202,7 @@ export class ClientChecker {
     const { command, slot } = executed;
     const asked = this.#sessions.get(command.session)?.get(command.sequence);
     if (asked === undefined) {
-      // Skip the command if no replica has applied its slot yet, since no client can have seen its effect.
+      // No replica has applied this command yet, so no client can have seen its effect. There is nothing to check.
       if (!executed.isReported) return;
       if (this.#wasKilled) this.#commandsWithoutCall.add(executed);
       else this.#judgeCommandWithoutCall(executed);
@@ -271,8 +272,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // The answer matches no known state. But it might still be right, if a replica served the read from a state that
-    // the checker does not know.
+    // The answer looks wrong. But a null in `results` means that we could not compute one of the possible answers, so
+    // it is too early to judge.
     if (!isOver && results.includes(null)) {
       if (this.#isAhead(asked) && this.#readsAhead.size < answersWithoutSlotMax) this.#readsAhead.add(asked);
       return;
@@ -296,7 +297,9 @@ export class ClientChecker {
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
 
-  /** Judges a read whose replica was killed before it reported which state it read. */
+  /**
+   * Checks the answer to a read when the trace does not show what data the replica had, because the replica was killed.
+   */
   #judgeLostRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): void {
     const finding = this.#lostReads.judgeRead(asked, answer, isOver);
     if (finding === 'waits') return;
@@ -319,8 +322,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // The replica that answered was killed before it reported the command's slot. The check waits, since another
-    // replica may still report that slot.
+    // The replica answered the client, but was killed before it reported which slot holds the command. Another replica
+    // may still report that slot. So it is too early to call this a violation.
     if (!isOver && answer.followsLostStep) return;
     const label = this.violations.label(asked.client);
     const isUntold = answer.followsLostStep && !this.#realTime.hasOperationAfter(asked.client, answer.origin);
@@ -430,7 +433,10 @@ function matchesInvokedOperation(invoked: string, decided: string): boolean {
 export type ReceivedAnswer = {
   readonly result: string;
   readonly origin: EvidenceRecord;
-  /** Whether the answer causally depends on a step that a killed process never reported. */
+  /**
+   * Whether part of what led to this answer is missing from the trace. That happens if a process is killed before it
+   * reports its last steps.
+   */
   readonly followsLostStep: boolean;
 };
 
@@ -482,8 +488,8 @@ class CommandsWithoutCall {
   }
 }
 
-// Checks reads whose replica was killed before reporting the slot at which it served the read. The answer must match
-// some state that the app had after the client's call.
+// A replica normally reports the slot at which it served a read. If the replica was killed first, that slot is unknown.
+// We then check only that the answer matches some state that the app had after the client sent the read.
 
 const noOperations: readonly ClientOperation[] = [];
 

@@ -215,8 +215,8 @@ function createAppModel(app: AppName): SequentialModel {
 // time, have given these answers? The algorithm is Wing & Gong (1993), with Lowe's just-in-time linearization (2017).
 //
 // An unanswered operation may take effect at any time, or never. So the search tracks every state that the object could
-// be in, along with the unanswered operations that have taken effect in that state. Whenever all operations are
-// answered, the search keeps only these states and forgets the earlier events.
+// be in. Whenever no operation is waiting for an answer, the search forgets the history and keeps only the possible
+// states.
 
 /**
  * An object that executes one operation at a time. States are serialised as strings, and equal states must give equal
@@ -236,8 +236,8 @@ export type HistoryEvent =
   | { readonly type: 'answer'; readonly id: number; readonly result: string };
 
 /**
- * One possible linearization so far: the resulting state, and the results of the unanswered operations that it
- * includes.
+ * One possible state of the object. Some unanswered operations may already have taken effect in this state.
+ * `pendingResults` holds their results.
  */
 type SearchState = { readonly state: string; readonly pendingResults: ReadonlyMap<number, string> };
 

@@ -240,7 +240,7 @@ export class LogProperties {
     return claims === null || pledges === null ? (claims ?? pledges) : Math.min(claims, pledges);
   }
 
-  /** Records the time of a node's report. The waiting checks are rerun once per `reportsPerReview` reports. */
+  /** Notes that a node has reported. Every so often, retries the checks that were waiting for more reports. */
   recordReport(node: NodeId, origin: EvidenceRecord): void {
     this.reportTimes.recordReport(node, origin);
     if (--this.#toReview > 0 || this.waiting === 0) return;
@@ -303,8 +303,8 @@ export class LogProperties {
   #judgeSeat(history: SlotHistory, { ballot, digest }: Candidate, acceptor: Acceptor, origin: EvidenceRecord): void {
     if (this.isBroadcast) return;
     const configuration = this.configurations.configurationAt(history.slot);
-    // Compares only node ids. A vote from a member with a replaced disk never counts towards a quorum, and
-    // `recordAccepted` checks the disk.
+    // Here we check only that the voter's node id belongs to a member. The voter's disk id is checked in
+    // `recordAccepted`.
     if (configuration === null || configuration.members.some(({ node }) => node === acceptor.node)) return;
     const label = this.violations.label(acceptor.node);
     const value = batchOrDigestText(digest, valueTextOf(history, digest));

@@ -19,7 +19,7 @@ import { getOrAdd, keepNewest } from '../../paxos/update.js';
 const eventReportDelayMaxMs = 1_000;
 
 export class ReportTimes {
-  /** The latest report of each node. If a node has exited, `#lastSupervisorReport` is used instead. */
+  /** The latest report of each node. */
   readonly #lastReports = new Map<NodeId, EvidenceRecord>();
   /** Nodes that have exited and not yet restarted, each with the incarnation that exited. */
   readonly #gone = new Map<NodeId, number>();
@@ -106,9 +106,11 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Retries the promises that a leader counted but the acceptor has not reported yet. The acceptor's report may just be
-   * late. A missing report becomes a violation once the acceptor's trace has passed the time of the count, or the whole
-   * trace has ended (`isOver`).
+   * Checks again whether the acceptors really made the promises that leaders counted.
+   *
+   * An acceptor's trace record of a promise may just be late, so we wait for it. We report a violation once the
+   * acceptor's records have passed the moment when the leader counted the promise, or once the trace has ended
+   * (`isOver`).
    */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
@@ -149,9 +151,13 @@ export class PromiseCrossCheck {
   }
 }
 
-// Learned-means-chosen: a replica may apply a value only if a quorum has accepted that value. The records of the votes
-// may arrive late, so at trace level `decisions` the check waits until each possible voter has reported a later event.
-// If a killed acceptor may have cast a missing vote without reporting it, the verdict is unknown.
+// Checks that a replica applies a value only after a quorum has accepted the value.
+//
+// At trace level `decisions`, we may hear that a slot was applied before we hear of the votes. So if votes are missing,
+// we wait until the trace of each missing voter has passed the time at which the slot was applied.
+//
+// A killed acceptor may have voted without reporting the vote. If such votes could complete the quorum, the verdict is
+// unknown.
 
 type PendingQuorum = {
   readonly history: SlotHistory;
@@ -170,8 +176,8 @@ const pendingQuorumsMax = 10_000;
 export class PendingQuorums {
   readonly #pending = new Map<number, PendingQuorum>();
   /**
-   * Reasons for an unknown verdict, one for each slot whose vote reports might be lost. A reason is removed if the
-   * reports arrive after all.
+   * For each applied slot whose quorum we cannot verify, a sentence that says why. The entry is removed if the missing
+   * votes appear in the trace after all.
    */
   readonly #unproven = new Map<number, string>();
   changeCount = 0;
@@ -198,8 +204,8 @@ export class PendingQuorums {
   }
 
   /**
-   * Adds a check that a quorum accepted the applied value. With `isCausal`, the check runs at once, since the records
-   * of the votes have already been processed or are lost.
+   * Schedules a check that a quorum accepted the applied value. The check normally waits for the votes to show up in
+   * the trace. Set `isCausal` if no more votes will show up: the check then runs at once.
    */
   addPendingQuorum(
     history: SlotHistory,
@@ -214,15 +220,18 @@ export class PendingQuorums {
     if (isCausal) this.#judgeQuorum(claim, true);
   }
 
-  /** Drops the slot's pending quorum check once its value is chosen. */
+  /**
+   * A replica may have applied a value before the checker saw a quorum of votes for that value. Now the votes have
+   * arrived, so the checker stops waiting for them.
+   */
   recordChosenValue({ slot, chosen }: SlotHistory): void {
     if (this.#pending.size === 0) return;
     if (this.#pending.get(slot)?.digest === chosen?.digest) this.#close(slot);
   }
 
   /**
-   * Retries the waiting quorum checks. Each check waits until every member with a missing vote has reported past the
-   * time when the slot was applied. `isOver` means that the trace has ended, so the checks stop waiting.
+   * Retries the quorum checks that are waiting for votes to show up in the trace. Set `isOver` once the trace has
+   * ended, so that the checks stop waiting.
    */
   reviewPendingQuorums(isOver: boolean): void {
     for (const claim of this.#pending.values()) this.#judgeQuorum(claim, isOver);
@@ -244,9 +253,8 @@ export class PendingQuorums {
       return;
     }
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
-    // Finds the "silent" members, whose votes for this value might still arrive. The value may have been proposed in
-    // several ballots, and each ballot needs a quorum of its own. So a member is silent unless it has voted in all of
-    // these ballots.
+    // Finds the members from which a vote for this value might still arrive. The value may have been proposed in
+    // several ballots. A member that voted in one of them might still vote in another.
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));

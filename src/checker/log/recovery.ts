@@ -101,8 +101,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // Skip the check for lost promise and configuration records if a user started the node by hand. Such a node may send
-  // a dump of its state as the boot record when a dashboard attaches, and the dump may omit records that are on disk.
+  // A hand-started node may have been running before the dashboard attached. Its `boot` input is then a dump of its
+  // memory, which may omit records that are on disk. So we cannot check such a node for lost records.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -137,8 +137,8 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // The promise record itself must survive. Losing it is a violation even if a vote on the disk implies the same or a
-  // higher promise.
+  // Suppose the disk has lost the record of a promise, but still holds a vote at that ballot or a higher one. The vote
+  // binds the acceptor just as the promise did. We report the lost record anyway.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost its promise for ballot ${violations.ballotText(before)}`;
@@ -210,8 +210,9 @@ function judgeVotesOnDisk(
     if (vote === null) continue;
     const order = kept === undefined ? -1 : compareBallots(kept.ballot, vote.ballot);
     const isOther = order === 0 && kept !== undefined && digestOfText(kept.value) !== vote.digest;
-    // A missing vote is fine if the disk has the slot's decided value, or a snapshot that covers the slot. But a vote
-    // with the same ballot and a different value (`isOther`) is always a violation.
+    // The acceptor voted in this slot, so its disk must have that vote or a later one. The vote may be missing if the
+    // disk has the decided value, or a snapshot that covers the slot. A different value under the same ballot is never
+    // allowed.
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);

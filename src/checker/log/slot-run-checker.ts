@@ -55,8 +55,8 @@ type SlotRunCheckerOptions = {
   readonly chosen?: (history: SlotHistory) => void;
   readonly protocolChecker: ProtocolChecker;
   /**
-   * Whether the checks stay meaningful for a dashboard that attached mid-run and missed the earlier events. If so, the
-   * user sees "no violation seen" instead of "unknown".
+   * A dashboard that attaches in the middle of a run has missed the earlier events. This option selects what the
+   * checker then says: "no violation seen" if true, "unknown" if false.
    */
   readonly ignoresEventsBeforeTrace: boolean;
 };
@@ -77,7 +77,10 @@ export class SlotRunChecker {
   readonly #firstIncarnations = new Map<NodeId, number>();
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
-  /** For each node, the incarnations that were killed before we processed any of their records. */
+  /**
+   * Killed processes whose own records we have not reached yet, as incarnation numbers by node. We handle each kill
+   * when we reach the start of its process.
+   */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */
   isByHand = false;
@@ -198,22 +201,21 @@ export class SlotRunChecker {
   }
 
   /**
-   * Whether the node was started by hand, and this is its first incarnation that the dashboard has seen. The node's
-   * `reporting` record names that incarnation, but may arrive late. Until it arrives, every incarnation counts as the
-   * first.
+   * Whether this is the first process (incarnation) that the dashboard has seen of a hand-started node. The trace
+   * record that identifies the first process may arrive late. Until then, we answer true for every process of such a
+   * node.
    */
   #isFirstLife(node: NodeId, incarnation: number): boolean {
     return this.isByHand && (this.#firstIncarnations.get(node) ?? incarnation) === incarnation;
   }
 
   /**
-   * Called when a hand-started node begins reporting to the dashboard. If the node has restarted before, its earlier
-   * incarnations were not recorded, so the verdict becomes unknown.
+   * Called when a hand-started node begins reporting to the dashboard. If this is not the node's first incarnation, we
+   * have missed the earlier ones, so the verdict becomes unknown.
    */
   #found(node: NodeId, incarnation: number): void {
     if (this.#firstIncarnations.has(node)) return;
     this.#firstIncarnations.set(node, incarnation);
-    // No earlier incarnation exists. `onGap` reports any missing steps of this incarnation.
     if (incarnation === 1) return;
     const label = this.violations.label(node);
     const text =

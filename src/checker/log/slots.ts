@@ -26,12 +26,12 @@ export type Candidate = {
   readonly voters: Acceptor[];
   /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
   lastVote: EvidenceRecord | null;
-  /** How many acceptors had voted up to and including `lastVote`. A violation message names only these voters. */
-  votesAtLastVote: number;
   /**
-   * Whether the check of this value against the leader's phase-1 promises is done. Also true if the check is
-   * impossible.
+   * The number of voters at the moment when the quorum was reached, or so far if there is no quorum yet. A violation
+   * message names only these voters.
    */
+  votesAtLastVote: number;
+  /** True if we no longer need to check that the leader was allowed to propose this value. */
   isProposalJudged: boolean;
   /**
    * Set once this value's conflict with the slot's chosen value has been reported, so that a recount does not repeat
@@ -69,7 +69,7 @@ const liveSlotsMax = 4_096;
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
-/** Digests and history hashes of older slots are stored in at most this many chunks: about a million slots, or 9 MB. */
+/** For old slots we keep only hashes, in at most this many chunks: about a million slots, or 9 MB. */
 const retiredChunksMax = 1_024;
 
 type RetiredSlots = {
@@ -159,8 +159,8 @@ export class SlotLedger {
 }
 
 /**
- * Returns the ballot's candidate, or null. Uses a plain loop for speed: this runs for every vote, and the first
- * candidate nearly always matches.
+ * Returns what was proposed in this slot at this ballot, or null. A plain loop is used for speed, since this function
+ * runs for every vote.
  */
 export function candidateAt(history: SlotHistory, ballot: Ballot): Candidate | null {
   for (const candidate of history.candidates) if (compareBallots(candidate.ballot, ballot) === 0) return candidate;

@@ -276,8 +276,8 @@ const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
 /**
- * Whether this is an atomic broadcast and `value` is the slot's chosen value. Only in a broadcast may a promise list a
- * decided value that the acceptor never voted for.
+ * In an atomic broadcast, a promise may list the slot's chosen value even if the acceptor never voted for that value.
+ * Returns whether this exception applies.
  */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
@@ -350,7 +350,8 @@ function inferLostReport(
       for (const [index, value] of message.values.entries()) {
         const slot = slotPlus(message.first, index);
         const candidate = logProperties.recordProposal(message.ballot, slot, digestOfText(value), value, record);
-        // Skip the check of this proposal, since no record shows which promises its sender had received.
+        // We cannot check this proposal against phase 1: the trace does not show which promises the leader had
+        // received.
         if (candidate !== null) candidate.isProposalJudged = true;
       }
       break;
@@ -367,9 +368,9 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Notes that `receiver` may apply the slots before `below` although the checker has not seen their votes yet. This
- * happens when the records of the node that counted the votes are lost; the acceptors' own records may still arrive
- * later.
+ * Normally the checker sees the votes for a slot before any node applies the slot. But suppose that `receiver` hears of
+ * decisions from a node whose trace records are lost. The checker may then see the votes only later. So we exempt
+ * `receiver` from that order for all slots before `below`.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

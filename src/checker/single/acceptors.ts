@@ -62,7 +62,7 @@ export type BallotHistory = {
 export type DecreeHistory = {
   readonly decree: Decree;
   readonly submittedValues: Set<string>;
-  /** Values whose submission may be in a lost record, so they cannot be traced back to a client. */
+  /** Values for which the trace shows no submission by a client, possibly because that part of the trace is lost. */
   readonly untraceableValues: Set<string>;
   readonly ballots: Map<number, BallotHistory>;
   /** The first proposal that a quorum accepted. */

@@ -343,8 +343,8 @@ const reportText = (violations: Violations, report: Proposal | null): string =>
 
 export class ValidityChecker {
   /**
-   * Reasons for an unknown verdict, by decree and value. A value gets an entry if we saw no client submit it, but the
-   * submission may be in a lost record.
+   * Values that we saw no client submit, although a lost record may hold the submission. Maps decree and value to a
+   * sentence that says why the verdict is unknown.
    */
   readonly #unproven = new Map<string, string>();
   /** Increases with each change of `#unproven`. */

@@ -251,8 +251,8 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // The node has restarted since sending the message, and recovered nothing for this decree. So its disk held no
-      // promise.
+      // The acceptor sent this vote and then restarted. The restart reported no state for this decree, so the disk held
+      // no promise.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });
@@ -274,10 +274,7 @@ export class DecreeStepReader {
     return this.#starts.get(node)?.canVote ?? true;
   }
 
-  /**
-   * Whether the sender was allowed to vote in the incarnation that sent this message. True if the start of that
-   * incarnation was not reported.
-   */
+  /** Whether the sender was allowed to vote when it sent this message. Returns true if we do not know. */
   #couldVoteThen({ from, incarnation }: MessageKey): boolean {
     const start = this.#starts.get(from);
     return start === undefined || start.record.incarnation !== incarnation || start.canVote;

@@ -30,8 +30,8 @@ export type CausalOrderListener = {
   /** Called once for a hand-started node that never reports, although others receive its messages. */
   onNotReporting?(node: NodeId): void;
   /**
-   * Called when records are delivered without the records that caused them. `waiting` is how many were delivered that
-   * way.
+   * Called when we give up waiting for missing records. `waiting` is the number of records that were held back until
+   * now.
    */
   onMissingCause(waiting: number): void;
 };
@@ -55,17 +55,19 @@ type IncarnationRecords = {
    */
   isSuperseded: boolean;
   /**
-   * Earlier incarnations that were still running when this one started. This incarnation does not wait for their
-   * records.
+   * Earlier processes of this node that were still running when this process started.
+   *
+   * Normally, the records of a node's earlier processes are checked first. We do not wait for the processes in this
+   * list.
    */
   concurrentIncarnations: readonly IncarnationRecords[];
   /** The latest gaps in the sequence numbers, each with its first and last missing number. */
   readonly sequenceGaps: { readonly from: number; readonly to: number }[];
-  /** Incarnations whose next record waits for a record of this incarnation. */
+  /** The processes whose next record cannot be delivered until this process delivers one of its records. */
   blockedIncarnations: IncarnationRecords[];
   /**
-   * Set once this incarnation depends on a step of `node` whose record is lost. All records from `sequence` on are
-   * affected.
+   * Set if a trace record of `node` is lost, and the lost step may have influenced this incarnation. `sequence` is this
+   * incarnation's first record that may be influenced.
    */
   lostCause: { readonly sequence: number; readonly node: NodeId } | null;
 };
@@ -76,12 +78,15 @@ type PersistedRecords = { readonly count: number; readonly lastRecord: PersistRe
 const noPersistedRecords: PersistedRecords = { count: 0, lastRecord: null };
 
 /**
- * Limit on the records that wait for their causes, for example for the records of a paused node. Above this limit, all
- * waiting records are delivered at once, and the verdict is unknown.
+ * A record waits until the record that caused it has arrived, which can take long if a node is paused. If more records
+ * than this are waiting, we deliver them all, and the verdict becomes unknown.
  */
 const waitingRecordsMax = 100_000;
 
-/** Limit on the gaps stored per incarnation. Dropping old gaps is safe: any gap already makes the verdict unknown. */
+/**
+ * Maximum number of gaps that we remember in the sequence numbers of one process. Forgetting older gaps is safe, since
+ * the first gap has already made the verdict unknown.
+ */
 const sequenceGapsMax = 1_000;
 
 export class CausalOrder {
@@ -238,8 +243,8 @@ export class CausalOrder {
   }
 
   /**
-   * Returns the node whose lost trace record may have influenced what a restarted node found on its disk, or null. Only
-   * the disk matters, since nothing else survives a restart.
+   * A node has restarted and read `recovered` from its disk. That data may result from a step that is missing from the
+   * trace. If so, returns the node that took the missing step. Otherwise returns null.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -302,8 +307,10 @@ export class CausalOrder {
   }
 
   /**
-   * Yields the node's earlier incarnations, newest first. Stops after the first incarnation with a delivered record,
-   * since all older incarnations were waited for before that delivery.
+   * Yields the node's earlier incarnations (process lifetimes), newest first.
+   *
+   * We pass on an incarnation's records only after waiting for the older incarnations. So once we reach an incarnation
+   * whose records we have begun to pass on, we need not look further back.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;
@@ -327,8 +334,8 @@ export class CausalOrder {
 
   #deliverAll(): void {
     this.listener.onMissingCause(this.waiting);
-    // `#drainStreams` takes the last stream first, so the earliest incarnations go at the end. That way, records from
-    // before a restart are delivered before records from after it.
+    // Records from before a restart must be delivered first. `#streamsToCheck` is a stack, so we push the oldest
+    // incarnations last.
     const streams = [...this.#streams.values()].sort((a, b) => b.incarnation - a.incarnation);
     this.#streamsToCheck.push(...streams);
     this.#drainStreams(true);

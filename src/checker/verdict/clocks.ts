@@ -26,8 +26,8 @@ export class Clocks {
   /** Clocks of nodes that were started by hand, keyed by node and incarnation. */
   readonly #clockByIncarnation = new Map<string, NodeClock>();
   /**
-   * The time of each step, by node and incarnation, then by step number. Kept only for wall-clock timestamps: a message
-   * that arrives before it was sent shows that somebody has reset the clock.
+   * When each step happened, by node and incarnation, then by step number. Used to notice that the wall clock was set
+   * back. Stays empty if the run uses another clock.
    */
   readonly #sentAtMs = new Map<string, number[]>();
 

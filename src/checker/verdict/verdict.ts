@@ -29,9 +29,11 @@ export type PropertyName =
 
 /** The slot and the nodes that a piece of evidence is about. The dashboard uses them to explain the violation. */
 export type EvidenceSubject = {
-  /** The slot or decree of the violation. It is enough that one piece of its evidence gives it. */
+  /** The slot or decree of the violation. Only one piece of evidence per violation needs to set this field. */
   readonly slot?: number | undefined;
-  /** The nodes involved, such as the members of a quorum. The node of the record itself counts anyway. */
+  /**
+   * The nodes involved, such as the members of a quorum. There is no need to list the node that reported the evidence.
+   */
   readonly nodes?: readonly NodeId[];
 };
 

@@ -82,8 +82,8 @@ export class Violations {
   }
 
   /**
-   * Sets the lookup for lost steps. If a record depends on a step that was never reported, `lostBefore` returns the
-   * node that took the step. Otherwise it returns null.
+   * A killed node may never report its last steps. The caller supplies `lostBefore`, which says whether a record
+   * depends on such a step. It returns the node that took the step, or null.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;
@@ -95,9 +95,11 @@ export class Violations {
   }
 
   /**
-   * Reports that a required event, such as a vote, is missing from the trace before `second`. Normally this is a
-   * violation. But the verdict is 'unknown' if the event's record may just be lost. That is the case if the trace has a
-   * gap, or if `second` depends on an unreported step of a killed process.
+   * Reports that the trace lacks a required event. For example, a value was applied, but a vote for that value is
+   * missing.
+   *
+   * Normally this is a violation. But the event may have happened and only its record was lost, for example because a
+   * process was killed. If that is possible, the verdict is 'unknown' instead.
    */
   addMissingEvent(property: PropertyName, text: string, first: Evidence, second: Evidence): void {
     const lost = this.#lostCauseOf(second);
@@ -132,7 +134,7 @@ export class Violations {
     if (this.#unknown.size < unknownReasonsMax) this.#unknown.add(reason);
   }
 
-  /** Whether all reasons for an unknown verdict are about the time before this dashboard attached. */
+  /** Whether the verdict is unknown only because this dashboard missed the beginning of the run. */
   get isOnlyUnwatched(): boolean {
     return this.#unknownCount > 0 && this.#unwatchedCount === this.unknownCount;
   }
@@ -180,7 +182,10 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
   `the recording lacks the first steps of ${violations.label(node)}, ` +
   "so the checker infers them from that node's messages";
 
-/** Returns the sentence saying that reports are missing. `waiting` is the number of records that depend on them. */
+/**
+ * Returns a sentence saying that the causes of some events are missing from the recording. `waiting` is the number of
+ * those events.
+ */
 export const missingCauseText = (waiting: number): string =>
   waiting === 1
     ? 'a recorded event was caused by an event that is missing from the recording'

@@ -248,8 +248,8 @@ function followChat(client: StandaloneClient, show: (message: string) => void): 
   let lastMessageNumber: number | null = null;
   const ownMessageNumbers = new Set<number>();
   const poll = (): void => {
-    // Skip the poll while a request is pending. The request might post a chat message, whose number we learn only from
-    // the answer. Without that number, the poll would show the user's own message as if it were new.
+    // Do not poll while a request is pending. That request may be posting a chat message. Until the answer arrives, we
+    // cannot recognize the message as the user's own, and would show it as new.
     if (client.requestLog.hasBackgroundRequest || client.requestLog.pendingRequests.size > 0) return;
     client.submitInBackground(lastMessageNumber === null ? 'messages' : `messages after ${lastMessageNumber}`);
   };

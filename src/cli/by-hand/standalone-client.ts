@@ -273,8 +273,8 @@ export function createClientRequestLog(
 }
 
 /**
- * Creates a filter that tells generated load from operations that the user typed. While load is being generated, the
- * filter remembers the typed operations and treats all others as generated.
+ * Creates a filter that recognises the operations of the load generator. While the generator runs, every operation that
+ * the user did not type counts as generated.
  */
 function createWorkloadFilter() {
   let isLoaded = false;

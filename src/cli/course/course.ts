@@ -212,9 +212,10 @@ const noAnswerText = (role: string, request?: string): string =>
   'Check that enough of them are running, and that they use the same version of paxos-tui';
 
 /**
- * The expected replies to each type of request. A node resends a request until a reply arrives, and warns the user if
- * that takes too long. The sender needs its own warning: a receiver with a different version or different multicast
- * groups refuses the request, but reports this only in the receiver's terminal.
+ * The expected replies to each type of request, and the warning to print if no reply comes.
+ *
+ * A receiver with a different version or different multicast groups refuses our requests. It prints the reason only in
+ * its own terminal. Without this warning, our terminal would show nothing.
  */
 const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = {
   'acceptor-probe': { replyTypes: ['acceptor-status'], noReplyText: noAnswerText('acceptor') },
@@ -333,8 +334,8 @@ function reportProblem(name: string, reason: string): number {
 }
 
 /**
- * Watches for the end of the process. `code` resolves to the exit code at the first signal or failure, which may come
- * before the node has started.
+ * Returns `code`, a promise of the exit code. SIGTERM, SIGINT or a call of `end` resolves the promise, possibly before
+ * the node has started.
  */
 function watchForExit() {
   let end: (code: number) => void = () => {};

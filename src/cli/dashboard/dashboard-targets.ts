@@ -24,8 +24,8 @@ export type DashboardTargetOpener = {
 };
 
 /**
- * Creates the opener for whatever the user picks in the dashboard. If the command line named a preset (`named`), the
- * overrides in `options` apply only to that preset. Otherwise they apply to every preset.
+ * Returns an object that opens whatever the user picks in the dashboard. `named` is the preset given on the command
+ * line, or null. If there is one, the overrides in `options` apply only to that preset.
  */
 export function createTargetOpener(
   named: string | null,

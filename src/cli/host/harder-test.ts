@@ -30,8 +30,8 @@ export function harderTestLines(
   const added = new Map<string, string>();
   if (nodes > 1 && !hadDelays) added.set('--latency', '50');
   added.set('--nemesis', faults.join(','));
-  // A fault lasts one interval and is followed by one quiet interval, so each fault needs two intervals of the time
-  // limit.
+  // Picks an interval that fits `faultsWanted` faults into the time limit. Each fault takes two intervals: one with the
+  // fault and one without.
   if (timeLimitMs !== null)
     added.set('--nemesis-interval', String(Math.ceil(timeLimitMs / 100 / (2 * faultsWanted)) / 10));
   const end = words.includes('--') ? words.indexOf('--') : words.length;

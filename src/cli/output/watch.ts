@@ -97,9 +97,9 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // A truncated recording may end in the middle of the shutdown, with nodes already gone. So if the expected
-      // outcome held before the shutdown, we report that earlier result. The exception is a later failure other than a
-      // timeout. To detect one, `inTime` evaluates the expectation as if no time had passed.
+      // A truncated recording may end in the middle of the shutdown, when some nodes are already gone. So we prefer a
+      // successful result from before the shutdown, unless the run really failed afterwards. A timeout is no real
+      // failure here, so `inTime` checks the expectation with an elapsed time of 0.
       const inTime = expectation.state(0);
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -113,9 +113,9 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // Saves the result in `beforeEnd` before the shutdown stops the nodes. The supervisor writes an `ending` record
-        // for each node that it stops. The last unbroken series of these records is the shutdown; any earlier series
-        // means that the user stopped nodes.
+        // We want the result from just before the shutdown. But an `ending` record only says that one node is being
+        // stopped, perhaps by the user. So we save the result whenever such records begin to arrive. The last time that
+        // happens is the shutdown.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -134,11 +134,7 @@ export function watchSession(
   return watch;
 }
 
-/**
- * Chooses which result to report while nodes are being stopped one by one. Normally we keep the result from the earlier
- * stop (`before`), when more nodes were running. We switch to `now` if the expected outcome has been reached since
- * then, as can happen after the user stops a node.
- */
+/** Keeps the earlier result (`before`), unless only the later one (`now`) meets the expectation. */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 

@@ -71,16 +71,15 @@ async function waitForDrain(): Promise<void> {
 }
 
 /**
- * Finds the final shutdown in a recording. The shutdown appears as a series of requests to stop nodes. A user who stops
- * nodes by hand produces a similar series, so only the last series counts. When a series begins, this class holds the
- * records back until it knows whether another series follows.
+ * Finds the final shutdown in a recording. Requests to stop nodes may be that shutdown, or may come from a user in the
+ * middle of the run. Only later records can tell, so this class holds records back until it knows.
  */
 class TeardownDetector {
   /** Records that are ready to be printed, in order. */
   readyRecords: TraceRecord[] = [];
   #held: TraceRecord[] | null = null;
   #wasEnding = false;
-  /** Sequence number at which the latest series of stop requests began. */
+  /** Sequence number of the record with which the supervisor last began to stop nodes. */
   #teardownSequence = Number.POSITIVE_INFINITY;
   #isTeardownKnown = false;
 
@@ -103,8 +102,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // The last series of stop requests counts as the shutdown, with two exceptions: the recording is cut short, or the
-    // requests were followed by more than `heldRecordsMax` records (`#held` is then null).
+    // The supervisor's last requests to stop nodes were normally the final shutdown. We cannot assume so if the end of
+    // the recording is missing, or if the run went on for long afterwards (`#held` is then null).
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

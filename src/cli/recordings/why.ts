@@ -92,8 +92,8 @@ class DecisionSearch {
   }
 
   /**
-   * Processes a record without updating `#finalReason`. Used for the synthetic end record of a truncated recording,
-   * which must not change the reason that we give for an undecided decree.
+   * Passes a record to the checkers only. Use this for the end record that we make up for a truncated recording. That
+   * record must not affect our explanation of why nothing was decided.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);

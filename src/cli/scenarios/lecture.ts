@@ -119,7 +119,8 @@ async function playRun(
   const overrides = settings.map((line) => line.replace(/: */, '='));
   const loaded = await loadPreset(name, { ...installation, overrides, seed: defaultSeed });
   if (!loaded.ok) return loaded.reason;
-  // The simulation runs at the headless pace. Its record must say so, or the screen would stretch every countdown.
+  // Store the speed at which the simulation really runs. If the preset still said slow motion, the screen would show
+  // countdowns that are too long.
   const preset = { ...loaded.preset, pace: loaded.preset.headlessPace ?? 'full' };
   const records: TraceRecord[] = [];
   const untilMs = Math.max(0, ...preset.events.map(({ atMs }) => atMs)) + afterLastFaultMs;

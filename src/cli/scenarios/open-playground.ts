@@ -181,7 +181,7 @@ export async function openQuestion(
   });
 }
 
-/** Opens the failing run of a broken version at its beginning. The first step of the guide describes the bug. */
+/** Opens an example run in which a deliberate bug breaks Paxos. `text` names the bug. */
 export async function openBrokenVersion(text: string, installation: Installation): Promise<OpenTargetResult> {
   const name = findBug(text);
   if (name === undefined) return { ok: false, reason: unknownBugText(text) };

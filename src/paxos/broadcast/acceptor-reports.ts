@@ -73,10 +73,7 @@ function createAcceptorStatus(
   };
 }
 
-/**
- * Sends this acceptor's status to the learners, to tell them the active configuration. If no acceptor knows of an
- * active configuration, learners fall back to the configuration that a quorum has persisted.
- */
+/** Sends this acceptor's status to the learners, so that they can find out which configuration to follow. */
 function reportToLearners(acceptor: Acceptor, nonce: number, effects: Effect[]): void {
   const configuration = latestConfigurationOf(acceptor);
   if (configuration !== null)

@@ -58,12 +58,12 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
   before.members.every(({ node, disk }) => isMember(after, node, disk));
 
 /**
- * Whether two configurations belong to the same run, that is, to one cluster's chain of configurations. Either of two
- * conditions is enough:
+ * Whether two configurations belong to the same run: the life of one cluster, as opposed to a fresh start with empty
+ * disks.
  *
- * - No node id is listed with different disks in the two configurations.
- * - The configurations share a quorum of members, which is impossible across runs. This test is needed because, even
- *   within a run, a configuration that is not in use yet may list a different disk for a node.
+ * Usually it is enough to check that no node has different disks in the two configurations. But a configuration that is
+ * not in use yet may list a different disk even within one run. So we also return true if the two configurations share
+ * a quorum of members, which cannot happen across runs.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||
@@ -84,7 +84,7 @@ export function countBits(bits: number): number {
   return count;
 }
 
-// The known members of each multicast group. Traces list them as the receivers of a group message.
+// The known members of each multicast group.
 
 export type GroupMembers = { readonly [Name in GroupName]: readonly NodeId[] };
 

@@ -65,7 +65,7 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // Only an answer to one of our probes may introduce a new acceptor or disk id. Any other status could be stale.
+  // An unsolicited message could be stale, so we accept a new acceptor or disk id only from an answer to our own probe.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -79,19 +79,19 @@ export function handleAcceptorStatus(
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // If the sender does not know that its configuration is active, it must have missed the probe that announced this. So
-  // the leader probes again.
+  // If the acceptor does not know that its configuration is active, it has missed the probe that announced this. So the
+  // leader sends another probe.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
 }
 
 /**
- * Counts an acceptor for check-quorum if the acceptor reports that it hears this leader. Counting votes would not be
- * enough, because an idle leader receives no votes.
+ * Handles an acceptor's status message at the leader. An acceptor that hears this leader counts towards check-quorum.
+ * Counting votes would not be enough, since an idle leader gets none.
  *
- * An acceptor that started late cannot vote until it has promised this ballot. So the leader sends a prepare for the
- * slots from `nextSlot` on.
+ * If the acceptor has not promised the leader's ballot yet, for example because it started late, the leader sends the
+ * prepare again.
  */
 function recordActiveAcceptor(
   proposer: Proposer,
@@ -188,8 +188,8 @@ function recentReports({ reports, probeCount, probesOutstanding }: Proposer): Ma
 }
 
 /**
- * Proposes a configuration of all acceptors that answer. If some are missing, the proposer first waits a few probe
- * intervals.
+ * Proposes the first configuration. Once a quorum of acceptors has answered, we wait a little longer for the rest, so
+ * that they can be members too.
  */
 function formFirstConfiguration(proposer: Proposer): void {
   const { quorum, probeCount, acceptorsMax } = proposer;
@@ -215,8 +215,9 @@ function proposeConfiguration(proposer: Proposer): void {
 }
 
 /**
- * Campaigns if a quorum hears no leader, or if at least one client gets no answer from the leader. Only answers to
- * recent probes count.
+ * Starts a campaign (phase 1) in either of two cases:
+ * - A quorum of acceptors has recently reported that they hear no leader.
+ * - A client keeps resending because the leader does not answer, and a quorum of acceptors is reachable.
  */
 function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
   const { reports, quorum, probeCount, probesOutstanding, leadership, backOffUntilProbe, isCampaignNeeded } = proposer;
@@ -237,9 +238,10 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
   startCampaign(proposer, statuses, effects);
 }
 
-// Choosing the next configuration. The goal is to make every running acceptor a member. The exception is an acceptor
-// that has a member's node id but a different disk id. A bad choice cannot harm safety, because acceptors refuse to
-// drop a member (see configurations.ts).
+// Choosing the next configuration. We try to make every running acceptor a member, unless its node id already belongs
+// to a member with a different disk.
+//
+// Safety does not depend on this code: acceptors refuse any configuration that drops a member (see configurations.ts).
 
 type ReportsByAcceptor = ReadonlyMap<NodeId, AcceptorReport>;
 type NextConfiguration = { readonly configuration: Configuration; readonly isActive: boolean };
@@ -249,7 +251,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   const { configuration, proposedConfiguration, acceptorsMax, quorum, probeCount, probesOutstanding } = proposer;
   const base = latestActiveConfiguration(proposer, answers) ?? latestLegacyConfiguration(answers);
   const members = nextMembers(proposer, base, answers);
-  // Only members of the new configuration can make it active, so only their reports count.
+  // Collects what each proposed member has on its disk, according to recent reports. Other acceptors are ignored, since
+  // they do not count towards the quorum that activates the new configuration.
   const persistedConfigurations = members.flatMap(({ node, disk }) => {
     const report = answers.get(node);
     return report?.disk === disk && report.answeredProbe >= Math.max(1, probeCount - probesOutstanding)
@@ -258,9 +261,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // Keeps `base`, the latest active configuration, if it already has all the members that we want. But if an acceptor
-  // has persisted a higher-numbered configuration (active or not), that acceptor refuses `base`, so we need a new
-  // number.
+  // Reuses `base`, the latest active configuration, if there is no member to add. The number of `base` must still be
+  // the highest, because an acceptor that has persisted a higher number would refuse `base`.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
@@ -288,9 +290,10 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
 }
 
 /**
- * Returns the latest active configuration of this proposer's run (one cluster's chain of configurations; see
- * configurations.ts). `answers` may also come from acceptors of other runs. A proposer that has no run yet picks the
- * run with the most acceptors in `answers`.
+ * Returns the latest active configuration of this proposer's cluster.
+ *
+ * Acceptors with empty disks can form a new cluster, so the answers may come from several clusters. A proposer that has
+ * no configuration yet picks the cluster with the most members among the answers.
  */
 function latestActiveConfiguration(
   { configuration, proposedConfiguration }: Proposer,
@@ -313,12 +316,11 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
   [...answers].filter(([node, { disk }]) => isMember(configuration, node, disk)).length;
 
 /**
- * Guesses the active configuration for disks written by version 0.1.0, which did not record which one was active. An
- * acceptor that has promised a ballot proves that some configuration was active. Among such acceptors, we pick the most
- * common persisted configuration.
+ * Guesses the active configuration for disks from version 0.1.0, which did not record it. We consider the acceptors
+ * that have promised or accepted something, and pick the configuration that is most common on their disks.
  *
- * The result gets number -1, below every persisted number. This forces the proposer to propose the same members again
- * under a new number.
+ * A guess must not be used as it is. So the result gets the number -1, which makes the proposer propose these members
+ * again as a new configuration.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>
@@ -333,9 +335,8 @@ function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | 
 const isNewAcceptor = ({ status }: AcceptorReport): boolean => status.promised === null && status.endSlot === 0;
 
 /**
- * Returns the members of the next configuration: all members of active configurations, plus the acceptors in `answers`
- * that may join. An acceptor may join if it has no promises or values yet, or if it belongs to the same cluster as
- * `base` (`isSameRun`). If a node id appears with two disks, the first disk wins.
+ * Returns the members of the next configuration: the existing members, plus the acceptors in `answers` that may join.
+ * An acceptor may not join if it has promises or votes from a different cluster.
  */
 function nextMembers({ bugs }: Proposer, base: Configuration | null, answers: ReportsByAcceptor): readonly Member[] {
   const disks = new Map<NodeId, string>();

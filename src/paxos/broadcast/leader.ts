@@ -58,11 +58,13 @@ import {
 // quorum of promises makes this proposer the leader.
 
 /**
- * Starts a campaign (phase 1), given recent `statuses` from a quorum. Phase 1 skips a slot if so many acceptors know
- * its decision that every quorum includes one of them, for example 3 of 5.
+ * Starts a campaign (phase 1), given recent `statuses` from a quorum.
  *
- * A lagging acceptor can thus force phase 1 to start at a very old slot, and all later slots would have to be proposed
- * again. In that case the campaign is postponed once, to let the acceptor catch up.
+ * Suppose that 3 of 5 acceptors know all decisions below slot 100. Every quorum includes one of those three, so phase 1
+ * can safely start at slot 100.
+ *
+ * If only two acceptors are up to date, phase 1 may have to start at a much older slot, and all later slots must be
+ * proposed again. To avoid that work, we postpone the campaign once, so that the other acceptors can catch up.
  */
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;
@@ -123,7 +125,8 @@ export function handlePromise(
   const { leadership, quorum, bugs } = proposer;
   raiseHighestRound(proposer, from, disk, message.ballot);
   if (!isFromMember(proposer, from, disk)) return;
-  // Promises go to all proposers, so this promise may be meant for another process that was started with our id.
+  // Two processes may have been started with the same proposer id, and both receive every promise. Only one of them may
+  // count it. So the promise names its proposer by disk id.
   if (message.to !== proposer.disk && !bugs.has('counts-twins-promises')) return;
   if (leadership?.type !== 'candidacy' || !isSameBallot(leadership.ballot, message.ballot)) return;
   if (message.from !== leadership.firstSlot || leadership.promisingAcceptors.has(from)) return;

@@ -63,9 +63,12 @@ export type Proposer = {
    * few more probes to answer, and then forms the first configuration.
    */
   firstProbeWithQuorum: number | null;
-  /** This proposer does not campaign until `probeCount` has reached this number. */
+  /** This proposer does not campaign until it has probed the acceptors this many times in total. */
   backOffUntilProbe: number;
-  /** The `firstSlot` of the last campaign that was postponed; see `startCampaign`. */
+  /**
+   * The slot at which phase 1 would have started in the last postponed campaign, or -1. A campaign is postponed again
+   * only if it would start at a higher slot.
+   */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
   leaderBallot: Ballot | null;
@@ -235,8 +238,8 @@ type ForwardedClient = {
   /** The lowest sequence number among the values that the client keeps resending. */
   firstSequence: number;
   /**
-   * How often the client has resent the value `firstSequence`, counting at most one resend per probe interval.
-   * `lastProbe` is the `probeCount` at the last counted resend.
+   * How often the client has resent its oldest value. Resends within one probe interval count as one. `lastProbe` is
+   * the interval of the last counted resend.
    */
   resendCount: number;
   lastProbe: number;
@@ -339,8 +342,8 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce for probe number `probe`. The sum can wrap around to 0, which is reserved for unsolicited statuses.
- * In that rare case, the probe just appears unanswered.
+ * Returns the nonce for a probe. In rare cases the nonce wraps around to 0, which means "not a reply to any probe".
+ * That is harmless: the probe just seems unanswered.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 

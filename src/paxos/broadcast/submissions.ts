@@ -118,7 +118,10 @@ export function sendSubmitAcks(
 const resendsBeforeForwarding = 5;
 /** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
-/** Forwarding ends after this many probe intervals, because the client may be able to reach the leader again. */
+/**
+ * If a client keeps resending its values, a proposer forwards them to the leader. The proposer stops forwarding after
+ * this many probe intervals, in case the client can reach the leader again.
+ */
 const forwardingProbesMax = 100;
 /**
  * A proposer campaigns against the leader once a client has resent the same values this many times. The threshold

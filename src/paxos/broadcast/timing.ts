@@ -35,25 +35,25 @@ export const configurationWaitProbes = 3;
 /** Number of probes that a preempted proposer sends before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * The most that one late answer can add to the round-trip estimate (`probesOutstanding`), in probe intervals. An
- * inflated estimate would make stale answers count as recent. On a network that really is slow, every answer is late,
- * so the estimate still reaches the real delay.
+ * Limits how much one late answer can raise the proposer's round-trip estimate, in probe intervals. Without a limit, a
+ * single outlier would make stale answers look recent. On a really slow network every answer is late, so the estimate
+ * still reaches the real delay.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
 /**
- * A campaign is postponed if phase 1 would have to cover more decided slots than this. The delay lets lagging acceptors
- * catch up.
+ * A lagging acceptor can force a new leader to propose slots again that are already decided. If there are more such
+ * slots than this, the candidate postpones phase 1 once, so that the acceptor can catch up.
  */
 export const reportedSlotsMax = 256;
 /**
  * A candidate gives up after `campaignTicksMax` ticks without an answer. A leader runs check-quorum every
- * `checkQuorumTicks` ticks. On a slow network, the network's delay is added to both numbers (see `ticksForProbes`).
+ * `checkQuorumTicks` ticks. Both wait longer on a slow network.
  */
 export const campaignTicksMax = 20;
 export const checkQuorumTicks = 12;
-/** Converts a duration from probe intervals (`lag`) to ticks of the `lead` timer, rounding up. */
+/** Returns how many ticks of the leader's timer last as long as `lag` probe intervals, rounded up. */
 export const ticksForProbes = (self: NodeId, lag: number): number =>
   Math.ceil((lag * probeWait(self).maxMs) / broadcastTimerWaits.lead.minMs);
 /** The number of ticks between a leader's probes of the acceptors. */
@@ -93,8 +93,8 @@ export const inFlightSlotsMin = 8;
  */
 export const queuedCharactersMax = 4_000_000;
 /**
- * Maximum length of `above` in a `submit-ack`. That array lists acknowledged ranges of sequence numbers, two entries
- * per range.
+ * Limits the list of ranges in an acknowledgement to a client. Each range takes two numbers, so a limit of 400 allows
+ * 200 ranges.
  */
 export const acknowledgedRangesMax = 400;
 
@@ -126,7 +126,7 @@ export const valueLengthMax = (multicast: MulticastSettings): number =>
 export type RetransmissionTimeout = {
   /** Number of ticks after which messages are resent. */
   ticks: number;
-  /** Number of consecutive answers that arrived in fewer than `ticks` ticks. */
+  /** Number of answers in a row that arrived before the timeout. After enough of them, the timeout shrinks. */
   earlyReplies: number;
 };
 

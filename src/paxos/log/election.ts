@@ -49,8 +49,8 @@ import { update } from '../update.js';
 
 /** Handles a heartbeat, which restarts the election timeout. */
 export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effect[]): void {
-  // Returns the election timeout to its normal length. The backoff only serves to wait for slow pre-vote replies.
-  // Heartbeats need no backoff: a slow network delays them, but they still arrive at regular intervals.
+  // We lengthen the election timeout when pre-vote replies are slow. Now that heartbeats are arriving, the normal
+  // timeout is enough again: even on a slow network, heartbeats arrive at regular intervals.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
   resetElectionTimer(replica, effects);
@@ -100,7 +100,7 @@ export function handleElectionTimeout(replica: Replica, heard: number, effects: 
     forgetLeader(replica, effects);
     if (!resumeIfUnopposed(replica, effects)) startPreVote(replica, effects);
   } else {
-    resetElectionTimer(replica, effects); // A candidate gives up after too many `scout-resend` timeouts, not here.
+    resetElectionTimer(replica, effects); // A candidate keeps campaigning. Its `scout-resend` timer limits how long.
   }
 }
 
@@ -170,7 +170,8 @@ export function handlePreVoteReply(
 }
 
 /**
- * A reply to an earlier pre-vote extends the election timeout, but only if it is fewer than this many pre-votes late.
+ * A late reply to one of our earlier pre-votes makes us lengthen the election timeout. We ignore the reply if we have
+ * started this many pre-votes since then, or more.
  */
 const preVoteReplyAgeMax = 100;
 
@@ -324,9 +325,8 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised, no matter from which slot on. Promises have no upper bound, so it is enough to
- * test the highest possible slot. That slot is `MAX_SAFE_INTEGER - 1`, because `hasPromisesFor` uses `MAX_SAFE_INTEGER`
- * to mean "no quorum".
+ * Whether a phase-1 quorum has promised, for any slot at all. A promise covers every slot from its start slot on, so we
+ * test a very high slot. We subtract 1 because `hasPromisesFor` uses `MAX_SAFE_INTEGER` to mean "no quorum".
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
@@ -385,8 +385,8 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
   leader.unpromisedConfigurationNumber = null;
   const isStuck = isStuckWithoutSnapshot(replica, leader);
   if (configuration !== null) {
-    // A reply to any heartbeat counts. At the first check all members count as active, because replies to a new leader
-    // may still be on their way.
+    // A member is active if it has answered a further heartbeat since the previous check. The first check treats all
+    // members as active, because replies to a new leader may still be on their way.
     const isActive = ({ seat }: Member): boolean =>
       ackedRoundAtLastCheck === null || (ackedRound.get(seat) ?? 0) > (ackedRoundAtLastCheck.get(seat) ?? 0);
     const active = configuration.members.filter(isActive);
@@ -406,11 +406,11 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
 }
 
 /**
- * Whether this leader is stuck without the snapshot that it needs. That is the case if it lacks slots that other
- * replicas have compacted, is not fetching a snapshot, and has applied nothing since the last check-quorum.
+ * Whether this leader needs a snapshot and is not getting one.
  *
- * The replicas that compacted the slots may be down. A new election helps: the new promises come from running replicas,
- * and a running replica can send a snapshot of whatever it has compacted.
+ * A promise may say that its sender has compacted slots that the leader lacks. The leader then needs a snapshot. If the
+ * sender has gone down, the leader could wait forever. A new election solves this, because the new promises come from
+ * running replicas.
  */
 function isStuckWithoutSnapshot({ learner, scout, snapshots, bugs }: Replica, leader: Leader): boolean {
   const { appliedAtLastCheck } = leader;
@@ -501,8 +501,10 @@ function suspendLeadership(replica: Replica, leader: Leader): void {
 }
 
 /**
- * Handles the timeout of a pre-vote. A leader that failed check-quorum (`suspendedLeader`) now tries to resume with its
- * old ballot. Late replies still count until the next pre-vote starts.
+ * Handles the timeout of a pre-vote. Late replies still count until the next pre-vote starts.
+ *
+ * If this replica stepped down earlier because it lost contact with a quorum, it may now become leader again with its
+ * old ballot.
  */
 export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: Effect[]): void {
   const { preVote } = replica.leadership;
@@ -512,9 +514,13 @@ export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: E
 }
 
 /**
- * Lets a leader that failed check-quorum resume with its old ballot. A phase-2 quorum must have replied to the
- * pre-vote: "I hear no leader, and I have promised no higher ballot". That quorum overlaps every phase-1 quorum, so
- * nobody else was elected before the pre-vote. A later election is harmless: acceptors then reject the old ballot.
+ * Lets a leader that failed check-quorum resume with its old ballot, without a new phase 1.
+ *
+ * 1. The former leader sends a pre-vote.
+ * 2. A phase-2 quorum replies: "I hear no leader, and I have promised no higher ballot".
+ * 3. That quorum overlaps every phase-1 quorum, so nobody else was elected before the pre-vote.
+ *
+ * Another replica may be elected afterwards. That is harmless, because acceptors then reject the old ballot.
  */
 function resumeIfUnopposed(replica: Replica, effects: Effect[]): boolean {
   const { preVote, suspendedLeader } = replica.leadership;

@@ -56,8 +56,8 @@ export function learnDecisionsBelow(replica: Replica, ballot: Ballot, decided: S
 }
 
 /**
- * Handles a late accept, for slots that the same leader has already announced as decided. The values that this replica
- * has just accepted in those slots are the decisions.
+ * Messages can be reordered. The leader's announcement "slot 5 is decided" may arrive before the leader's accept
+ * message for slot 5. When that accept message finally arrives, this function records its value as the decision.
  */
 export function decideLateAcceptedSlots(
   replica: Replica,
@@ -100,8 +100,8 @@ export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Eff
     if (learner.persistedDecisionSlots.delete(durableBelow)) continue;
     const decided = learner.decided.get(durableBelow);
     if (decided === undefined) break;
-    // Recovery normally takes a decided value from this replica's vote on disk. Without a suitable vote, the decision
-    // needs its own record. For example, a leader does not vote in a slot for which it is not a member.
+    // After a restart, the replica normally restores a decision from its own vote on disk. If that vote is missing or
+    // has a lower ballot than the decision, the decision itself must be written.
     if (!isRecoverableFromVote(acceptor, durableBelow, decided)) notRecoverable.set(durableBelow, decided);
   }
   if (durableBelow === learner.durableBelow) return;
@@ -222,8 +222,8 @@ export function handleCatchUpTimer(replica: Replica, attempt: number, effects: E
     const asked = isFollower && attempt % 2 === 0 ? known : others[turn % others.length];
     if (asked !== undefined) {
       effects.push(send([asked], { type: 'catch-up', from: learner.appliedBelow }));
-      // Also sends `join` to get the initial members, which this replica needs before it can apply decisions. A
-      // snapshot would contain the members, too, but a peer that has compacted nothing sends no snapshot.
+      // This replica cannot apply decisions until it knows the initial members, so ask for the members too. We cannot
+      // count on getting them from a snapshot: a peer that has compacted nothing sends no snapshot.
       if (!hasMembers(replica)) effects.push(send([asked], { type: 'join' }));
     }
     next = attempt + 1;

@@ -540,9 +540,10 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether a `join-reply` has members that this replica still needs. Until the replica has taken a reply, any reply
- * qualifies. If the reply that it took lacked the initial members (configuration 0), the replica cannot apply slots
- * yet, so it also needs a later reply that contains them.
+ * Whether this replica needs the member lists in a `join-reply`. There are two cases:
+ * - The replica knows no members at all.
+ * - The replica lacks the initial members (configuration 0), and the reply has them. The replica cannot apply slots
+ *   without them.
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

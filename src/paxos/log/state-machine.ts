@@ -346,8 +346,8 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * The ring grows only if it is at least a quarter full. Without this rule, two distant sequence numbers that map to the
- * same index could make the ring huge.
+ * When two sequence numbers collide in the ring buffer, the buffer grows only if it is at least a quarter full.
+ * Otherwise just two results with distant numbers could make it huge.
  */
 const ringLengthPerResult = 4;
 

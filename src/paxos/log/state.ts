@@ -196,10 +196,7 @@ function createLeadership(): Leadership {
 
 export type Scout = {
   readonly ballot: Ballot;
-  /**
-   * The first slot that the prepare asks about. After a membership change, this slot is raised to `appliedBelow` before
-   * the prepare goes to the new members.
-   */
+  /** The prepare asks about all slots from this one on. */
   prepareFromSlot: Slot;
   /** For each member id, the lowest slot that the member's promise covers. Only complete promises are listed. */
   readonly promiseStartByMember: Map<NodeId, Slot>;
@@ -234,7 +231,7 @@ export type Leader = {
   nextSlot: Slot;
   /** Slots in flight, each with the commander that runs phase 2. */
   readonly commanders: Map<Slot, Commander>;
-  /** Number of times that the resend timer has fired (ticks). Accepts sent in the current tick are not resent yet. */
+  /** Number of times that the resend timer has fired. */
   tick: number;
   isResending: boolean;
   readonly queue: CommandQueue;
@@ -258,16 +255,16 @@ export type Leader = {
   /** Number of periodic heartbeats sent. Extra heartbeats, such as those for reads, do not count. */
   heartbeatsSent: number;
   readonly incompleteChanges: IncompleteMembershipChange[];
-  /**
-   * The last report that a membership change is waiting for new members to catch up. Kept so that the same `blocked`
-   * effect is not emitted twice in a row.
-   */
+  /** What the leader last reported about new members that are still catching up. Used to avoid repeating the report. */
   lastMissingLogReport: string;
-  /** The value of `ackedRound` at the last check-quorum; null before the first check. */
+  /**
+   * The latest heartbeat round that each member had answered at the last check-quorum. A member that has answered a
+   * later round since then counts as active. Null before the first check.
+   */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /**
-   * If the last check-quorum found that no phase-1 quorum of the current configuration had promised, this is that
-   * configuration's number. Otherwise null.
+   * The number of the current configuration, if the leader lacked a quorum of promises from it at the last
+   * check-quorum. Otherwise null. If the promises are still missing at the next check, the leader steps down.
    */
   unpromisedConfigurationNumber: number | null;
   /** The value of `appliedBelow` at the last check-quorum; null before the first check. */
@@ -279,7 +276,10 @@ export type Leader = {
    * proposal.
    */
   readonly isFirstLeader: boolean;
-  /** The skipped slot that blocked the log when the last heartbeat was sent, or null; see `fillHole`. */
+  /**
+   * The gap in the log that the leader saw at its last heartbeat, or null. If the same gap is still there at the next
+   * heartbeat, the leader fills it.
+   */
   holeAtLastHeartbeat: Slot | null;
 };
 
@@ -327,7 +327,10 @@ export type Follower = {
   readonly node: NodeId;
   readonly applied: Slot;
   readonly nonce: number;
-  /** A copy of `Leader.heartbeatsSent`, taken when this follower's latest heartbeat reply arrived. */
+  /**
+   * How many heartbeats the leader had sent when this follower last replied. Used to count the heartbeats that the
+   * follower has missed since.
+   */
   readonly heartbeatsAtReply: number;
 };
 
@@ -338,8 +341,8 @@ export type Follower = {
 type PendingMembershipChange = {
   readonly command: Command;
   /**
-   * Only heartbeat replies with at least this nonce count for the change, because older replies do not prove that a
-   * member is still running. Null while no slot is free for the change.
+   * Before the leader proposes the change, it checks that the members are still running. Only heartbeat replies with
+   * this nonce or a higher one are recent enough to count. Null until a slot is free and the check can begin.
    */
   readonly heartbeatNonce: number | null;
 };
@@ -366,8 +369,10 @@ export type ExecutedCommand = {
  */
 type RedirectedClients = {
   /**
-   * Number of times that the catch-up timer has fired (ticks). All redirects of a client within one tick count as one,
-   * because the client may have sent all those requests before the first redirect arrived.
+   * A coarse clock: the number of times that the catch-up timer has fired.
+   *
+   * We count at most one redirect per client and tick, because a client may send many requests before our first
+   * redirect reaches it.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */
@@ -378,10 +383,7 @@ type RedirectedClient = {
   readonly client: NodeId;
   /** The ballot of the leader that the client was redirected to. */
   readonly ballot: Ballot;
-  /**
-   * The latest value of `RedirectedClients.tick` at which this client was redirected. `redirectTickCount` counts such
-   * ticks.
-   */
+  /** The last timer tick in which this client was redirected, and the number of ticks with at least one redirect. */
   readonly lastRedirectTick: number;
   readonly redirectTickCount: number;
 };
@@ -392,8 +394,8 @@ type SnapshotState = {
   readonly durableSnapshots: DurableSnapshots;
   readonly stateHashes: StateHashes;
   /**
-   * Which replicas have the same log as this replica. Nodes that are started by hand can lose their disks and bootstrap
-   * a second log under the same cluster id. Null if a supervisor starts the nodes, because then there is only one log.
+   * Nodes that are started by hand may lose their disks, and then create a second log with the same cluster id. So we
+   * track which replicas share our log. Null if a supervisor starts the nodes, since there is then only one log.
    */
   sameLogByDisk: SameLogByDisk | null;
   /**
@@ -406,7 +408,10 @@ type SnapshotState = {
 /** Hashes for the divergence check, by slot and node. The hash for slot s covers all applied values below s. */
 type StateHashes = Map<Slot, Map<NodeId, number>>;
 
-/** For each disk id, whether the replica with that disk has the same log as this replica. Null means unknown. */
+/**
+ * Nodes that have lost their disks may start a second, unrelated log. This map says for each disk id whether that disk
+ * belongs to our log. Null means unknown.
+ */
 type SameLogByDisk = Map<string, boolean | null>;
 
 /** For each node, the latest snapshot on its disk. The entry starts afresh when the node reports a different disk. */

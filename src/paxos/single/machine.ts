@@ -136,8 +136,7 @@ function handleBoot(node: SingleDecreeNode, input: Input & { type: 'boot' }): Ef
 function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): Effect[] {
   switch (message.type) {
     case 'token':
-      // The election is over, but the token's candidate has missed that. Send the candidate the result (a START
-      // message).
+      // A candidate is still campaigning, although the election is over. Tell that candidate the result.
       if (node.announcement.electionResult !== null) {
         const acknowledgement = node.ring === null ? [] : stepRing(node.ring, from, message).slice(0, 1);
         return [...acknowledgement, ...stepAnnouncement(node.announcement, message.candidate, { type: 'start-query' })];
@@ -274,8 +273,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
 const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => decree <= node.decree - activeDecreesMax;
 
 /**
- * Handles a timer of an old decree (see `activeDecreesMax`). A client's or learner's timer is dropped. A proposer's
- * timer is postponed until some node asks for the decision.
+ * Handles a timer of an old decree. Nodes work only on the latest few decrees, so that undecided ones do not cause
+ * traffic forever. A proposer's timer is postponed until some node asks for the decision. Other timers are dropped.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';

@@ -47,13 +47,13 @@ type ProposerState = {
   readonly acceptedBy: Set<NodeId>;
   preemptionCount: number;
   /**
-   * Timers that were put aside because this decree is old (see `activeDecreesMax`). The proposer handles them when a
-   * node asks for the decision.
+   * The proposer works only on the latest few decrees. The timers of an older decree wait here until some node asks for
+   * its decision.
    */
   postponedTimers: readonly ProposerTimer[];
   /**
-   * How many more timers the proposer handles for an old decree (see `activeDecreesMax`) before it pauses that decree
-   * again. `reactivateDecree` refills this budget when a node asks about the decree.
+   * The proposer normally stops retrying once a decree is old. When a node asks about the decree, the proposer resumes
+   * for a limited number of timeouts. This is the number that remain.
    */
   timersBeforePostponing: number;
   decided: Proposal | null;
@@ -176,8 +176,8 @@ export function reactivateDecree(proposer: Proposer, decree: Decree): void {
 }
 
 /**
- * Handles the timers that were put aside while this old decree was paused. The ballot continues where it stopped, so
- * late replies to that ballot still count.
+ * Continues an unfinished ballot of an old decree, by handling the timers that were postponed. The ballot stays the
+ * same, so late replies still count.
  */
 function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Effect[] {
   const { postponedTimers } = proposing;

@@ -127,9 +127,9 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Every node sends its own token around the ring, even after seeing a higher candidate's token. This matters if the
-  // highest candidate can send but not receive, and so never sees its token return. The ring then skips that candidate,
-  // and a lower candidate's token can complete the circle.
+  // Every node sends its own token, even after seeing a higher candidate's token. Otherwise nobody would win if the
+  // highest candidate can send but not receive, since that candidate never gets its token back. The ring skips the deaf
+  // candidate, so a lower token can complete the circle.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';

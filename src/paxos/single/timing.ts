@@ -15,8 +15,8 @@ export const singleDecreeTimerWaits = {
   startQuery: { minMs: 300, maxMs: 500, growthPercent: 150, ceilingMs: 2000 },
   phaseResend: { minMs: 80, maxMs: 120, growthPercent: 200, ceilingMs: 1000 },
   /**
-   * How long a proposer waits after a preemption. The wait starts below a round-trip time and doubles with each
-   * preemption. So one of two competing proposers soon has time to finish its ballot.
+   * How long a proposer waits after it was preempted. The wait doubles each time, so that one of two competing
+   * proposers soon has time to finish its ballot.
    */
   backOff: { minMs: 10, maxMs: 60, growthPercent: 200, ceilingMs: 2000 },
   requestRetry: { minMs: 300, maxMs: 450, growthPercent: 130, ceilingMs: 2000 },
@@ -51,7 +51,7 @@ export const requestSendsMax = 2;
  */
 export const activeDecreesMax = 8;
 /**
- * A query about an old decree (see `activeDecreesMax`) makes the proposer resume that decree for this many timer
- * firings. That is enough to resend some lost messages and to start one higher ballot.
+ * A proposer stops working on old decrees. If a node asks about such a decree, the proposer works on it again until its
+ * timers have fired this many times. That is enough to resend some lost messages and to start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

@@ -41,8 +41,8 @@ export const isPaxosConf = (text: string): boolean =>
 export function readPaxosConf(text: string): PaxosConfResult {
   const all = text.split(/\r?\n/).map((whole, index): ConfLine => ({ words: splitLine(whole), lineNumber: index + 1 }));
   /**
-   * The first word of each line. We use this set to prefer the exact spelling of a role. For example, `Clients` or
-   * `client` counts as `clients` only if no line begins with `clients`.
+   * The first word of each line. We accept `Clients` or `client` for `clients`, but only if no line has the exact
+   * spelling.
    */
   const exact = new Set(all.map(({ words: [word] }) => word));
   const lines = new Map<ConfKey, ConfLine>();

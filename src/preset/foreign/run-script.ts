@@ -272,8 +272,8 @@ class ScriptInterpreter {
   }
 
   /**
-   * If the command's output goes to hosts.txt, applies the write to `hostsLines`. Returns false if the output depends
-   * on an unknown value, or if lines that belong in hosts.txt go to another file.
+   * Simulates a shell command's output to hosts.txt. Returns false if we cannot tell what hosts.txt will contain. That
+   * happens if the output uses an unknown variable, for example, or if lines with host addresses go to another file.
    */
   #writeHostsLines(
     printed: readonly string[],

@@ -303,8 +303,8 @@ export const isSelected = ({ nodes }: DiagramSelection, node: NodeId): boolean =
 // memory. Those with a lasting effect, such as a change of leader, are kept (see `hasLastingEffect`).
 
 /**
- * Once this many records are in memory, those from long before the time window are dropped. If that frees too little
- * room, the limit is raised to twice the number of remaining records.
+ * When this many records are in memory, we drop old records that lie well before the diagram's time range. The limit
+ * grows if too few records can be dropped.
  */
 const keptRecordsMax = 40_000;
 /**
@@ -321,10 +321,7 @@ export class TimeWindowRecords {
   isIncomplete = false;
   readonly #lookBackLength: number;
 
-  /**
-   * `isEnough` is called with the kept records whenever they pile up. It returns true to stop reading, if more records
-   * would make the diagram too large.
-   */
+  /** `isEnough` returns true if the records so far fill the diagram, so that reading can stop. */
   constructor(
     private readonly window: Pick<DiagramSelection, 'fromMs' | 'toMs'>,
     private readonly isEnough: (records: readonly TraceRecord[]) => boolean,
@@ -352,8 +349,8 @@ export class TimeWindowRecords {
     const gone = this.keptRecords.slice(0, recent);
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // `left` includes the newest of each node's old records. From its sequence number, `CausalOrder` knows that it need
-    // not wait for the dropped records before it.
+    // The records are later sorted into causal order, and that sort waits for missing records. So `left` keeps each
+    // node's last old record, which tells the sort not to wait for the node's earlier records.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }

@@ -45,8 +45,8 @@ export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayo
 }
 
 /**
- * Merges events (`Moment`s) that are close in time on a lifeline that several nodes share. `newIndexes[i]` is the new
- * index of the moment that had index i.
+ * Where several nodes share one line of the diagram, merges the events that are close in time. Also returns the new
+ * index of each event.
  */
 function mergeMoments(
   { moments, arrows }: Diagram,
@@ -71,8 +71,8 @@ function mergeMoments(
       place !== undefined &&
       earlier !== undefined &&
       moment.atMs - earlier.first.atMs <= momentMergeWindowMs &&
-      // Every arrow must point downward. So this point merges into the earlier one only if all messages that arrive
-      // here were sent before that earlier point.
+      // Merging moves this moment up in the diagram. A message that arrives at this moment must still have been sent
+      // further up, or its arrow would not point downward.
       (sentBefore.get(index) ?? []).every((sent) => (newIndexes[sent] ?? 0) < place);
     if (isJoined) earlier.members.push(moment);
     else newest.set(node, joined.push({ first: { ...moment, node }, members: [moment] }) - 1);

@@ -95,10 +95,7 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
   return rows;
 }
 
-/**
- * Maximum number of cluster-wide changes ("turning points", such as a chosen value) to keep. A few are enough, because
- * only those of the latest record are read.
- */
+/** Maximum number of cluster-wide changes, such as a chosen value, to keep. We read only the newest few. */
 const turningPointsMax = 20;
 
 function sentMessagesOf(records: readonly TraceRecord[]): ReadonlyMap<string, Sent> {
@@ -116,10 +113,7 @@ function labelOf(message: Message, ballotText: BallotFormatter): string {
   return message.type === 'replica-status' ? 'answer to the heartbeat' : messageWords(message, ballotText);
 }
 
-/**
- * Adds the arrow to the last row with the same label, so that the copies of a broadcast share a row. Starts a new row
- * if sharing would put the arrow above an earlier event of its sender or receiver.
- */
+/** Puts the arrow in a row. Arrows with the same label share a row, as long as each node's events stay in order. */
 function placeArrow(rows: SlideRow[], arrow: SlideArrow): SlideRow {
   const at = rows.findLastIndex(({ arrows }) => arrows[0]?.label === arrow.label);
   const same = rows[at];

@@ -39,13 +39,13 @@ type NodeState = {
 };
 
 /**
- * The disk of a node. The search treats disks with the same `key` as equal. The key covers:
+ * The disk of a node. The search treats two disks as equal if they have the same `key`, which means:
  *
- * - the state that the node would have after a restart from this disk
- * - the highest promised and accepted ballots on the disk, which the checker reads
+ * - A restart from either disk gives the same node state.
+ * - Both disks have the same highest promised ballot and the same highest accepted ballot.
  *
- * This is sound because equal disks stay equal when the same record is appended to both: a restart applies that record
- * to the same state. In a search without crashes, the key is empty.
+ * Two such disks remain equal if the same record is appended to both, so the search needs to explore only one of them.
+ * In a search without crashes, the key is empty.
  */
 type Disk = { readonly records: readonly PersistRecord[]; readonly key: string };
 

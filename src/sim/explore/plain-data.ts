@@ -9,8 +9,10 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { SingleDecreeNode } from '../../paxos/single/machine.js';
 
 /**
- * Maps an acceptor's old id to its new id, for symmetry reduction. Proposers and learners store acceptor ids only in
- * `Set`s. So we rename the numbers in every `Set`, and leave all other numbers alone.
+ * Maps an acceptor's old id to its new id, for symmetry reduction.
+ *
+ * The renaming applies to every number inside a `Set`, and to no other number. So proposers and learners must store
+ * acceptor ids only in `Set`s.
  */
 export type NodeRenaming = (node: NodeId) => NodeId;
 
@@ -45,7 +47,10 @@ export function serializableNodeOf({ canVote, proposer, acceptor, learner }: Sin
   };
 }
 
-/** Restores a node that another thread sent. `fresh` is a new node with the same id, which supplies the functions. */
+/**
+ * Rebuilds a node that another thread sent. Functions cannot be sent between threads, so we take them from `fresh`, a
+ * newly created node with the same id.
+ */
 export function restoreSerializableNode(portable: SerializableNode, fresh: SingleDecreeNode): SingleDecreeNode {
   const { canVote, proposer, acceptor, learner } = portable;
   return {

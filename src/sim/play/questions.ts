@@ -189,7 +189,7 @@ function questionRunOf(
  */
 const soundEnding = 'deliver everything';
 /**
- * Like `soundEnding`, but for a replicated log or an atomic broadcast. The extra wait gives clients time to resend
+ * The commands that let a replicated log or an atomic broadcast finish deciding. The wait gives clients time to resend
  * their requests.
  */
 const soundLogEnding = 'deliver everything\n\nwait 0.4s';

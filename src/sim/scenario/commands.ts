@@ -376,8 +376,8 @@ function crashCommand(
   if (how !== undefined && how !== 'written')
     return requestRejected(`expected "crash ${name}" or "crash ${name} written"`);
   return runWithNode(cluster, name, (node) => {
-    // If the scenario is holding back this node's disk syncs, the crash must discard the pending sync. Calling
-    // `holdDisk` again does that, and keeps later syncs waiting for a `sync` command.
+    // If a disk sync is waiting for a `sync` command, the crash must discard that sync. `holdDisk` does that, and keeps
+    // holding back later syncs.
     if (cluster.world.heldDisks.has(node)) holdDisk(cluster.world, node);
     endNode(cluster.world.nodes, node, 'kill', how === 'written');
     return describeNewRecords(scenario, cluster);
@@ -398,8 +398,8 @@ function restartCommand(
     const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
     skipElection(cluster.world, [node]);
     scenario.newRecords = [];
-    // On boot, the node asks for the result of the election that assigns the roles. This scenario skips that election,
-    // so the output shows only the restart itself.
+    // Show only the restart itself. The node also asks who won the election, but that would be noise in a scenario that
+    // skips the election.
     return commandSucceeded(
       boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
     );
@@ -456,7 +456,7 @@ function describeDiskState(cluster: ScenarioCluster, node: NodeId): string {
   const { nodes } = cluster.world;
   const latest = new Map<string, string>();
   for (const record of readDisk(diskOf(nodes, node))) {
-    // Records of one type are kept apart by their decree or, in a replicated log, by the first slot that they cover.
+    // A record replaces an earlier one only if both have the same type, and the same decree or first slot.
     const place = isSingleDecreeRecord(record) ? record.decree : 'first' in record ? record.first : '';
     const protocol = paxosProtocolOf(cluster.preset.configuration);
     latest.set(`${record.type} ${place}`, formatPersist(record, cluster.ballotText, protocol));

@@ -214,8 +214,7 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
 }
 
 /**
- * Drives the candidate to the start of phase 1. First the voters' timers fire until the voters give up on their leader.
- * Then the candidate probes the voters until it has an active configuration and sends its prepares. Returns the reason
+ * Makes the voters give up on their leader, and then runs the candidate until it sends its prepares. Returns the reason
  * for a failure, or null.
  */
 function campaignInBroadcast(election: ScenarioElection): string | null {

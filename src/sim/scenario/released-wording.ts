@@ -24,8 +24,8 @@ type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: 
  * Maps the wording of earlier releases to the current wording. The replacements also run on current output, so a
  * pattern must not match its own replacement.
  *
- * Most verdicts, refusals and explanations of a stuck cluster need no entry, since they are compared only by the nodes
- * and numbers in them (see `factsOf`). Those without any node or number do need one.
+ * A verdict, a refusal or an explanation of a stuck cluster needs an entry only if it names no node and no number.
+ * Otherwise we compare just the nodes and numbers, and ignore the wording.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -140,7 +140,7 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
 const withMarkedValues = (sentence: string): string =>
   sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');
 
-/** Matches the verdicts that quote the value of a slot. Earlier versions wrote the value without quotes. */
+/** Matches the verdicts that mention the value of a slot. Earlier versions formatted that value differently. */
 const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
   log: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|validity|the check is)/,
   broadcast: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|the check is)/,

@@ -146,10 +146,7 @@ function startSingleDecreeCluster(
   return reportClusterStarted(scenario, cluster, ids, 'know their roles', quorumLines(cluster.preset.configuration));
 }
 
-/**
- * Starts and bootstraps the cluster of a replicated log. The bootstrap is skipped if an initial member starts late.
- * Replicas that are to join later have only sent their join requests.
- */
+/** Bootstraps the cluster of a replicated log, unless the scenario starts one of the initial members later. */
 function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids: readonly NodeId[]): CommandResult {
   const late = nodesStartedLater(cluster.preset);
   if (logSettingsOf(cluster.preset.configuration).members.some((node) => late.has(node))) {

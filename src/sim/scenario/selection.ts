@@ -140,7 +140,7 @@ function matchesDatagram(
   );
 }
 
-/** Replaces the older text of a promise for slots: "promise 2.r0 from 0 on: had nothing". */
+/** Updates the old wording of a promise: "from 0 on: had nothing" becomes "from slot 0 on: had accepted nothing". */
 export const withCurrentPromiseWords = (text: string): string =>
   text
     .replace(/(?<=promise \S+ from )\d+ on[^:]*: had\b/, '$& accepted')

@@ -116,8 +116,8 @@ function drawFewestNodes(
   random: Random,
 ): ReadonlySet<NodeId> | null {
   const { acceptors, proposers, learners, clients } = preset.configuration;
-  // Whether the node still has its state. That requires its original disk. With in-memory storage, the node must also
-  // be running.
+  // Whether the node still remembers its promises and votes. A node without disk storage forgets them when it goes
+  // down.
   const stands = (node: NodeId): boolean =>
     hasVotingDisk(world.nodes, node) && (preset.storage === 'disk' || !isDown(world.nodes, node));
   const survivors = new Set(nodes);

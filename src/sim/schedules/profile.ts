@@ -15,8 +15,8 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   /** With a value of n, one run in n allows faults that destroy the quorum for good. */
   readonly runsPerQuorumLoss: number;
   /**
-   * Limits how many decrees the random action 'decree' (in `faults`) may open: the action does nothing once this many
-   * exist. A long run can still exceed the limit, since each new round of faults also opens a decree.
+   * Random faults stop opening new decrees once this many exist. A long run may still have more, since every round of
+   * the test also opens a decree.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];

@@ -132,9 +132,8 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 }
 
 /**
- * Applies a `Renaming` to the decree, ballots and value in a message. In a message of a replicated log, only the ballot
- * is renamed, and election messages stay unchanged. That is enough for `matchingDatagram` to find the message during
- * the replay.
+ * Renames the decree, ballots and value in a message. For a replicated log, renaming the ballot is enough: the result
+ * is used only to find the matching message during a replay.
  */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;

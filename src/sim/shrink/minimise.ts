@@ -154,8 +154,8 @@ class ScriptSearch {
   }
 
   /**
-   * Groups the deliveries of messages with the same type and ballot together. A move is kept only if the script still
-   * reproduces the violation.
+   * Reorders the script so that similar deliveries (same message type and ballot) are adjacent. A new order is kept
+   * only if it still reproduces the violation.
    */
   #arrange(): void {
     for (let place = 1; place < this.bestScript.script.commands.length; place++) {

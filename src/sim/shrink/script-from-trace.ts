@@ -156,7 +156,7 @@ class TraceReader {
     if (!this.#isSelected('decree' in message ? message.decree : null)) return;
     const key = deliveryKey(cause, to);
     const copies = this.copies.get(key) ?? 1;
-    this.copies.delete(key); // The first delivery adds all `duplicate` commands, so later deliveries must add none.
+    this.copies.delete(key); // Makes sure that the copies are created only once.
     for (let copy = 1; copy < copies; copy++) this.#addCommand({ type: 'duplicate', from, to, message }, null);
     this.#addCommand({ type: 'deliver', from, to, message }, opens);
   }
@@ -176,10 +176,9 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // The disk may hold records that the trace never mentions, if the node crashed after a write but before reporting
-    // that step. To reproduce such a write, we insert extra deliveries just before the crash: those that could have
-    // caused the write. They deliver copies, so the original messages stay in flight. The node's replies stay in
-    // flight, too.
+    // The node may have written to disk and then crashed before reporting that step. Its disk then holds records that
+    // the trace does not explain. To reproduce these writes, we deliver the messages that could have caused them, just
+    // before the crash. We deliver copies, so the original messages stay in flight.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The crash may have lost records that the node had reported as written. To reproduce that loss, insert a
@@ -206,8 +205,8 @@ class TraceReader {
   }
 
   /**
-   * Whether a step belongs to the selection. `decree` is null if the step has no single decree: it is part of the
-   * election, or handles a log message that covers several slots.
+   * Whether the script should include a step. Pass null for a step of the election, or for a step that covers several
+   * slots.
    */
   #isSelected(decree: Decree | null): boolean {
     if (decree === null) return this.selection.includesElection;
@@ -216,9 +215,9 @@ class TraceReader {
 }
 
 /**
- * Adds the `sync` commands that a node needs after restarting. `hold-disk` blocks a node's syncs so that a crash loses
- * its writes, but the block stays in place after the crash. So from the crash on, each delivery or timer at that node
- * is followed by a `sync`.
+ * Adds `sync` commands to a script. To make a crash lose a node's writes, the script first suspends the node's disk
+ * with `hold-disk`. The disk stays suspended after the restart, so the node's later writes would never finish. So after
+ * the crash, we add a `sync` behind each delivery or timer at that node.
  */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();
@@ -250,8 +249,8 @@ function countDeliveries(trace: readonly TraceRecord[]): Map<string, number> {
   return copies;
 }
 
-// A process can crash after a step's writes are durable, but before the step is reported in the trace. These functions
-// reconstruct those steps from the records on the disk.
+// A process may write to its disk, and then crash before it reports that step. The trace then lacks the step. These
+// functions reconstruct such steps from the content of the disk.
 
 /** The request of a client to a proposer. */
 type ClientRequest = {
@@ -261,11 +260,11 @@ type ClientRequest = {
 };
 
 /**
- * Guesses which commands made the node write `record` just before it crashed, and returns all candidates. `requests`
- * contains the client requests to all proposers. A wrong guess does no harm:
- * - The replay skips impossible commands.
- * - The crash erases any change to the node's memory.
- * - A guess delivers only a copy of a message, so the original stays in flight for later commands.
+ * A node wrote `record` to disk and then crashed. We do not know which input caused the write, so this function returns
+ * commands for every input that could have.
+ *
+ * A wrong guess does no harm. The replay skips impossible commands, and the crash erases the node's memory. Messages
+ * are delivered as copies, so the originals stay in flight.
  */
 function commandsCausingWrite(
   node: NodeId,
@@ -299,9 +298,11 @@ function commandsCausingWrite(
 }
 
 /**
- * Returns the commands that may have made a replica write this record just before a crash. Only promises and votes need
- * commands. Any other record holds data that is already in the trace, or that the replica can learn again after the
- * restart, such as a decision.
+ * A replica wrote this record just before a crash. Returns commands that make the replica write the record again in a
+ * replay.
+ *
+ * We do this only for promises and votes. The data of any other record, such as a decision, is already in the trace or
+ * can be learned again after the restart.
  */
 function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {
   switch (record.type) {

@@ -173,8 +173,8 @@ function performAction(
       return expireMatchingTimer(world, wanted, isLoose);
     case 'crash':
       if (isDown(nodes, wanted.node)) return null;
-      // If the script is holding back this node's disk syncs, the crash must discard the pending sync. Calling
-      // `holdDisk` again does that, and keeps later syncs waiting for a `sync` command.
+      // The crash must discard a disk sync that the script is holding back. `holdDisk` forgets that sync, and keeps
+      // holding back later ones.
       if (world.heldDisks.has(wanted.node)) holdDisk(world, wanted.node);
       endNode(nodes, wanted.node, 'kill', false);
       return performedAsRequested(wanted);
@@ -325,7 +325,7 @@ export function causalPast(
     const place = commandIndexOfStep.get(stepKey(each));
     if (place !== undefined) needed.add(place);
   }
-  /** The nodes changed by commands that led to the violation. Earlier commands on these nodes are kept, too. */
+  /** The loop runs backwards. Once we keep a command that changes a node, we keep all earlier commands on that node. */
   const nodes = new Set<NodeId>();
   for (let place = commands.length - 1; place >= 0; place--) {
     const act = commands[place]?.action;

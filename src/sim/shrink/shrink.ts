@@ -172,9 +172,8 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // A scenario file cannot express every value. If a broadcast has such a value, we replace its values with short
-    // names, since a broadcast ignores their content. If a replicated log has such a value, we skip the script, since a
-    // log's values are operations and must not change.
+    // Some values cannot be written in a scenario file. An atomic broadcast never looks inside its values, so we can
+    // replace them with short names. A replicated log executes its values, so there we have to skip the script.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script

@@ -55,8 +55,10 @@ export function withRemainingNodes(
 }
 
 /**
- * Renames the nodes in a command, including the owner of each ballot. In a replicated log, the owner is a member id, so
- * only the node id within the member id is renamed.
+ * Renames the nodes in a command, including the node in each ballot.
+ *
+ * In a replicated log, one node can have several ids as a member: node 3 may appear in a ballot as 3, 103 or 203.
+ * Renaming node 3 to 2 turns 103 into 102.
  */
 function withRenamedNodes(
   { log }: Pick<ShrinkScript, 'log'>,

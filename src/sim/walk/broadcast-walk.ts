@@ -26,8 +26,8 @@ export type BroadcastWalk = {
    */
   readonly acceptorLosingDisk: ManualProcess | null;
   /**
-   * Returns whether the walk can safely wipe an acceptor's disk (see `PersistedConfigurations.canLoseDisk`). If this
-   * field is null, the walk may wipe only the acceptor `acceptorLosingDisk`.
+   * Returns whether it is safe to wipe this acceptor's disk. If this field is null, the walk may wipe only one
+   * acceptor, which is chosen in advance.
    */
   readonly mayLoseDisk: ((node: NodeId) => boolean) | null;
   /** Average number of steps between changes of the connectivity. */
@@ -264,8 +264,8 @@ function knowsAllAcceptorDisks(acceptor: ManualProcess, all: readonly ManualProc
 }
 
 /**
- * Wipes most disks, so that the remaining acceptors can decide nothing and the cluster bootstraps again. A few
- * acceptors may keep their old data, and one proposer may not notice the new bootstrap.
+ * Wipes most disks, so that the cluster has to bootstrap again. One proposer, and sometimes a few acceptors, keep their
+ * data from the old cluster.
  */
 const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   const { walk, acceptors } = broadcastWalk;
@@ -273,8 +273,9 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // The leader and a few acceptors keep their disks; all other disks are wiped. We spare acceptors that have not
-  // promised the leader's ballot, so that the old leader keeps resending its prepare after the new bootstrap.
+  // We wipe most disks, so that a new cluster forms. The old leader and a few acceptors survive with their data. We
+  // pick acceptors that have not promised the old leader's ballot. That leader then keeps resending its prepare while
+  // the new cluster runs.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -325,8 +326,10 @@ const slowDownDisk: BroadcastWalkStep = ({ walk, acceptors }) => {
 type RareSituation = (broadcastWalk: BroadcastWalk) => void;
 
 /**
- * Most nodes lose their disks and bootstrap a new cluster. One proposer and a few acceptors keep their data, and the
- * proposer still leads the old cluster. Then these acceptors send status messages.
+ * Sets up two leaders at once: one of an old cluster, and one of a new cluster.
+ * 1. Most nodes lose their disks and bootstrap a new cluster.
+ * 2. The old leader and a few acceptors are cut off meanwhile, and keep their data.
+ * 3. The network heals, and those acceptors send status messages.
  */
 const leadAfterNewRun: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -478,8 +481,9 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   const hearPast = (types: readonly MessageType[]): void => {
     for (const inFlight of past) if (types.includes(inFlight.message.type)) walk.deliverMessage(inFlight);
   };
-  // The acceptors' status messages tell a learner whether a vote is from before or after the new bootstrap. Half of the
-  // time, we withhold the old status messages, to test whether the learner then counts new votes for an old value.
+  // All disks were just wiped, and a new cluster has formed. The learner now receives delayed messages from the old
+  // cluster. It must not count new votes towards an old value. Status messages help it to tell the two clusters apart,
+  // so half of the time we withhold the old ones.
   if (walk.chanceOneIn(2)) hearPast(['acceptor-status']);
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);

@@ -31,9 +31,11 @@ export function startLogInRareSituation(logWalk: LogWalk, losesSome: boolean): b
 }
 
 /**
- * Stages a member that knows decisions without having voted for them. The member is cut off while the others decide the
- * first slots, and then catches up. Finally the leader and this member restart, which leaves each with only the data on
- * its disk.
+ * Sets up a situation in which a member knows decisions but never voted for them:
+ *
+ * 1. The member is cut off while the others decide the first slots.
+ * 2. The member catches up.
+ * 3. The member and the leader restart, so both know only what is on their disks.
  */
 function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas } = logWalk;
@@ -55,8 +57,8 @@ function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
 }
 
 /**
- * All initial members lose their disks and bootstrap a new log. A replica that had joined the old log keeps running.
- * When the members of the new log ask for decisions, they also ask this old replica.
+ * Wipes the disks of all initial members, so that they bootstrap a new log. A replica that had joined the old log keeps
+ * running. The danger is that a member of the new log asks that replica for decisions, and gets those of the old log.
  */
 function bootstrapSecondLog(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -168,8 +170,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // We want the membership change to complete while the read is still unconfirmed. That takes at least five members.
-  // With fewer, the same replies would complete the change and confirm the read.
+  // This situation needs at least five members. In a smaller cluster, the heartbeat replies that complete the
+  // membership change would also confirm the read. But the read must still be waiting after the change.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /**
    * Makes the client send a request, and delivers all resulting messages except the heartbeat replies. Returns those
@@ -193,8 +195,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const { length: size } = members;
   if (!walk.isLeader(node)) electLeader(logWalk, node);
   hear(tell(walk.pick(clients), `members quorums 2+${size - 1}`));
-  // We need a ballot that only the leader and `leaver` have promised. So the leader restarts and campaigns with a new
-  // ballot, and its prepare does not reach the other members.
+  // Restarts the leader, so that it campaigns with a new ballot. Its prepare reaches only one other member: `leaver`,
+  // which we remove below.
   cluster.restartProcess(node);
   for (const voter of [leaver, ...others])
     for (let turn = 0; turn < 3; turn++) walk.expireTimer(voter, 'election-timeout', true);
@@ -205,8 +207,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // Adds the removed member (`leaver`) again. We deliver enough heartbeat replies for the leader to complete this
-  // change, but too few to answer the pending read.
+  // Add the removed member again. Then deliver only some of the heartbeat replies: enough for the membership change to
+  // go ahead, but too few for the leader to answer the read.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));

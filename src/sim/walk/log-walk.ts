@@ -176,11 +176,11 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Requests a membership change. If a member has lost its disk, the request adds this member again. Otherwise the
- * request adds, removes or replaces a member.
+ * Requests a random membership change. If a member has lost its disk, the change adds that member again.
  *
- * Sometimes the walk requests a second change while the first is pending, but only if all members have their disks.
- * With a disk lost, one of the two changes could be decided much later and leave the cluster without a quorum.
+ * Sometimes we request a second change while the first is still pending. Either change might then be decided much
+ * later. If a disk is lost too, that late change could leave the cluster without a quorum. So we overlap changes only
+ * while all members have their disks.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
@@ -209,10 +209,8 @@ const changeMembers: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Decides a few more slots while heartbeats are lost. The replicas in `gone`, which will soon stop for good, then know
- * decisions that the surviving followers lack. This happens in one of two ways:
- * - A replica in `gone` is the leader.
- * - A survivor leads while the replicas in `gone` are cut off. These replicas fetch the decisions afterwards.
+ * Decides a few more slots in such a way that the replicas in `gone` know the decisions, but the followers in `staying`
+ * do not. The replicas in `gone` are about to stop for good.
  */
 function decideOnStoppingReplicas(
   logWalk: LogWalk,
@@ -244,9 +242,8 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Elects a surviving replica as leader, before the replicas in `gone` stop for good. The other survivors are usually
- * cut off during the election, so the leader's promises come from `gone`. Some replicas may restart before the
- * election.
+ * Sets up a hard case before the replicas in `gone` stop for good. We elect one of the other replicas as leader,
+ * usually with promises from `gone`. The leader will then have to continue without the replicas that elected it.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;

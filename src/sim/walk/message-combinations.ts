@@ -129,10 +129,7 @@ function combinationNameOf(code: number): string {
   return `${messageTypes[Math.floor(rest / receiverRoles.length)]}${order} at a ${role}`;
 }
 
-/**
- * Returns the highest ballot in a message. A leader that receives the message compares this ballot with its own, to
- * find out whether it was replaced.
- */
+/** Returns the highest ballot in a message. */
 function newestBallotOf(message: Message): Ballot | null {
   if (message.type === 'slot-rejected') return message.promised;
   return message.type === 'decisions' ? message.proposals.reduce(newerBallot, null) : ballotOf(message);

@@ -44,7 +44,10 @@ export class QuickChecker {
   readonly #digests = new Map<Slot, number>();
   /** For each slot, the hash of the history below it. */
   readonly #histories = new Map<Slot, number>();
-  /** The disk ids of the acceptors whose votes count. Becomes null at a log's first membership change. */
+  /**
+   * The disk ids of the acceptors whose votes count. Null once the members of a log have changed: from then on, this
+   * checker no longer looks for quorums of votes.
+   */
   #voters: Set<string> | null = new Set();
   #quorum = Number.POSITIVE_INFINITY;
   /** Maps the number of each configuration of a log to the disk ids of its members. */
@@ -91,7 +94,7 @@ export class QuickChecker {
     const { node, incarnation, input } = record;
     if (input.type === 'boot') this.#disks.set(`${node}.${incarnation}`, input.disk ?? '');
     const disk = this.#disks.get(`${node}.${incarnation}`);
-    // The process is left over from before the latest bootstrap.
+    // Skips a process that belongs to an earlier cluster.
     if (disk === undefined || this.disksOfEarlierRun.has(disk)) return;
     for (const effect of record.effects) {
       const wrong = this.#checkEffect(record, effect);
@@ -321,7 +324,10 @@ export class QuickChecker {
     return null;
   }
 
-  /** Checks a configuration. In a replicated log, this checker stops counting votes at the first membership change. */
+  /**
+   * Records who may vote, and the size of a quorum. In a replicated log, also checks that the nodes agree on the
+   * members. Once the members of a log change, this checker no longer counts votes.
+   */
   #checkConfiguration({ number, members, quorums }: MemberConfiguration): FindingInStep | null {
     if (!this.isBroadcast) {
       if (number > 0) this.#voters = null;

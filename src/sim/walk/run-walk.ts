@@ -34,10 +34,7 @@ export type WalkRunOptions = {
   readonly continuesAfterFinding?: boolean;
   /** Whether the walk ends by stopping all nodes that the cluster can spare. By default, half of the walks do. */
   readonly losesNodes?: boolean;
-  /**
-   * Maximum number of random steps. Shorter walks mean more walks in the same time, and so more tests of the cluster's
-   * recovery at the end of a walk.
-   */
+  /** Maximum number of random steps. Recovery is tested at the end of a walk, so a low limit tests it more often. */
   readonly stepsMax?: number;
 };
 
@@ -61,8 +58,8 @@ const logStepsMax = 160;
 const broadcastStepsMax = 80;
 const stepsAfterSituationMax = 20;
 /**
- * Maximum number of random steps between a scripted situation (log-situations.ts) and the moment when some nodes stop
- * for good. With more steps, the cluster would recover first, and the situation would go untested.
+ * Some walks set up a rare situation, take a few random steps, and then stop some nodes for good. This is the maximum
+ * number of those steps. It is small, so that the cluster has no time to recover before the nodes stop.
  */
 const stepsBeforeLossMax = 4;
 
@@ -124,9 +121,9 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // Without a supervisor, messages do not carry the receiver's disk id. So a wiped node cannot recognise a message that
-  // was sent to it before the wipe. To test this case, the walk keeps copies of the first messages and delivers them
-  // late.
+  // Keep copies of the first messages, to deliver them much later, perhaps after the receiver's disk was wiped.
+  // Hand-started nodes cannot recognise such a message as stale, because their messages do not name the receiver's
+  // disk.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
   // Some nodes run as two processes. The second process starts only now, after the log exists. If the two processes
@@ -138,8 +135,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
     ? random.between(0, isLosing ? stepsBeforeLossMax : stepsAfterSituationMax)
     : Math.min(logStepsMax, options.stepsMax ?? logStepsMax);
   for (let count = 0; count < strokes && !walk.isOver; count++) makeLogStep(logWalk);
-  // If the walk has bootstrapped a second log, a replica left over from the first log may wait forever for its old
-  // members. Such a walk therefore skips its usual ending: it stops no nodes, and sends no final requests.
+  // The walk may have wiped the members and bootstrapped a second log. A replica left over from the first log could
+  // then wait forever. In that case we skip the usual ending: we stop no nodes, and send no final requests.
   const isFirstRun = !logWalk.hasStartedNewRun;
   const lostProcesses = isLosing && isFirstRun && !walk.isOver ? pickLostReplicas(logWalk) : [];
   if (lostProcesses.length > 0) prepareNodeLoss(logWalk, lostProcesses);
@@ -157,9 +154,7 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
 const shouldLoseNodes = ({ seed, losesNodes: isSaid }: WalkRunOptions): boolean =>
   isSaid ?? hashNumbers(seed, 0x5ba2) % 2 === 0;
 
-/**
- * Picks replicas to stop for good: as many as the cluster can lose and still form quorums. Non-members are picked too.
- */
+/** Picks random replicas to stop for good: as many as the cluster can lose and still form quorums. */
 function pickLostReplicas({ walk, replicas, voterTracker }: LogWalk): readonly ManualProcess[] {
   const gone: ManualProcess[] = [];
   const others = [...replicas];
@@ -314,8 +309,8 @@ function finishWalk(
 const quiescenceTimeoutMs = 20_000;
 const quiescenceEventsMax = 100_000;
 /**
- * Replaces `quiescenceTimeoutMs` if some nodes have stopped for good. It is longer, so that a node whose timeouts have
- * backed off is not mistaken for a stuck one.
+ * How long the cluster may take to settle after some nodes have stopped for good. The limit is generous: a node's
+ * timeouts may have grown long, and we must not mistake that node for a stuck one.
  */
 const quiescenceTimeoutAfterLossMs = 120_000;
 const eventsAfterLossMax = 1_000_000;

@@ -72,8 +72,8 @@ const firstInjectedStep = 1_000_000;
 export const isInjectedMessage = ({ step }: MessageKey): boolean => step >= firstInjectedStep;
 
 /**
- * Whether a node's message to itself stays in flight until a scenario command delivers it. This holds for all messages
- * about a decree except client requests.
+ * Whether a node that sends this message to itself must use the network. A scenario can then choose when the message
+ * arrives.
  */
 const isSentToSelf = (message: Message): boolean => hasDecree(message) && message.type !== 'request';
 
@@ -147,8 +147,8 @@ export function bootstrapCluster(world: ManualWorld): void {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // If the log has only one initial member, this member probes the joining nodes before it bootstraps. The probes get
-  // no answer here, so we fire the 'join-resend' timer until the member stops waiting.
+  // A sole initial member waits to hear from the other nodes before it creates the cluster. No answer will come here,
+  // so we fire its timer until it stops waiting.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
   for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
     removeItem(world.timers, next);

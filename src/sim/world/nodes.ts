@@ -58,9 +58,8 @@ export type WorldOptions = {
   /** Whether a node's messages to itself go over the network like all others. See `SharedSettings`. */
   readonly isSentToSelf?: (message: Message) => boolean;
   /**
-   * Whether to simulate nodes that users start by hand, without a supervisor. Without a supervisor, nobody tells a node
-   * which disks the other nodes started with. So a node may vote even with a new disk, and datagrams do not name the
-   * receiver's disk.
+   * Whether to simulate nodes that users start by hand. No supervisor tells such nodes which disk each node originally
+   * had. So a node with a replaced disk may still vote, and datagrams carry no disk id for the receiver.
    */
   readonly isStandalone?: boolean;
   /**
@@ -72,10 +71,16 @@ export type WorldOptions = {
 
 export type SimulatedNode = {
   readonly node: NodeId;
-  /** The id of this process: the node's id, or another number for a second process of the same node. */
+  /**
+   * Identifies this process. Usually this is the node id. If one node runs as two processes at once, the second process
+   * gets a different number.
+   */
   readonly processKey: NodeId;
   incarnation: number;
-  /** The numbers of all incarnations of this process. Two processes of one node never share a number. */
+  /**
+   * Each start of a node gets the next incarnation number. If the node runs as two processes, one process might get 1
+   * and 3, and the other 2. This list has the numbers that this process got.
+   */
   readonly incarnations: number[];
   state: 'down' | 'up' | 'paused';
   disk: Disk;
@@ -96,8 +101,10 @@ export type SimulatedNodes = {
   readonly trace: TraceWriter;
   readonly sharedSettings: SharedSettings;
   /**
-   * Nodes by process key. The key is normally the node's id. A node that is started twice has a second process with a
-   * key of its own, and functions in this file accept that key wherever they take a node.
+   * All processes. The key is normally the node's id.
+   *
+   * If a node is started twice, its second process gets a different key. To address that process, pass its key in place
+   * of a node id to the functions in this file.
    */
   readonly byProcessKey: Map<NodeId, SimulatedNode>;
   /** The second processes of nodes that were started twice. */
@@ -231,10 +238,7 @@ export function diskOf(nodes: SimulatedNodes, node: NodeId): Disk {
 export const hasDisk = ({ byProcessKey }: SimulatedNodes, node: NodeId, disk: string): boolean =>
   byProcessKey.get(node)?.disk.id === disk;
 
-/**
- * Whether the node may vote. A node may vote only while it has its original disk. Standalone nodes and second processes
- * are exempt from this check.
- */
+/** Whether the node may vote. Normally, a node that has lost its original disk may not. */
 export function hasVotingDisk(nodes: SimulatedNodes, node: NodeId): boolean {
   if (nodes.options.isStandalone === true || processNumberOf(node) > 0) return true;
   return nodes.sharedSettings.peers.get(node)?.seatDisk === diskOf(nodes, node).id;

@@ -28,8 +28,8 @@ import { type Disk, readDisk, writeBatch } from './disk.js';
 /** A message on its way from one process to another. */
 export type Datagram = {
   /**
-   * `from` and `to` are process keys, which tell apart two processes of the same node (see `SimulatedNode`). `key` and
-   * `header` use plain node ids.
+   * `from` and `to` identify processes. They are plain node ids, except when one node runs as two processes: the second
+   * process then has a number of its own.
    */
   readonly from: NodeId;
   readonly to: NodeId;
@@ -43,10 +43,7 @@ export type Datagram = {
   readonly bytes: Uint8Array | null;
 };
 
-/**
- * A fault that hits a datagram at its delivery, as the trace records it. A held message waits at its receiver until a
- * user releases it.
- */
+/** What the network does to one datagram instead of delivering it normally. */
 export type DeliveryFault = { readonly fate: DeliveryFaultRecord['fate']; readonly delayMs: number };
 /**
  * The form in which datagrams are delivered: as the bytes that workers send, or as objects ('handed-on'). Objects halve

@@ -83,10 +83,7 @@ function showNextViolation(state: State, { verdict }: RunFacts): Transition {
   return transitionTo({ ...state, overlay: { type: 'violation', index } });
 }
 
-/**
- * Checks whether there is a decision to explain. If the screen shows a violation, that violation must be about a single
- * slot or decree. Otherwise, the selection (a node, slot or diagram row) must have a decision.
- */
+/** Checks whether there is a decision to explain. Returns null if there is one, else a sentence that says why not. */
 const mayExplainDecision: Permission = (state, facts) => {
   const { unavailableReasons, openDecree } = protocolScreenOf(facts);
   if (unavailableReasons.whyNoCertificate !== null) return unavailableReasons.whyNoCertificate;

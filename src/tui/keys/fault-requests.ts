@@ -85,8 +85,8 @@ export function pendingFaultsAfter(
 }
 
 /**
- * Whether the trace shows this dashboard's latest fault request. If so, the request can be forgotten: any later change
- * of the faults comes from another user.
+ * Whether the network now has the faults that this dashboard last asked for. If so, we can forget the request: any
+ * later change of the faults comes from another user.
  */
 function arePendingFaultsApplied(asked: PendingFaults | null, facts: RunFacts): boolean {
   const last = asked?.expectedFaults.at(-1);

@@ -135,7 +135,10 @@ const controlKeys: KeySection = {
   ],
 };
 
-/** These keys also work while a page is open, since some tasks of the tour end on a page. */
+/**
+ * The keys that open the next or previous run. They also work while a page covers the run, since some tutorial tasks
+ * end there.
+ */
 const adjacentTargetKeys: KeySection = {
   heading: 'Run',
   scopes: ['run', 'pages'],
@@ -256,9 +259,8 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 }
 
 /**
- * The footer hint for the `]` key while a demo from the home screen's "Questions" section is open. The demo has
- * variants that each omit one rule of Paxos. Pressing `]` opens the next variant or, after the last variant, the next
- * question.
+ * Returns the footer hint for the `]` key. The hint says what comes next: another question about Paxos, or the same
+ * demo with one rule of Paxos left out.
  */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
@@ -308,11 +310,11 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
 }
 
 /**
- * Returns the home screen item after or before `running`, for the keys `]` and `[`. The result is of the same kind as
- * `running` (a preset, say) and in the same section.
+ * Returns the next or previous item of the same kind in a section of the home screen. For example, if `running` is a
+ * preset, so is the result.
  *
- * If several sections list `running`, we prefer the section from which the user opened the item. The fallback is the
- * last such section, because for a tour step only the last section lists the whole tour.
+ * An item can appear in several sections. We use the section that the user has selected, if the item is there.
+ * Otherwise we use the last section with the item, since an earlier one may list only part of the tour.
  */
 export function adjacentTarget(home: Home, running: HomeTarget, direction: Direction): HomeTarget | null {
   const isIt = ({ target }: HomeEntry): boolean =>

@@ -170,8 +170,7 @@ const stopIfRunning = ({ clockState }: RunFacts): readonly ScreenCommand[] =>
 export function goToEvent(state: State, facts: RunFacts, wanted: number): Transition {
   const { events, clockState } = facts;
   const event = Math.max(events.first, Math.min(events.total, wanted));
-  // In a simulation, jumping to the newest event means returning to the present (null). The jump stops the clock, so no
-  // newer event will follow.
+  // In a simulation, the newest event is the present, which is stored as null.
   const at = clockState !== null && event === events.total ? null : event;
   return transitionTo(withShownEvent(state, at), ...stopIfRunning(facts));
 }

@@ -79,8 +79,8 @@ export class DiagramView {
   #isFlood = false;
   #calmPaints = 0;
   /**
-   * The time of the last clock tick, and a counter of the log lines and messages up to then. `#isQuiet` uses the
-   * counter to detect a second without activity.
+   * The time of the last clock tick, and a counter that grows with each log line or message. If the counter is the same
+   * at the next tick, nothing has happened.
    */
   #tick = { atMs: 0, newest: 0 };
   #state: State | null = null;

@@ -56,9 +56,8 @@ export function isScreenTooSmall(columns: number, rows: number): boolean {
 }
 
 /**
- * Divides the screen among its parts. If room is short, learners and clients are the first nodes to shrink from a full
- * row to a small cell. `voterCount` counts the nodes that keep their rows longest, such as proposers and acceptors,
- * whose ballots matter most.
+ * Divides the screen among its parts. If room is short, most nodes shrink from a table row to a small cell.
+ * `voterCount` is the number of nodes that shrink last, such as proposers and acceptors.
  */
 export function screenLayoutOf(options: {
   readonly columns: number;

@@ -172,7 +172,10 @@ export class ScreenCanvas {
     this.#frame = frame;
   }
 
-  /** Returns all rows of the screen: the last frame of Ink, with the painted rows in place of the placeholder. */
+  /**
+   * Returns all rows of the screen. Ink draws most of them, and leaves a placeholder for the rows that we paint
+   * ourselves.
+   */
   rows(input: PaintInput): readonly string[] {
     const frame = this.#frame;
     const at = frame.findIndex((row) => row.startsWith(paintedRowsPlaceholder));
@@ -181,8 +184,8 @@ export class ScreenCanvas {
 }
 
 /**
- * Reserves space for the rows that `paint` returns. The canvas also calls `paint` between Ink's frames. The layout is
- * fixed until the next frame, so `paint` must keep returning the same number of rows.
+ * Shows the rows that `paint` returns. `paint` is also called between two renders, when the layout cannot change. So
+ * `paint` must return the same number of rows each time.
  */
 export function PaintedRows({ canvas, paint }: { readonly canvas: ScreenCanvas; readonly paint: PaintRows }) {
   canvas.setPainter(paint);

@@ -181,8 +181,8 @@ function stateCharacterLook(character: string): Look {
 
 type TableLines = {
   /**
-   * The nodes in each visible line of the table. The selected node is always visible. An empty array stands for the
-   * line of column titles above the small cells.
+   * The nodes in each visible line of the table. The selected node is always visible. An empty array stands for a line
+   * of column titles.
    */
   readonly visibleLines: readonly (readonly NodeView[])[];
   readonly linesAbove: number;

@@ -203,9 +203,8 @@ export const slotHasWords = (slot: number, words: string, facts: RunFacts): bool
 export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSlot ?? facts.slots.lastSlot;
 
 /**
- * The slot whose decision the `y` key explains. This is the slot on the open page or at the slot view's cursor, or else
- * the last slot that the selected node executed. A selected proposer or acceptor executes nothing, so the last decided
- * slot is used instead.
+ * Returns the slot that the `y` key explains: the slot that the user is looking at, or else the last slot that the
+ * selected node executed. If that node is a proposer or an acceptor, we use the last decided slot.
  */
 export function slotToExplain(state: State, facts: RunFacts): number | null {
   if (state.overlay?.type === 'slot') return state.overlay.slot;

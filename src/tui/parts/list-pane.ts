@@ -123,10 +123,7 @@ export function listTitleParts(
   return parts.filter((part) => part !== null);
 }
 
-/**
- * Formats the number of items, with a note if older items may be missing. Setting a filter starts a search of the whole
- * run, and the note is omitted while that search is running.
- */
+/** Formats the number of items in a list, such as "120 messages, 30 older dropped". */
 export function listCountText(
   { itemNoun, matchCount, droppedCount, olderItems }: ListView,
   { events }: Pick<RunFacts, 'events'>,

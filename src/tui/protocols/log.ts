@@ -147,9 +147,8 @@ export const logScreen: ProtocolScreen = {
 };
 
 /**
- * Returns the replica's state, or the process state if the process is not up. While a lagging replica is counting down
- * to an election, we return "up" instead of "catching up". The reason is that the table shows the countdown only for
- * nodes whose state is "up".
+ * Returns the text of the state column. The table shows the countdown to an election only in place of the text "up". So
+ * during a countdown we return "up", even for a replica that is catching up.
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;
@@ -298,10 +297,7 @@ function extraCommandVerbs(facts: RunFacts): readonly string[] {
 /** Matches the app's reply to a malformed operation, meaning one that would fail whatever the app's state. */
 const invalidOperationPattern = /^(not understood|no: (an amount|a value has|an account's name|nothing was said))/;
 
-/**
- * Parses the text typed after the `p` key. In the chat app, ordinary text is posted as it is. For example, `say
- * cheese!` posts both words, although `say` is also the name of an operation.
- */
+/** Parses the text typed after the `p` key. In the chat app, ordinary text becomes a chat message. */
 function parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand {
   if (logViewOf(facts).settings.app !== 'chat' || text.trim() === '') return parseProposeCommand(text, state, facts);
   const line = parseChatLine(text);

@@ -139,7 +139,7 @@ function fitWholeNames(text: string, room: number): string {
 
 type DetailsProps = { readonly entry: HomeEntry; readonly columns: number; readonly rows: number };
 
-/** Describes the entry as far as there is room; an ellipsis marks a cut. The shell command is never cut. */
+/** Shows the details of an entry. If space is short, the description is cut so that the shell command still fits. */
 function EntryDetails({ entry, columns, rows }: DetailsProps) {
   const width = columns - 2;
   const isLow = rows < 12;

@@ -55,13 +55,16 @@ const pausedItemsMax = 50_000;
 export class ListWindow<Item extends { readonly id: number }> {
   /** The matching items of the list. */
   #matching: Item[] = [];
-  /** All matching items that can be shown: `#older`, `#aged` and `#matching`, in this order. */
+  /**
+   * All items that match the filter, oldest first. This includes items that the list has dropped and a background
+   * search has recovered.
+   */
   #all: readonly Item[] = this.#matching;
-  /** Matching items that the list had already dropped, and that a background search of the whole run has recovered. */
+  /** Matching items that are too old to be in the list. A background search of the whole run finds them. */
   #older: readonly Item[] | null = null;
   /**
-   * Matching items that the list has dropped since the background search for `#older` began. They fill the gap between
-   * `#older` and `#matching`.
+   * Matching items that the list dropped after the background search began. That search does not cover them, so we keep
+   * them here.
    */
   #aged: Item[] = [];
   #key = '';
@@ -87,9 +90,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   /**
    * Reads the items that were appended since the last call.
    *
-   * The list drops its oldest items, but a search of the whole run can find them again. `older` holds the matches that
-   * this search has found so far, or is null without a search. The caller passes a new array whenever the search finds
-   * more.
+   * `items` holds only recent items. A background search can supply matches from earlier in the run: pass these as
+   * `older`, in a new array whenever there are more. Pass null if there is no search.
    */
   update(
     items: readonly Item[],
@@ -99,9 +101,9 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // `#aged` holds the matches dropped from the list during a background search. It is obsolete once the filter
-    // changes or the search ends. A new search (`older` is empty) also clears `#aged`, since that search finds the same
-    // items again.
+    // `#aged` holds matches that have left the list since the background search began. Clear `#aged` when the filter
+    // changes or the search ends. Also clear it when a new search starts, because that search finds the same items
+    // again.
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {
@@ -175,10 +177,7 @@ export class ListWindow<Item extends { readonly id: number }> {
       this.#paused = { ...this.#paused, pageEnd: Math.max(cursorIndex, last) + 1, cursorIndex };
   }
 
-  /**
-   * Scrolls by `by` items, and stops following the end of the list. From then on the window shows a copy of the list.
-   * Scrolling past the end of the copy appends the newer items.
-   */
+  /** Scrolls by `by` items. From then on, new items no longer move the window. */
   scroll(by: number, pageItems: number): void {
     this.pause();
     const held = this.#paused;

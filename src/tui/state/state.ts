@@ -205,10 +205,7 @@ export type Guide = {
 
 export type GuideStep = {
   readonly text: string;
-  /**
-   * The past event that the screen shows for this step. If it is null, the step leaves the screen unchanged, as in the
-   * playground.
-   */
+  /** The event of the run to show together with this text. Null leaves the screen as it is. */
   readonly event: number | null;
   /** The events that prove a violation, if the step shows one. */
   readonly evidence?: EvidenceEvents;

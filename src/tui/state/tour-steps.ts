@@ -60,7 +60,6 @@ const noMessagesHint = ({ playState }: TourScreenState): string | null =>
     ? 'No message is left to deliver. Press u to undo the last move, or S to begin again.'
     : null;
 
-/** Tells a stuck student that no message is in flight. The hint appears only after the node Cal has proposed. */
 const noMessagesHintForCal = (seen: TourScreenState): string | null =>
   findFriend(seen, 'Cal')?.ballotProgress === null ? null : noMessagesHint(seen);
 

@@ -100,9 +100,9 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
 }
 
 /**
- * Returns the next or previous step of the tour. The result carries over `film`, the value that the student chose for
- * the node Amy in the first step. If another node in the tour proposes the same value, the student's choice is ignored,
- * since the two proposals would look alike.
+ * Returns the next or previous step of the tour. In the first step, the student picks a film title to propose, and the
+ * later steps keep that title. A title that another node proposes is not kept, since the two proposals would look
+ * alike.
  */
 export function nextStepTarget(
   running: Extract<HomeTarget, { type: 'step' }>,
@@ -185,8 +185,8 @@ export function stepGuide(state: State, direction: Direction): Transition {
     const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
     return transitionTo(withFooterNotice(state, text, 'info'));
   }
-  // If the step belongs to another run, store the new index without waiting for that run to open. A key pressed in the
-  // meantime then continues from this step.
+  // This step opens another run, which takes time. We store the new index at once, so that a key press during the wait
+  // already counts from this step.
   if (step.target !== undefined)
     return transitionTo({ ...state, guide: { ...guide, index } }, { type: 'open', to: step.target });
   const { eventLog, messages, diagram } = state;

@@ -94,8 +94,7 @@ async function processInSlices<Item>(
   items: Iterable<Item>,
   take: (item: Item) => boolean,
 ): Promise<boolean> {
-  // The first item may be slow, since the state at the starting event must be rebuilt first. Starting with an expired
-  // deadline makes the loop yield to the event loop right after that item.
+  // Starts at 0 so that the loop yields right after the first item, which may be slow to produce.
   let until = 0;
   for (const item of items) {
     if (!take(item)) return false;
@@ -107,8 +106,8 @@ async function processInSlices<Item>(
   return true;
 }
 
-// Recovers the lines or messages that match a pane's filter but that the pane has already dropped. The whole run is
-// read once, and the matches are cached until the filter changes.
+// A pane keeps only its newest lines or messages. To find older ones that match the pane's filter, we search the whole
+// run. The matches are cached until the filter changes.
 
 export type OlderItems<Item> = {
   /** The items found so far. Whenever more items are found, this is a new array. */
@@ -138,8 +137,8 @@ type OlderItemsSearch = {
   readonly filterKey: string;
   readonly beforeId: number;
   /**
-   * Id of the newest item that the pane has seen. If a later item is dropped before the pane sees it, the results have
-   * a gap, and the search must restart.
+   * Id of the newest item that the pane has seen. Used to detect that the pane has missed items, in which case the
+   * search restarts.
    */
   newestSeenId: number;
 };

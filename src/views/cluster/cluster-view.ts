@@ -153,7 +153,7 @@ class ClusterFold implements UpdatableClusterView {
       this.#updateNode(late, (node) => (node.processState = 'later'));
     for (const { node, point, on, nth } of crashes) {
       const planned = this.nodes.get(node);
-      // If a preset plans several crashes for one node, the spread order keeps the first crash.
+      // A node may have several planned crashes. We keep only the first one.
       if (planned !== undefined)
         planned.nodeFaults = { 'plan-crash': { type: 'plan-crash', crash: { point, on, nth } }, ...planned.nodeFaults };
     }

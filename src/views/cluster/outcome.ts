@@ -150,8 +150,8 @@ function courseOutcome(run: ShownRun): readonly Outcome[] {
 // acceptors make up a quorum, they could start a second, independent broadcast and decide other values.
 
 /**
- * Returns how many more acceptors of an atomic broadcast can lose their disks without risk of a split brain. (A quorum
- * of blank acceptors could start a second broadcast.) Null if the number is unknown, and for other protocols.
+ * Returns how many more acceptors of an atomic broadcast can safely lose their disks. The danger is that a quorum of
+ * acceptors with empty disks could form a second cluster. Null if the number is unknown, and for other protocols.
  */
 export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
   const unconfigured = acceptorsWithoutConfiguration(cluster);

@@ -153,8 +153,8 @@ export class LogClusterFold implements LogClusterView {
         this.#decide(replica, effect.decree);
         break;
       case 'blocked':
-        // If `leaving` or `change` is set, only a membership change is waiting for `effect.nodes`. Otherwise the
-        // replica needs these nodes before it can start or join.
+        // Show `effect.nodes` only if they keep this replica from starting or joining. Ignore a blocked membership
+        // change.
         if (effect.leaving === undefined && effect.change === undefined) replica.nodesBlockingStart = effect.nodes;
         break;
       case 'send':

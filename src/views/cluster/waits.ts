@@ -67,7 +67,7 @@ const isElectionTimer = ({ type }: Timer): boolean => type === 'election-timeout
 
 const isPreVote = (effect: Effect): boolean => effect.type === 'send' && effect.message.type === 'pre-vote';
 
-/** The label of the election timer during a pre-vote. If the timer fires, the node starts another pre-vote. */
+/** The text in front of the election timer's countdown while a pre-vote is running. */
 export const preVoteWords = 'pre-vote';
 
 /**

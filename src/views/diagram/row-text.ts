@@ -37,7 +37,7 @@ type ProtocolWords = {
   readonly leadershipPhrase: string;
   /** Describes a value that a quorum has accepted. */
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
-  /** Adds a phrase for each sent message, such as "promises 1.r0", to the event log sentences in `told`. */
+  /** Returns the phrases in `told`, plus phrases about the sent messages, such as "promises 1.r0". */
   addSentMessages(
     messages: readonly MessageView[],
     told: readonly string[],
@@ -168,11 +168,10 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Completes a row's description. `told` holds the row's event log texts, and this function adds a phrase for each sent
- * message, such as "promises 1.r0". A phrase is skipped if it is a duplicate, or if a text in `told` begins with the
- * same verb.
+ * Adds a phrase for each sent message, such as "promises 1.r0", to the texts that describe a row (`told`). Skips
+ * phrases that would repeat those texts.
  *
- * `isNews` means that the texts in `told` are above debug level. In that case, only replies to clients get a phrase.
+ * Set `isNews` if the texts already say something important. Then only replies to clients get a phrase.
  */
 function addSentMessages(
   messages: readonly MessageView[],

@@ -54,8 +54,8 @@ type NumberedItem = { readonly id: number; readonly event: number };
 const mergeWindowMs = 100;
 const searchedRowsMax = 24;
 /**
- * A diagram row omits a log line that another row showed within this time. If all of its lines are repeats, the row
- * keeps them.
+ * If the same log line occurs again within this time, the diagram leaves out the repeat, unless that would leave a row
+ * without text.
  */
 const repeatWindowMs = 2_000;
 

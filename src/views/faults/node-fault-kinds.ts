@@ -58,8 +58,8 @@ export type NodeFaultExample = {
   /** Example arguments for the command `crash` that are valid in this cluster. */
   readonly crashArguments: string;
   /**
-   * Example arguments for a crash in the middle of a disk write. Clients never write to disk, so if `nodeLabel` is a
-   * client, the example names another node.
+   * Example arguments for a crash in the middle of a disk write. They never name a client, since clients do not write
+   * to disk.
    */
   readonly tornWriteArguments: string;
 };
@@ -109,7 +109,7 @@ type FaultState<Name extends NodeFaultName> = {
   readonly effect: string;
 };
 
-/** Whether `fault` matches all fields of `state`. Extra fields, such as a fault request's `node`, are ignored. */
+/** Whether every field of `state` has the same value in `fault`. `fault` may have further fields. */
 const hasState = <Name extends NodeFaultName>(fault: NodeFault<Name>, state: NodeFault<Name>): boolean =>
   isEqual(fault, { ...fault, ...state });
 

@@ -299,8 +299,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
         tokenText(node, message.candidate, isTokenResend(input), formatNodes(to, label), label),
       );
     case 'role':
-      // The election winner may send `role` and `start` messages several times. The first send is in the step with the
-      // effect `elected` (for `role`) or `started` (for `start`). Any other send is a resend.
+      // Only the step that wins the election sends the roles for the first time. Any later send is a resend.
       return hasEffect(record, 'elected')
         ? info(`gives ${manyNodes(to, label)} their roles`)
         : repeatedMessageSentence(to, message, context);

@@ -8,7 +8,7 @@ import type { ActivityCountsRecord, StepRecord, TraceRecord } from '../../schema
 import { update } from '../../paxos/update.js';
 import { forkInto } from './fork.js';
 
-/** The first line in which the output of a learner differs from the longest output so far. */
+/** The first disagreement between learners: `node` printed `value` where `expectedValue` had been printed before. */
 export type OrderViolation = {
   readonly node: NodeId;
   /** The index of the line. The first one is 0. */

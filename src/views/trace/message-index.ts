@@ -34,8 +34,8 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // A step's messages get consecutive ids, so this message's id is at most `first + key.part`. A higher id means that
-    // the trace contains the step twice. The index then points to the step's second occurrence.
+    // A step's messages get consecutive ids. So if `id` is too far from `first`, the step appears twice in the trace.
+    // We then index the later occurrence.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 

@@ -102,7 +102,10 @@ class MessageFold implements MessagesView {
    * record.
    */
   private index: MessageIndex<TrackedMessage> | null = null;
-  /** The fates of messages whose send is not reported yet, by message key. */
+  /**
+   * We may learn that a message arrived or was lost before we learn that it was sent. The outcome then waits here,
+   * under the message's key.
+   */
   private readonly earlyOutcomes = new Map<string, MessageOutcome[]>();
   private readonly exitedNodes = new Set<NodeId>();
   /** The current ballot of each proposer. Replies to earlier ballots are too late. */
@@ -263,9 +266,8 @@ class MessageFold implements MessagesView {
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const isSettled = message.endedAtMs !== null;
-  // The network may duplicate a message. The first copy that arrives or is lost decides the message's state, and the
-  // outcomes of later copies are ignored. The exception is 'duplicated': this state can be set at any time, and
-  // 'delivered' never overwrites it.
+  // The network may deliver several copies of a message. We show what happened to the first copy that arrived or was
+  // lost. But a duplicated message is shown as 'duplicated' rather than as 'delivered'.
   if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
   if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
   if (outcome.isFinal) message.endedAtMs = outcome.atMs;

@@ -48,7 +48,7 @@ export type TurningPoints = {
   fold(record: TraceRecord): void;
   /** The turning points and the votes as plain data, so that a checkpoint can store them on disk. */
   readonly savedState: SavedTurningPoints;
-  /** Returns an independent copy. If `kept` is given, it replaces the `savedState` of the copy. */
+  /** Returns an independent copy. If `kept` is given, the copy takes its turning points and votes from there. */
   fork(kept?: SavedTurningPoints): TurningPoints;
 };
 
@@ -59,8 +59,8 @@ export type SavedTurningPoints = {
 };
 
 /**
- * Maximum number of decrees or slots whose votes are tracked. Chosen slots stay tracked. Otherwise a slot would be
- * reported as chosen twice when acceptors accept its value again.
+ * We remember the votes of at most this many decrees or slots. Chosen ones count too: we remember them so that later
+ * votes do not announce the same choice again.
  */
 const trackedDecreesMax = 5_000;
 

@@ -9,8 +9,7 @@ export type GlossaryTerm = {
   /** Questions that a user might type into the search to find this term. */
   readonly searchWords?: string;
   /**
-   * Each term links to one demo in the "Questions" section of the home screen: the best match for this search query.
-   * Defaults to `word` and `text`.
+   * Keywords for finding the demo that illustrates this term. By default, we search with the term and its definition.
    */
   readonly runWords?: string;
 };

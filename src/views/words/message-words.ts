@@ -270,7 +270,7 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
   return `the sender runs another version of paxos-tui${detail}; start all nodes with the same version`;
 }
 
-/** Rewords an unknown datagram format ("datagrams 3") or an unknown message type ("message 41"). */
+/** Turns "datagrams 3" into "unknown datagram format 3", and "message 41" into "unknown message type 41". */
 const unknownPartWords = (found: string): string =>
   found.replace(/^datagrams /, 'unknown datagram format ').replace(/^message /, 'unknown message type ');
 

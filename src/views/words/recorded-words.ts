@@ -85,9 +85,9 @@ export const plainResult = (result: string): string =>
 const stopped = 'so this replica stops; its disk must not be used again';
 
 /**
- * Saved scenario files contain these strings. When you reword a string, keep its numbers and do not add quotation
- * marks. An older scenario is compared with the new wording by its node names, numbers and quoted parts
- * (src/sim/scenario/released-wording.ts).
+ * Users' scenario files contain these strings as expected output. After you reword a string, those files still pass
+ * only if the node names, numbers and quoted parts are the same. So keep them, and add no quotation marks. See
+ * src/sim/scenario/released-wording.ts.
  */
 const ignoredReasons: readonly Rewording[] = [
   [

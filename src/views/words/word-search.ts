@@ -12,7 +12,7 @@ export type SearchedText = {
 export type SearchResult<Item> = {
   /** The best match comes first. */
   readonly items: readonly Item[];
-  /** Whether the first item contains most of the typed words. Rare words count more than frequent ones. */
+  /** Whether the best match is a good one: it contains most of the query. Rare words weigh more than frequent ones. */
   readonly fits: boolean;
 };
 

@@ -60,9 +60,10 @@ export function quoteWord(word: Word): string {
 export const valueTooLong = `no: a value has at most ${valueLengthMax} characters`;
 
 /**
- * Copies a substring of a batch of commands, so that the batch can be garbage-collected. In V8, a substring keeps its
- * parent string alive. The copy is a concatenation, which the call of `charCodeAt` forces V8 to flatten into a new
- * string.
+ * Copies a string, to save memory. In V8, a short substring keeps its whole parent string alive, such as a large batch
+ * of commands. The copy does not.
+ *
+ * The call to `charCodeAt` below is needed: it forces V8 to really copy the characters.
  */
 export function detachedCopy(text: string): string {
   if (text.length < 13) return text; // V8 copies such short texts anyway.

@@ -132,9 +132,8 @@ export function recordReply(connection: Connection, from: NodeId): void {
 }
 
 /**
- * Handles a redirect: the replica `from` says that `leader` leads. Returns the unanswered operations that were
- * addressed to `from`, for the caller to resend. The list may be empty: the redirect may be stale, or `from` may only
- * have received a copy when the client resent to all replicas.
+ * Handles a redirect: the replica `from` says that `leader` leads. Returns the operations that the caller should resend
+ * to `leader`, if any.
  */
 export function followRedirect(
   connection: Connection,

@@ -342,10 +342,7 @@ export function generateOperation(
   }
 }
 
-/**
- * Caches the prefixes of generated operations, such as "put k3 SESSION.". The cache holds one session, because usually
- * only one session generates load.
- */
+/** Caches the fixed beginnings of generated operations, for the most recently used session only. */
 let cachedOperationParts = { session: Number.NaN, tag: '', puts: [''] };
 
 function operationPartsOf(session: number): typeof cachedOperationParts {

@@ -157,7 +157,8 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // This node cannot create the cluster while the second round of probes lacks an answer, so it reports the wait.
+  // Before it creates the cluster, this node asks the other initial members at least twice whether their disks are
+  // empty. If it is still waiting in the second or a later round, report that it is blocked.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -262,9 +263,8 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 }
 
 /**
- * Returns a `blocked` effect, which lists the nodes that the bootstrap is waiting for. The node that creates the
- * cluster lists the initial members that have not answered its probe. Any other node lists just one peer, normally that
- * creator, although a reply from any member will do.
+ * Reports which nodes this replica is waiting for. The replica that creates the cluster waits for every initial member
+ * that has not answered. Any other replica needs an answer from just one member, so we name only the first peer.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -335,9 +335,10 @@ export function requestLogIdentities({ snapshots, replicas, self }: Replica, eff
 }
 
 /**
- * Finds out whether the sender of a `join-reply` has the same log as we do, by comparing configurations. If the log is
- * the same and we have been dropping the sender's messages, we ask the sender for the decisions that we may have
- * missed.
+ * Finds out from a `join-reply` whether the sender has the same log as we do.
+ *
+ * Until now we did not know, so we may have dropped messages from the sender, including decisions. If we did, and the
+ * log is the same, we ask the sender for the missing decisions.
  */
 export function handleLogIdentity(
   replica: Replica,
@@ -362,12 +363,14 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether a peer has the same log as we do, or null if we cannot tell. The test: configurations with the same number
- * must have the same members.
+ * Whether a peer has the same log as we do. Returns null if we cannot tell.
  *
- * There may be no configuration to compare, because a disk written by version 0.1.0 may lack the earliest ones. We then
- * trust a peer whose configurations are all later than ours, and return true. For any other peer we return null, which
- * costs nothing: a peer that is behind has no decisions that we need.
+ * We compare the configurations that both sides know: equal numbers must have equal members.
+ *
+ * A disk from version 0.1.0 may lack the earliest configurations, so there may be nothing to compare. In that case:
+ *
+ * - If the peer knows only later configurations than ours, we assume that the log is the same.
+ * - Otherwise we return null. That does no harm, since we need no decisions from a peer that is behind us.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],

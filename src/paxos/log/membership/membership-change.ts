@@ -28,12 +28,12 @@ import type { ExecutedCommand, Leader, Replica, Scout } from '../state.js';
 const missedHeartbeatsMax = 4;
 
 /**
- * Number of heartbeats that a member may miss while the leader collects replies for a membership change. This limit is
- * higher than `missedHeartbeatsMax`, because heavy packet loss or a slow disk causes long pauses between replies. With
- * the lower limit, the leader would keep dropping the change before a distant member's reply arrived.
+ * Before the leader proposes a membership change, it waits for the members to answer a heartbeat. During that wait, a
+ * member may miss this many heartbeats. The limit is generous, because packet loss or a slow disk can delay a reply for
+ * a long time. With a tight limit, the leader would give up on the change again and again.
  *
- * Exception: if only one slot may be in flight (`window` is 1), the waiting change blocks all other commands. The lower
- * limit then applies, to keep that wait short.
+ * This limit is not used if only one slot may be in flight. The wait then blocks all other commands, so it must be
+ * short.
  */
 const missedHeartbeatsMaxInChange = 20;
 
@@ -55,8 +55,10 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     (followerOf(leader, member)?.nonce ?? 0) >= (heartbeatNonce ?? Infinity) &&
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
-  // Only one change may be in progress, since a second change could depend on members that the first removes. The check
-  // scans every slot in flight, so it is skipped while the leader is waiting for heartbeat replies.
+  // Allows only one membership change at a time: a second change could depend on members that the first one removes.
+  //
+  // Looking for another change is slow, so we look only twice: before we wait for heartbeat replies, and once enough
+  // replies have arrived.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
@@ -69,8 +71,10 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
 }
 
 /**
- * Postpones the pending change, because no slot is free for it. The change will need fresh heartbeat replies, since the
- * new members may be down by the time a slot is free.
+ * Postpones the pending membership change, because no slot is free for it.
+ *
+ * Before the leader proposes a change, it checks that a quorum of the new members answers its heartbeats. Those members
+ * may go down while the change waits. So the check will start over.
  */
 export function deferChange(leader: Leader): void {
   if (leader.pendingChange !== null)
@@ -133,8 +137,8 @@ function hasChangeInProgress(
 }
 
 /**
- * Checks whether the members that pass the test `holds` are enough for both quorums. If so, returns an empty list.
- * Otherwise returns the members that fail the test.
+ * Returns the members that we still have to wait for. `holds` says whether a member is ready. The list is empty once
+ * enough members are ready for a phase-1 and a phase-2 quorum.
  */
 function membersMissingForQuorum(
   { members, quorums }: MemberConfiguration,
@@ -182,8 +186,8 @@ export function answerChangeWhenSafe(
   if (fromSlot === null || membersLackingLog(replica, leader, fromSlot).length === 0) {
     addAnswer(answers, session, sequence, result);
   } else if (!leader.incompleteChanges.some((kept) => kept.session === session && kept.sequence === sequence)) {
-    // The removed members are parsed from the command's text, because a leader that started from a snapshot may not
-    // know the configuration before the change.
+    // We read the removed nodes from the command's text. Comparing configurations would not always work: a leader that
+    // started from a snapshot may not know the previous one.
     leader.incompleteChanges.push({
       session,
       sequence,
@@ -212,8 +216,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Checks which members of the newest configuration have applied all slots below `below`. If they are enough for both
- * quorums, returns an empty list. Otherwise returns the members that are behind.
+ * Returns the members of the newest configuration that have not yet applied all slots below `below`. Returns an empty
+ * list if the other members are enough for both quorums.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);

@@ -99,7 +99,7 @@ export function configurationAfterChange(membership: Membership, operation: stri
   return nextConfiguration(membership, base, base.from, parsed.change);
 }
 
-/** Drops the configurations that were replaced at or before `slot`. All lower slots must already be compacted. */
+/** Drops the configurations that apply only to slots below `slot`. Those slots must already be compacted. */
 export function dropOldConfigurations(membership: Membership, slot: Slot): void {
   membership.configurations = configurationsFrom(membership, slot);
 }
@@ -170,8 +170,10 @@ const additionCountOf = ({ additionCountByNode }: Membership, node: NodeId): num
 // Text format for snapshots: `window;phase1+phase2;node*timesAdded,...`, then a line for each configuration.
 
 /**
- * Serializes the membership of a replica that has applied all slots below `slot`, including changes that are not active
- * yet. The text is equal at all replicas, even if some of them have dropped old configurations.
+ * Serializes the membership as of `slot`: the configuration in effect there, and all later ones.
+ *
+ * Older configurations are left out, since some replicas have already dropped them and all replicas must produce the
+ * same text.
  */
 export function saveMembership(membership: Membership, slot: Slot): string {
   const { slotWindow, initialQuorums, additionCountByNode } = membership;

@@ -53,8 +53,10 @@ function storeSnapshot(
   learner.durableBelow = maxSlot(learner.durableBelow, slot);
   recordDurableSnapshot(snapshots.durableSnapshots, self, replica.ownDiskId, slot);
   compactLog(replica, effects);
-  // `compactLog` runs first, so that the checkpoint is smaller. The `replica-status` below says that the snapshot is on
-  // disk. That is safe, because node-runner.ts sends the message only after the checkpoint is written.
+  // We have compacted the log first, so that the checkpoint is smaller.
+  //
+  // The message below tells the other replicas that the snapshot is on disk. That will be true when they receive it,
+  // because node-runner.ts finishes this write before it sends anything.
   effects.push(persist(checkpointOf(replica, snapshot)));
   const others = replicas.filter((node) => node !== self);
   const ballot = acceptor.promised ?? { round: 0, node: self };
@@ -202,9 +204,10 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // The checkpoint replaces all records, so it must also keep the decisions from the snapshot's slot up to
-  // `durableBelow`. That range is normally empty. The exception is a replica that restarts with a different
-  // `snapshotEvery` and takes a snapshot in the middle of replaying its log.
+  // Usually the snapshot covers all slots below `durableBelow`, and this loop does nothing. But after a restart with a
+  // different snapshot interval, the replica may take a snapshot halfway through replaying its log. The disk then holds
+  // decisions beyond the snapshot. The checkpoint replaces everything on the disk, so we copy those decisions into the
+  // checkpoint.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -265,8 +268,8 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
 }
 
 /**
- * Lowers `compactedBelow` to the lowest slot that still has an accepted value on disk, since that slot was evidently
- * not compacted. Call this after a restart, once all records are restored.
+ * Corrects `compactedBelow` after a restart: a slot whose accepted value is still on disk was not compacted. Call this
+ * once all records are restored.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
@@ -283,7 +286,7 @@ export function recoverCompactedBelow({ acceptor }: Replica): void {
 // that can decide can also compact.
 
 /**
- * Records which snapshot another replica has on its disk (`durable` in `replica-status`), and compacts the log if
+ * Records that replica `from` has a snapshot of all slots below `durable` on its disk. Then compacts the log if
  * possible.
  */
 export function handleDurableSnapshot(
@@ -334,8 +337,10 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 }
 
 /**
- * Returns the slot below which the log may be compacted. In the current configuration and in each later one, every
- * phase-1 quorum must include a member that has the lower slots in a snapshot on disk.
+ * Returns the slot below which the log may be compacted.
+ *
+ * A future leader may need the dropped slots, and must then get them from a snapshot. So every phase-1 quorum must
+ * include a member with such a snapshot on disk. We require this of the current configuration and of all later ones.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>

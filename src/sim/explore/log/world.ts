@@ -127,8 +127,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // A candidate picks a round above the highest round that its pre-vote quorum has promised. So different quorums can
-    // lead to different rounds. We try one quorum for each round that can result.
+    // The candidate's new round depends on which voters answer its pre-vote. Trying every quorum would repeat work, so
+    // we try just one quorum for each possible round.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);
@@ -323,8 +323,8 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
       return number;
     },
     /**
-     * Takes a replica's `state`, and removes its replies to `asker` that `asker` is no longer waiting for. Returns the
-     * id of the resulting state. `number` is the result of `leadershipIdOf` for `asker`.
+     * Removes this replica's replies in flight that `asker` is no longer waiting for, and returns the replica's new
+     * state id. `number` is the id of the leadership state of `asker`.
      */
     withoutUnusedReplies(state: number, asker: number, number: number): number {
       const key = (state * 8 + asker) * logEnvelopesMax + number;

@@ -130,7 +130,7 @@ function messageOrTimerText({ node, to, input }: TrailStep, name: (node: NodeId)
 export type TrailStep = {
   readonly type: MoveType;
   readonly node: NodeId;
-  /** The receiver, if the input is a message. Otherwise the same as `node`. */
+  /** The receiver of the message. Equals `node`, unless the step drops a message that `node` sent. */
   readonly to: NodeId;
   readonly input: Input | null;
   /** The result of the input; null if there was no input. */

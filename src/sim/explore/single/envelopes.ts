@@ -17,8 +17,8 @@ import {
 import { canonicalKeyOf } from '../plain-data.js';
 
 /**
- * A message with its sender and receiver. If one of the two is an acceptor, its field is null. The acceptor's id is
- * implied, since the envelope is stored with that acceptor.
+ * A message with its sender and receiver. In `from` and `to`, null means "the acceptor with which this envelope is
+ * stored".
  */
 export type Envelope = {
   readonly from: NodeId | null;

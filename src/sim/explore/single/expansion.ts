@@ -65,9 +65,12 @@ export function createExpansion(options: ExpansionOptions) {
   const { next, applyStep, resetToCurrentState, visitSuccessor } = draft;
 
   /**
-   * Visits each way to deliver the message `parcel` to the proposer or learner `to`: normally, leaving a duplicate in
-   * flight, or followed by a crash. `holder` is the index of the state vector's entry that contains the message.
-   * `without` is the value of that entry once the message is removed.
+   * Explores each way to deliver the message `parcel` to the proposer or learner `to`:
+   * - The message arrives normally.
+   * - The message arrives, and a duplicate stays in flight.
+   * - The message arrives, and the receiver then crashes.
+   *
+   * To take the message out of the network, we set entry `holder` of the state vector to `without`.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);
@@ -133,8 +136,8 @@ export function createExpansion(options: ExpansionOptions) {
 }
 
 /**
- * What `StepCheck` needs to know about a step: the violations found in the stepping node alone, and whether that node's
- * history changed.
+ * The violations that a step shows within one node. `changesHistory` is true if the step changed that node's promise,
+ * votes, proposals or decisions.
  */
 type StepFindings = { readonly findings: readonly Finding[]; readonly changesHistory: boolean };
 const noStepFindings: StepFindings = { findings: [], changesHistory: false };
@@ -198,9 +201,11 @@ function createSuccessorDraft({ bounds, layout, acceptorSteps, proposerLearnerLi
 
 export type StepCheck = {
   /**
-   * Returns the violations that a step causes. Node `who` takes the step, and `next` is the resulting state. `own`
-   * lists the violations already found by checking only that node's history. `isNews` is true if the step changed the
-   * node's history.
+   * Returns the violations that a step causes.
+   * - `next`: the state after the step.
+   * - `who`: the node that took the step.
+   * - `own`: the violations already found by looking at that node alone.
+   * - `isNews`: whether the step added a promise, vote, proposal or decision to that node's history.
    */
   findingsOfStep(next: Int32Array, who: NodeId, own: readonly Finding[], isNews: boolean): readonly Finding[];
 };

@@ -57,7 +57,10 @@ export type AcceptorWithLinks = {
   readonly outbound: EnvelopeSet;
 };
 
-/** A step that changes only one acceptor and its messages. `envelopeOrTimerIndex` is -1 for a crash. */
+/**
+ * A step that changes only one acceptor and its messages. `envelopeOrTimerIndex` says which message the step handles or
+ * drops, and is -1 if the step is a crash.
+ */
 type AcceptorMove = {
   readonly type: MoveType;
   readonly envelopeOrTimerIndex: number;
@@ -67,8 +70,7 @@ type AcceptorMove = {
 };
 
 /**
- * The delivery of a message that an acceptor sent. `nextStateId` is the id of the acceptor's `AcceptorWithLinks` (its
- * state and its messages in flight) after this message is removed.
+ * A step that delivers a message from an acceptor. `nextStateId` identifies the `AcceptorWithLinks` after the delivery.
  */
 type OutboundDelivery = { readonly envelopeId: number; readonly to: NodeId; readonly nextStateId: number };
 
@@ -251,8 +253,10 @@ type LocalMove = { readonly type: MoveType; readonly timerIndex: number; readonl
 
 export type ProposerLearnerSteps = {
   /**
-   * Delivers the message `parcel` to a node in `state`. Returns null if the resulting step exceeds the bounds. `place`
-   * is the index of the acceptor that sent the message, or `missingAcceptorIndex`.
+   * Delivers a message to a node. Returns null if the step would exceed the limits of the search.
+   * - `state` is the id of the node's state.
+   * - `parcel` is the id of the message.
+   * - `place` is the sender's index among the acceptors, or `missingAcceptorIndex` for other senders.
    */
   receiveEnvelope(state: number, parcel: number, place: number): ProposerLearnerStep | null;
   /** Returns the steps that need no message: timers and crashes. */

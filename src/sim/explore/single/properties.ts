@@ -194,8 +194,8 @@ const proposalText = ({ value, ballot }: Proposal, ballotText: BallotFormatter):
 const optionalBallotText = (ballot: Ballot | null, ballotText: BallotFormatter): string =>
   ballot === null ? 'nothing' : ballotText(ballot);
 
-// Properties that involve several nodes. (`historyAfterStep` checks the properties of a single node.) The checks read
-// only histories, never the state of a proposer, acceptor or learner.
+// Properties that involve several nodes. The checks look only at each node's history: what it has promised, accepted,
+// proposed and decided.
 
 /** A node with its history. Lists of these are sorted by node id: proposers first, then acceptors, then learners. */
 export type HistoryOfNode = { readonly node: NodeId; readonly history: NodeHistory };
@@ -273,8 +273,9 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // The proposal is safe if no lower ballot can choose another value. `isSafe` covers the lower ballots that have
-      // votes. The other lower ballots are blocked once a quorum has promised the proposal's ballot.
+      // The proposal is safe if no lower ballot can choose another value:
+      // - A lower ballot without votes is blocked once a quorum has promised the proposal's ballot.
+      // - A lower ballot with votes must also pass `isSafe`.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);

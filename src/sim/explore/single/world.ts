@@ -170,8 +170,8 @@ type InternedParts = {
 };
 
 /**
- * The messages, node states and other parts that are new to the receiving thread. Each list is ordered by the sender's
- * ids.
+ * The messages, node states and other parts that the receiving thread has not seen yet. Each list is in the order of
+ * the ids that the sending thread assigned.
  */
 type InternedDefinitions = {
   readonly envelopes: readonly Envelope[];
@@ -181,8 +181,10 @@ type InternedDefinitions = {
 };
 
 /**
- * Creates a function that packs states into batches for one other thread. A state contains only this thread's ids for
- * its nodes and messages. So a batch also carries the content behind each id that has not been sent before.
+ * Creates a function that packs states for sending to one other thread.
+ *
+ * A state refers to its nodes and messages by id. Each thread assigns its own ids, so the other thread cannot interpret
+ * ours. Each batch therefore also carries the definitions of all ids that are new since the previous batch.
  */
 function createStateSender({ envelopes, nodes, acceptorSteps, proposerLearnerLinks }: InternedParts) {
   const told = { parcels: 0, nodes: 0, columns: 0, middle: 0 };

@@ -29,8 +29,8 @@ type PermanentFault = (
 ) => ReadonlySet<NodeId> | null;
 
 /**
- * Begins a random permanent fault, and lets clients send more requests. The cluster must have recovered first: every
- * earlier request is answered, and all nodes follow the same leader.
+ * Injects a random fault that never ends, and sends more client requests. Call this only when all earlier requests are
+ * answered and all nodes follow the same leader.
  */
 export const injectPermanentFaults: PermanentFault = (logFaultContext, healthyNodes, random) =>
   canProposeOperations(logFaultContext, healthyNodes)
@@ -136,8 +136,8 @@ const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random
   const stay = voters.filter((node) => node !== leader).slice(0, isMember ? phase2 - 1 : phase2);
   if (stay.length + (isMember ? 1 : 0) < phase2 || phase2 >= phase1 || stay.length === 0) return null;
   const gone = replicasOf(logSettings).filter((node) => node !== leader && !stay.includes(node));
-  // Cancels any planned crash of the leader. The remaining members are fewer than a phase-1 quorum, so they could not
-  // elect another leader.
+  // The remaining members are too few to elect a new leader. So this leader must survive, and we cancel any crash that
+  // is planned for it.
   world.act({ type: 'plan-crash', node: leader, crash: null });
   const rules = [...logFaultContext.rules, ...gone.flatMap(isolationRules)];
   setRules(logFaultContext, [...rules, ...isolationRules(leader)]);
@@ -185,9 +185,12 @@ const cutClientFromLeader: PermanentFault = (logFaultContext, healthyNodes, rand
 };
 
 /**
- * Leaves one client able to hear only the leader. At first, all messages from replicas to the client are dropped, so
- * the client may switch to a follower. Then only the link from the leader heals. The follower forwards the client's
- * requests to the leader, but replies sent back through the follower are still lost.
+ * Leaves one client able to hear only the leader:
+ *
+ * 1. Drop all messages from replicas to the client. The client may give up on the leader and turn to a follower.
+ * 2. Restore only the link from the leader to the client.
+ *
+ * The client must then get its answers, even though no message from a follower reaches it.
  */
 const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { logSettings, preset } = logFaultContext;
@@ -229,7 +232,7 @@ function leaderOf({ world, progress }: LogFaultContext, healthyNodes: ReadonlySe
   const ballot = voter === undefined ? null : progress.leaderBallotAt(voter);
   if (ballot === null || findVoterWithoutLeader(world, progress, remain) !== undefined) return null;
   const leader = nodeOfMemberId(ballot.node);
-  // If the leader has restarted, the other members still report its old ballot for a short time.
+  // Asks the leader itself, too. It may have just restarted, and the other members take a while to notice.
   const leads = isUp(world.nodes, leader) && isSameBallot(progress.leaderBallotAt(leader), ballot);
   return healthyNodes.has(leader) && leads ? leader : null;
 }
@@ -267,8 +270,7 @@ export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Ran
     if (node === undefined) break;
     survivors.delete(node);
     const remain = (other: NodeId): boolean => survivors.has(other);
-    // Stops a node only if the cluster can do without it. A non-member that could be stopped is still left running half
-    // of the time.
+    // Stop a node only if the others still form quorums. Even then, leave a non-member running half of the time.
     const isMember = serving.some(({ members }) => members.some((member) => member.node === node));
     const isDispensable =
       canFormQuorums(world, [...serving, ...possibleConfigurations(logFaultContext)], remain) &&

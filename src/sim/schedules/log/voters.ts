@@ -63,8 +63,8 @@ export function canFormQuorums(
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // Counts only the replicas that already know the member list. The bootstrap never runs a second time, so the log
-  // would stall for good if too few such replicas remained.
+  // Count only the replicas that already know the member list. If too few of them remained, the log would stall for
+  // good, because the initial members are never chosen a second time.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 
