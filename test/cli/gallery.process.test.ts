@@ -20,7 +20,7 @@ describe('the gallery', () => {
     expect(code).toBe(0);
     expect(lines.filter((line) => !line.startsWith(' ')).slice(0, -2)).toEqual(bugNames);
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(100);
-    expect(lines.at(-1)).toBe(`${bugNames.length} broken versions; run "paxos-tui gallery NAME" to see one`);
+    expect(lines.at(-1)).toBe(`${bugNames.length} broken versions of Paxos; run "paxos-tui gallery NAME" to see one`);
   });
 
   test('is listed as JSON', async () => {

@@ -43,7 +43,7 @@ const startAll = (
 /** Returns the proposer that became leader last, according to the proposers' logs. */
 async function leaderOf(proposers: readonly Started[]): Promise<Started> {
   const roundOf = ({ stderr }: Started): number =>
-    Math.max(-1, ...[...stderr().matchAll(/ leads with ballot (\d+)\.\w+ from /g)].map(([, round]) => Number(round)));
+    Math.max(-1, ...[...stderr().matchAll(/ leads with ballot (\d+)\.\w+: /g)].map(([, round]) => Number(round)));
   const leading = (): Started | undefined =>
     [...proposers].sort((a, b) => roundOf(b) - roundOf(a)).find((each) => roundOf(each) >= 0);
   await until(
@@ -122,7 +122,9 @@ test.concurrent('an acceptor, the leading proposer and learners are killed while
 });
 
 test.concurrent('SIGTERM under load ends every role at once, and leaves no partial line', async () => {
-  const values = [drawValues(burst * 40, 7), drawValues(burst * 40, 8)];
+  // So many values that the cluster is still busy when the signal arrives, even if this test is descheduled.
+  const count = 80_000;
+  const values = [drawValues(count, 7), drawValues(count, 8)];
   await withBench(values, async (bench) => {
     const all = [
       ...startAll(bench, 'acceptor', 3),
@@ -147,6 +149,6 @@ test.concurrent('SIGTERM under load ends every role at once, and leaves no parti
     const length = Math.min(one.values.length, other.values.length);
     const cut = (file: ValueFile): ValueFile => ({ ...file, values: file.values.slice(0, length) });
     expect(findOrderDifference(cut(one), cut(other))).toBe(null);
-    expect(length).toBeLessThan(burst * 80);
+    expect(length).toBeLessThan(count * 2);
   });
 });

@@ -160,7 +160,7 @@ describe('a crash planned at run time', () => {
     expect(next.visit.records[0]).toMatchObject({ input: { recovered: [promised(3), promised(4)] } });
     expect(readFileSync(file()).length).toBe(bytesBefore);
     next.visit.say({ type: 'stop' });
-    expect((await next.worker.exit).lastWords).toContain(`the last ${tornBytes} bytes`);
+    expect((await next.worker.exit).lastWords).toContain(`has been removed (${tornBytes} bytes`);
   });
 
   test('can be cancelled', async () => {

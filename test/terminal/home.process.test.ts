@@ -38,7 +38,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
 
   test('a case opens in the playground, and P returns to the home screen', async () => {
     open('one of five nodes accepted');
-    await terminal.until(/play case-2[\s\S]*next › Amy asks for/);
+    await terminal.until(/play case-2[\s\S]*next › Amy submits/);
     terminal.press('P');
     await isHome();
   });
@@ -52,8 +52,10 @@ describe.each(sizes)('at $columns x $rows', (size) => {
     await isHome();
   });
 
-  test('a broken version opens with its violation, and P returns to the home screen', async () => {
+  test('a broken version opens with its bug, ends with its violation, and P returns to the home screen', async () => {
     open('forgets-promise');
+    await terminal.until(/Bug: an acceptor/);
+    terminal.press('E');
     await terminal.until(/VIOLATED agreement/);
     terminal.press('P');
     await isHome();
@@ -81,7 +83,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
 
   test('an unknown name shows a one-sentence error on the home screen', async () => {
     terminal.press(':gallery forgets-promises\r');
-    await terminal.until(/there is no broken version named "forgets-promises"; did you mean forgets-promise\?/);
+    await terminal.until(/there is no broken version named "forgets-promises"; did you mean\s+forgets-promise\?/);
     terminal.press('q');
     await terminal.until(/left with 0/);
     expectRestored(terminal);
