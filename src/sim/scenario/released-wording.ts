@@ -95,6 +95,10 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/^not everything is known: /, 'the check is incomplete: '],
   ['nobody leads yet: ', 'there is no leader yet: '],
   ['nobody leads yet, and START was not heard: the ring election goes on', obstacleWords.noWinner],
+  [': propose one with p', ': press p to propose one'],
+  [/^there is no client$/, 'there is no client to submit a value'],
+  [' has reported here yet', ' has reported to this dashboard yet'],
+  ['; programs of other people never do', ' (nodes that do not run paxos-tui never report)'],
   ['nobody knows the members of the log yet', 'no replica knows yet which replicas belong to the cluster'],
   [
     'the log was founded by others than it should',
@@ -103,6 +107,10 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [
     'a report is missing that another one depends on',
     'a recorded event was caused by an event that is missing from the recording',
+  ],
+  [
+    'the order of operations of some clients is not known: their clocks cannot be compared',
+    'the order of some operations is unknown: the clocks of their clients cannot be compared',
   ],
 ];
 
@@ -131,7 +139,8 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
   const judged = command.startsWith('obstacle') ? /^()(.*)$/.exec(text) : judgedSentencePattern.exec(text);
   if (judged === null) return text;
   const [, begin = '', sentence = ''] = judged;
-  const marked = protocol === 'decrees' && /(?:violated|known): $/.test(begin) ? withMarkedValues(sentence) : sentence;
+  const isVerdict = /(?:violated|incomplete): $/.test(begin);
+  const marked = protocol === 'decrees' && isVerdict ? withMarkedValues(sentence) : sentence;
   const plain = quotesSlotValues[protocol]?.test(begin) === true ? withPlainSlotValues(sentence) : marked;
   return `${begin}${factsOf(plain, nodesByName) ?? plain}`;
 }

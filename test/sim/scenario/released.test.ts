@@ -125,6 +125,15 @@ test.each([
   expect(comparable(current.replace(' x ', ' y '))).not.toBe(comparable(released));
 });
 
+test('an incomplete check of a decree is compared by the value that it mentions, too', () => {
+  const cluster = { protocol: 'decrees', nodesByName: new Map([['p0', nodeId(0)]]) } as const;
+  const comparable = (line: string): string => comparableAnswerLine(line, 'verdict', cluster);
+  const released = 'not everything is known: p0 proposes 2.p0 = x, which no phase-1 quorum of promises allows';
+  const current = 'the check is incomplete: p0 proposes x in ballot 2.p0, but has too few. This may be a false alarm';
+  expect(comparable(current)).toBe(comparable(released));
+  expect(comparable(current.replace(' x ', ' y '))).not.toBe(comparable(released));
+});
+
 test('the output of the obstacle command is compared by its facts', () => {
   const crashed = ['cluster replicas=3', 'lead r0', 'crash r0', 'crash r1', 'obstacle', '----'];
   const sentence = 'slot 0: r0 and r1 are down, no quorum: 1 of 3 members can accept and a quorum needs 2';
@@ -139,9 +148,23 @@ test.each([
     'nobody leads yet, and START was not heard: the ring election goes on',
     ['cluster proposers=1 acceptors=3', 'election'],
   ],
+  ['obstacle', 'no client has a value: propose one with p', ['cluster proposers=1 acceptors=3 clients=1']],
 ])('a released answer of %s without nodes or numbers still matches: %s', (command, answer, before) => {
   expect(differences(...before, command, '----', answer)).toEqual([]);
   expect(differences(...before, command, '----', `${answer}, for good`)).toHaveLength(1);
+});
+
+test.each([
+  ['there is no client', 'there is no client to submit a value'],
+  ['no replica has reported here yet', 'no replica has reported to this dashboard yet'],
+  [
+    'no node has reported here yet; programs of other people never do',
+    'no node has reported to this dashboard yet (nodes that do not run paxos-tui never report)',
+  ],
+])('a released obstacle is compared by its current wording: %s', (released, current) => {
+  const cluster = { protocol: 'log', nodesByName: new Map() } as const;
+  expect(comparableAnswerLine(released, 'obstacle', cluster)).toBe(current);
+  expect(comparableAnswerLine(current, 'obstacle', cluster)).toBe(current);
 });
 
 test('the configuration of a broadcast may be called a table', () => {
