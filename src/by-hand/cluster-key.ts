@@ -52,7 +52,7 @@ export async function loadClusterFile(
 }
 
 export const keyNotNeededText = (keyFile: string | undefined, config: string): string =>
-  `--key ${keyFile}: all replicas in ${config} run on this host, so they need no key; leave out --key`;
+  `--key ${keyFile}: all replicas in ${config} run on this host; start the nodes without --key`;
 
 export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly reason: string };
 

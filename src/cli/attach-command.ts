@@ -10,8 +10,7 @@ import { exitWithUsageError } from './basics/say.js';
 
 const helpText = `
 Without an argument, the dashboard connects to your running cluster. If you have
-several clusters, their addresses are listed: run the command again with one of
-these addresses.
+several clusters, choose one from the list, or give its address as the argument.
 
 With --config FILE, the dashboard shows the nodes that you started yourself with
 that FILE. With a config.txt, these nodes are replicas and their clients. With a

@@ -185,7 +185,7 @@ function createProgram(version: string): Command {
     .addOption(
       new Option(
         '--netem <where>',
-        'multicast only: the kernel, not paxos-tui, drops the messages that are to be lost (needs root)',
+        'multicast only: the kernel, not paxos-tui, causes the message loss that is set for all links (needs root)',
       ).choices(['kernel']),
     )
     .addOption(

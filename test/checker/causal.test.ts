@@ -173,7 +173,7 @@ describe('lost reports', () => {
     const ofP0 = script.records.filter((record) => record.node === p0) as StepRecord[];
     expect(verdictOf(without(script, asked, ...ofP0))).toMatchObject({
       state: 'unknown',
-      unknown: ['the recording does not show whether any client submitted x in one Paxos instance (decree 0)'],
+      unknown: ['the recording does not show whether any client submitted x in decree 0'],
     });
     expect(verdictOf([...without(script, asked, ...ofP0), asked])).toMatchObject({ state: 'holds', unknown: [] });
   });

@@ -46,7 +46,7 @@ describe('membership and leadership', () => {
     const change = 'members add 3:0123456789abcdef remove 1';
     expect(told([{ type: 'blocked', nodes: [nodeId(2), nodeId(3)], change }])).toEqual([
       'delays the command "members add 3:0123… remove 1" until enough of replica 2 and replica 3 answer; ' +
-        'too few of the new members are reachable for a quorum',
+        'after this change, too few members would be reachable for a quorum',
     ]);
   });
 
@@ -109,7 +109,7 @@ describe('membership and leadership', () => {
     };
     expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
-      'this replica cannot vote yet, because its disk is new; it only learns decisions. ' +
+      'this replica cannot vote, because its disk is new; it only learns decisions. ' +
         'To let the replica vote again, remove it from the cluster and add it back. ' +
         'One command does both: type "members add 0 remove 0" in a client',
     );
@@ -120,7 +120,9 @@ describe('membership and leadership', () => {
     const configuration = { number: 0, from: slot(0), members, quorums: { phase1: 2, phase2: 1 } };
     const lines = createReplicaOutput(nodeId(0));
     lines.formatStep({ ...boot, disk: 'f'.repeat(16) }, []);
-    expect(lines.formatStep(timer, [{ type: 'configured', configuration }])[0]).toBe('replicas 1 and 2 keep the log');
+    const printed = lines.formatStep(timer, [{ type: 'configured', configuration }]);
+    expect(printed[0]).toBe('replicas 1 and 2 keep the log');
+    expect(printed.at(-1)).toContain('this replica cannot vote, because it is not a member of the cluster;');
   });
 
   test('a replica prints when it campaigns, leads, follows a re-added replica, or loses the leader', () => {

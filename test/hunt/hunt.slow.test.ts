@@ -103,7 +103,7 @@ test('a hunt that is interrupted while it shortens keeps its failure', async () 
     const write = process.stderr.write.bind(process.stderr);
     let isSent = false;
     process.stderr.write = (text, ...rest) => {
-      if (!isSent && text.includes('shortening the failing run')) isSent = process.kill(process.pid, 'SIGINT');
+      if (!isSent && text.includes('shortening the run')) isSent = process.kill(process.pid, 'SIGINT');
       return write(text, ...rest);
     };`;
   const preload = `data:text/javascript,${encodeURIComponent(code)}`;

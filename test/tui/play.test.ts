@@ -251,7 +251,7 @@ describe('leaving and asking', () => {
     expect(text).toMatch(/^Amy +Ben +Cal +Dan +Eva$/m);
     expect(text).toMatch(/^●─+►─+►─+✕─+✕ +Amy picks ballot 1\.Amy/m); // Two messages were dropped by hand.
     expect(text).toMatch(
-      /^═══ Oppenheimer is CHOSEN: Amy, Ben and Cal accepted it in ballot 1\.Amy; nobody knows this yet ═/m,
+      /^═══ Oppenheimer is CHOSEN: Amy, Ben and Cal accepted it in 1\.Amy; nobody knows this yet ═/m,
     );
     expect(hand.press('5').rows().join('\n')).toContain(' Story ');
   });

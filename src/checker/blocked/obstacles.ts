@@ -93,7 +93,7 @@ export function partitionedSentence(settings: FaultSettings, able: AvailableNode
     acceptors.filter((acceptor) => hears(acceptor, learner)).length >= quorum ||
     capable.some((proposer) => hears(proposer, learner));
   if (!learners.some(learns))
-    return `because of ${cause}, no learner can receive a quorum of votes (${labelsText(learners)})`;
+    return `because of ${cause}, no learner (${labelsText(learners)}) can receive a quorum of votes`;
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
   const those = capable.length === 1 ? 'that proposer' : 'those proposers';

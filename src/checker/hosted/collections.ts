@@ -60,7 +60,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
       }
       const last = evidence(
         read.completion?.origin ?? read.callOrigin,
-        `a client read the data of ${label(read.node)} at the end of the run`,
+        `a client tried to read the data of ${label(read.node)} at the end of the run`,
         {
           nodes: [read.node],
         },

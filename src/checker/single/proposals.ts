@@ -234,7 +234,7 @@ export function judgeReceivedDecision(
   const { firstDecision } = history;
   if (firstDecision?.value === value) return;
   for (const decision of history.decisions.values()) if (decision.value === value) return;
-  const what = `${value} was decided in ${decreeText(history.decree)}`;
+  const what = `${value} was decided in decree ${history.decree}`;
   const text = `${violations.label(node)} is told that ${what}, but no node had decided this value`;
   const known = firstDecision === null ? 'no node had decided anything' : `${firstDecision.value} was decided`;
   const second = evidence(origin, `${violations.label(node)} learned ${value}`, { slot: history.decree });
@@ -365,11 +365,11 @@ export class ValidityChecker {
       this.changeCount++;
       this.#unproven.set(
         `${decree} ${value}`,
-        `the recording does not show whether any client submitted ${value} in ${decreeText(decree)}`,
+        `the recording does not show whether any client submitted ${value} in decree ${decree}`,
       );
       return;
     }
-    const text = `${value} is ${what} in ${decreeText(decree)}, but no client submitted this value`;
+    const text = `${value} is ${what} in decree ${decree}, but no client submitted this value`;
     const submissions = [...history.submittedValues].slice(0, 8).join(', ');
     const known = submissions === '' ? 'no client had submitted anything' : `clients had submitted ${submissions}`;
     this.violations.addMissingEvent(

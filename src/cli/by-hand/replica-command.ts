@@ -22,7 +22,7 @@ Choosing an app:
 Files that replica 0 writes:
   logs/learner0.txt  the chat messages
   disks/replica0/    its promises and votes
-  With "--log-dir out/logs", both folders move into out/.
+  With "--log-dir out/logs", it uses out/logs/ and out/disks/ instead.
 
 Restarting a replica:
   Run the same command again. The replica reads its promises from its disk.

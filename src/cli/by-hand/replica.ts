@@ -352,7 +352,8 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
   if (last === undefined || disk === null || memberOf(last.configuration, self, disk) !== null) return [];
   const isKnown = last.configuration.members.some(({ node }) => node === self);
   const advice = isKnown ? rejoinAdvice(self) : `To let the replica vote, type "members add ${self}" in a client`;
-  return [`this replica cannot vote yet, because its disk is new; it only learns decisions. ${advice}`];
+  const why = isKnown ? 'its disk is new' : 'it is not a member of the cluster';
+  return [`this replica cannot vote, because ${why}; it only learns decisions. ${advice}`];
 }
 
 /**

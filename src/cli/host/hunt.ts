@@ -112,7 +112,7 @@ async function search(
     const shrinking = hunt.shrink(failed, () => {
       const { failure, played = [] } = hunt.shortest ?? {};
       const state = `${formatQuantity(played.length, 'step')} (attempt ${++replays})`;
-      progress.show(() => `${failure?.property} is violated; shortening the failing run, which now has ${state}`);
+      progress.show(() => `${failure?.property} is violated; shortening the run, now ${state}`);
     });
     const late = delay(Math.min(shorteningLimitS * 1_000, 2 ** 31 - 1), null, { ref: false });
     shrunk = await Promise.race([shrinking, late, firstSignal.then(() => null)]);

@@ -271,9 +271,9 @@ General options that also apply:
           scenario of a violation
 
 This command is a model checker: it runs the nodes' real code, and tries every
-possible order of events. If a property can be violated, the command prints the
-shortest run that violates the property. While the search runs, "depth" shows
-how many steps from the start the search has come.
+order of events within the bounds that the options set. If it finds a violation,
+it prints the shortest run that leads there. While the search runs, "depth"
+shows how many steps from the start the search has come.
 
 Each proposer, round, learner, crash and duplicate multiplies the number of
 states, so you may want to set --states-max.

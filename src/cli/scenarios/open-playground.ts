@@ -192,7 +192,7 @@ export async function openBrokenVersion(text: string, installation: Installation
     { text: `${brokenVersionOf(name).sentence} ${keys}`, event: firstEvent },
     ...guideSteps(script, trace),
     {
-      text: 'This is the end of the run. Press v to see which guarantees of Paxos were violated, and why.',
+      text: 'This is the end of the run. Press v to see which properties of Paxos were violated, and why.',
       event: null,
     },
   ];

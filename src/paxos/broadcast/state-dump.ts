@@ -120,7 +120,7 @@ export function pendingWorkOfProposer({ leadership }: Proposer): readonly string
     ({ receivedRanges, decidedRanges: done }) => receivedRanges.join(' ') !== done.join(' '),
   );
   return trueSentences([
-    [inFlight.size > 0, `${inFlight.size} of its proposals are still undecided`],
+    [inFlight.size > 0, `it still waits for a decision on ${inFlight.size} of its proposals`],
     [nextSlot > decidedBelow, `it has proposed up to slot ${nextSlot - 1}, but slot ${decidedBelow} is undecided`],
     [nextSlot < decidedBelow, `it would propose in slot ${nextSlot} next, but that slot is already decided`],
     [decidedAbove.size > 0, `${decidedAbove.size} decided slots wait for an earlier slot to be decided`],

@@ -142,9 +142,9 @@ export function pendingWorkOfReplica(replica: Replica): readonly string[] {
     ...(leader === null
       ? []
       : ([
-          [leader.commanders.size > 0, `${leader.commanders.size} of its proposals are still undecided`],
+          [leader.commanders.size > 0, `it still waits for a decision on ${leader.commanders.size} of its proposals`],
           [leader.pendingChange !== null, 'a membership change is not complete'],
-          [leader.pendingReads.length > 0, `${leader.pendingReads.length} reads are still unanswered`],
+          [leader.pendingReads.length > 0, `it has not answered ${leader.pendingReads.length} of its reads`],
           [leader.queue.commandCount !== 0, `${leader.queue.commandCount} commands are still queued`],
           [
             leader.queue.characterCount !== 0,

@@ -184,7 +184,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'answers-with-a-vote': describeBug(
     'learned-means-chosen',
-    'Bug: when asked which value is chosen, a learner names a value for which it has seen just one vote.',
+    'Bug: when asked which value is chosen, a learner names a value for which it has seen no quorum of votes.',
   ),
   'never-asks-itself': describeBug(
     'progress',
@@ -304,8 +304,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'reads-unconfirmed': describeLogBug(
     'linearizability',
-    'Bug: a leader answers reads without asking a quorum whether it is still the leader. So a leader that was ' +
-      'replaced returns outdated values.',
+    'Bug: a leader answers reads without waiting for a quorum to confirm that it is still the leader. So a leader ' +
+      'that was replaced returns outdated values.',
   ),
   'snapshot-without-clients': describeLogBug(
     'executed-once',

@@ -94,7 +94,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^lead (\S+) with (.+)$/, (node, voters) => `${node} becomes the leader, with promises from ${voters}.`],
   [
     /^campaign (\S+) with (.+)$/,
-    (node, voters) => `${node} tries to become the leader; its prepare messages go to ${voters}.`,
+    (node, voters) => `${node} tries to become the leader: after hearing from ${voters}, it sends prepare messages.`,
   ],
   [
     /^propose (\S+) value=(.+?) to=(\S+)$/,

@@ -332,7 +332,7 @@ function parseBroadcastLayout(words: readonly string[]): ParseResult<ClusterLayo
     const [name = '', value = ''] = word.split('=');
     if (!isBroadcastOptionName(name)) return invalid(word, broadcastClusterUsage);
     if (!/^[1-9]\d{0,4}$/.test(value))
-      return invalid(word, `expected a whole number from 1 to 99999, as in "${name}=3"`);
+      return invalid(word, `expected a small whole number, at least 1, as in "${name}=3"`);
     draft[name] = Number(value);
   }
   const acceptorsMax = draft['acceptors-max'] === 0 ? draft.acceptors : draft['acceptors-max'];

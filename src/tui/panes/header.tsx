@@ -91,7 +91,9 @@ function verdictFaultsAndOutcome(facts: RunFacts, isShort: boolean): readonly Se
     ...readProgressSegments(facts),
     ...faultSegments(facts, isShort),
     ...protocolScreenOf(facts).outcomeSegments(facts, isShort),
-    ...(pendingRecordCount > 0 ? [{ text: `screen lags by ${pendingRecordCount} records`, look: looks.dim }] : []),
+    ...(pendingRecordCount > 0
+      ? [{ text: `screen lags by ${formatQuantity(pendingRecordCount, 'record')}`, look: looks.dim }]
+      : []),
   ];
 }
 

@@ -149,9 +149,7 @@ export function emptyListReason(view: ListView, otherwise: string): string {
 
 /** The reason for an empty list of messages. Messages are only recorded at trace level `steps`. */
 export const noMessagesText = ({ cluster: { preset } }: RunFacts): string =>
-  (preset?.trace ?? 'steps') === 'steps'
-    ? 'no message was sent yet'
-    : 'this run records no messages; to see them, start it with --set trace=steps';
+  (preset?.trace ?? 'steps') === 'steps' ? 'no message was sent yet' : 'to record messages, use --set trace=steps';
 
 // The title row of a pane. It shows the pane's name, any non-default settings, and counts at the right end.
 

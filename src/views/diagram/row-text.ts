@@ -156,7 +156,7 @@ const voterNames = (voters: ChosenValue['voters'], { label }: DiagramNames): str
   formatList([...voters].sort((a, b) => a - b).map(label));
 
 function chosenDecreeText({ proposal, voters }: ChosenValue, diagramNames: DiagramNames): string {
-  const how = `${voterNames(voters, diagramNames)} accepted it in ballot ${diagramNames.ballotText(proposal.ballot)}`;
+  const how = `${voterNames(voters, diagramNames)} accepted it in ${diagramNames.ballotText(proposal.ballot)}`;
   return `${proposal.value} is CHOSEN: ${how}; nobody knows this yet`;
 }
 

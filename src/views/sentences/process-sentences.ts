@@ -132,7 +132,7 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
   const loss = lossRatio === 1 ? '' : ` and loses ${formatRatio(lossRatio)} of ${during}`;
   return (
     `loses ${what.replace(/^all /, '')} in bursts ` +
-    `(each message has a ${formatRatio(enterRatio)} chance to start a burst; a burst ${length}${loss})`
+    `(each message has a chance of ${formatRatio(enterRatio)} to start a burst; a burst ${length}${loss})`
   );
 }
 

@@ -92,7 +92,7 @@ const stopped = 'so this replica stops; its disk must not be used again';
 const ignoredReasons: readonly Rewording[] = [
   [
     /^an? (prepare|accept) from a node that does not own its ballot$/,
-    'this $1 message uses a ballot that does not belong to its sender',
+    'only the proposer that owns a ballot may send $1 messages for that ballot',
   ],
   [
     /^(prepare|accept) (\S+) from a node that does not own this ballot$/,

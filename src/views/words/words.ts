@@ -44,7 +44,8 @@ export const formatCount = (count: number, noun: string): string =>
 export function memberChangeBlockedText(operation: string, silent: readonly string[]): string {
   const isOne = silent.length === 1;
   const until = isOne ? `${silent[0]} answers` : `enough of ${formatList(silent)} answer`;
-  return `delays the command "${operation}" until ${until}; too few of the new members are reachable for a quorum`;
+  const why = 'after this change, too few members would be reachable for a quorum';
+  return `delays the command "${operation}" until ${until}; ${why}`;
 }
 
 /**

@@ -196,7 +196,7 @@ describe('partitions and cut links', () => {
     [
       'the learners are cut off',
       { groups: [[p0, p1, a2, a3, a4], [l5]] },
-      'because of the partition, no learner can receive a quorum of votes (l5)',
+      'because of the partition, no learner (l5) can receive a quorum of votes',
     ],
     [
       'the clients are cut off',

@@ -113,7 +113,7 @@ describe('why a log makes no progress', () => {
     script.acts(r0, { type: 'blocked', nodes: [r2], change });
     const sentence =
       'the leader delays the command "members add 4 add 5" until r2 answers; ' +
-      'too few of the new members are reachable for a quorum';
+      'after this change, too few members would be reachable for a quorum';
     const obstacles = obstaclesIn(script.records);
     expect(obstacles.reasonText()).toBe(sentence);
     expect(obstacles.fork().reasonText()).toBe(sentence);

@@ -180,7 +180,7 @@ test('inject sends messages of a broadcast, and refuses invalid ones', () => {
 
 test.each([
   ['replicas=3', 'replicas=3', 'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N,'],
-  ['window=0', 'window=0', 'expected a whole number from 1 to 99999, as in "window=3"'],
+  ['window=0', 'window=0', 'expected a small whole number, at least 1, as in "window=3"'],
   ['acceptors=3 acceptors-max=2', 'broadcast acceptors=3 acceptors-max=2', 'acceptors-max must be at least 3,'],
   ['proposers=20', 'broadcast proposers=20', 'each role can have at most 19 nodes'],
 ])('cluster broadcast %s is refused', (settings, quoted, reason) => {

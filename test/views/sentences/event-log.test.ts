@@ -246,7 +246,7 @@ describe('users, faults and refusals', () => {
     [
       'the network delivers 10 % of all messages out of order; ' +
         'loses accept messages in bursts ' +
-        '(each message has a 5 % chance to start a burst; a burst lasts about 4 messages); ' +
+        '(each message has a chance of 5 % to start a burst; a burst lasts about 4 messages); ' +
         'holds back all prepare messages to a3 until you release them',
       [
         { ...noFault, reorderRatio: 0.1 },
