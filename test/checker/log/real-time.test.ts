@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { type NodeClock, Clocks } from '../../../src/checker/verdict/clocks.js';
 import { Violations, evidence } from '../../../src/checker/verdict/violations.js';
-import { RealTimeOrder } from '../../../src/checker/log/real-time.js';
+import { OperationTimeline, type OrderedOperation, RealTimeOrder } from '../../../src/checker/log/real-time.js';
 import { propertyFindings } from '../../../src/cli/output/check-report.js';
 import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import { createMachine } from '../../../src/paxos/machine.js';
@@ -159,4 +159,15 @@ test('violations of properties that are not checked are ignored', () => {
   violations.addViolation('linearizability', 'not asked', told, told);
   violations.addViolation('agreement', 'asked', told, told);
   expect(violations).toMatchObject({ violationCount: 1, violations: [{ property: 'agreement' }] });
+});
+
+test('an operation that is reported very late does not erase what is known of dropped operations', () => {
+  const timeline = new OperationTimeline();
+  const add = (to: number, logPosition: number) =>
+    timeline.addOperation(Number.NEGATIVE_INFINITY, to, { logPosition } as OrderedOperation, () => {});
+  add(10, 99);
+  for (let to = 11; to < 5_000; to++) add(to, 1);
+  add(5, 1);
+  expect(timeline.highestOperationBefore(5_000)?.logPosition).toBe(99);
+  expect(timeline.highestOperationBefore(6)?.logPosition).toBe(1);
 });
