@@ -85,9 +85,7 @@ describe('a recording', () => {
     expect(code).toBe(1);
     expect(stdout).toMatch(/^VIOLATED {2}learned-means-chosen {5}\S.*\n {12}\d+\.\d{3} s: .*\n {12}\d+\.\d{3} s: /m);
     expect(stdout).toMatch(/^safety is VIOLATED: \d+ violations?$/m);
-    expect(stdout).toMatch(
-      /^replay: .* The first difference .* step of l\d at .*"incarnation":1 and "sequence":\d+\. /m,
-    );
+    expect(stdout).toMatch(/^replay: .* The first difference .* step of l\d at .*"incarnation":1 and "sequence":\d+$/m);
     expect(stdout).toMatch(/^ {2}- counts a quorum: .* is decided\n {2}\+ \(nothing\)$/m);
   });
 
@@ -156,7 +154,7 @@ describe('a recording with one harmless fact changed', () => {
     const { code, stdout } = await run('check', file);
     expect(code).toBe(5);
     expect(stdout).toMatch(
-      /^replay: .* The first difference .*\. The same version of paxos-tui wrote the recording, so/m,
+      /^replay: .*\. The same version of paxos-tui wrote the recording, so .* The first difference /m,
     );
     expect(stdout).toMatch(/\nthe recording cannot be trusted: [^\n]*\n$/);
     const junit = await run('check', file, '--junit');
@@ -169,7 +167,7 @@ describe('a recording with one harmless fact changed', () => {
     const { code, stdout } = await runHere('check', file);
     expect(code).toBe(0);
     expect(stdout).toMatch(
-      /^replay: .* The first difference .*\. Another version of paxos-tui wrote the recording, which .*difference$/m,
+      /^replay: .*\. The cause may be that another version of paxos-tui wrote the recording\. The first difference /m,
     );
   });
 });

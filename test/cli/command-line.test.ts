@@ -43,12 +43,12 @@ test.each<readonly [words: string, sentence: string]>([
   [
     'replicas --headless --set clients=[{}]',
     'the preset "replicas" needs you to type commands in the dashboard, but this run has no dashboard; ' +
-      "give a client a list of commands to send, for example with --set 'clients.0.lanes=[[put A 9]]'",
+      "tell a client what to send, for example with --set 'clients.0.lanes=[[put A 9]]'",
   ],
   [
     'stress --headless --set clients=0',
     'the preset "stress" has no clients; ' +
-      "add a client with a list of commands to send, for example with --set 'clients.0.lanes=[[hello]]'",
+      "add a client and tell it what to send, for example with --set 'clients.0.lanes=[[hello]]'",
   ],
   [
     'replicas --headless --set clients=[{load:{}}]',

@@ -182,7 +182,7 @@ describe('p', () => {
     const said = (key: string): string => press(stateAt(100, 30), facts, key).state.notice?.text ?? '';
     expect(said('b')).toBe('Only clients of a replicated log can generate load. Here, press p to submit one value.');
     expect(said('d')).toBe(
-      'An atomic broadcast has no "next decree": values go into slots instead. Press p to submit another value.',
+      'An atomic broadcast starts the next Paxos instance (slot) by itself. Press p to submit another value.',
     );
   });
 });

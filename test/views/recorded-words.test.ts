@@ -28,6 +28,12 @@ test.each(['kv', 'bank', 'register'] as const)('the list of operations of %s is 
   expect(plainResult(startApp(app, null).execute('nonsense'))).toMatch(/^not understood; expected one of: /);
 });
 
+test('the number of a refused read is named as a request', () => {
+  expect(plainIgnoredReason('read 4: "put A 9" is not a read')).toBe(
+    'request 4 was sent as a read, but "put A 9" is not a read-only command',
+  );
+});
+
 test('other texts stay as they are', () => {
   for (const result of ['ok', 'not done: nobody would be left']) expect(plainResult(result)).toBe(result);
   expect(plainIgnoredReason('the operation is empty')).toBe('the operation is empty');

@@ -159,7 +159,7 @@ export class ConfigurationChecker {
     if (new Set(members.map(({ node }) => node)).size < members.length)
       return 'it lists the same acceptor twice (with different disks), so that acceptor could count twice in a quorum';
     if (members.length > this.#acceptorsMax)
-      return `it has ${members.length} members, and at most ${this.#acceptorsMax} are allowed`;
+      return `it has ${members.length} members, but the setting acceptors-max allows only ${this.#acceptorsMax}`;
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
       const sizes = `its quorums are too small (a decision needs only ${quorumAnswersText(quorums)})`;

@@ -368,8 +368,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const others = 'some values were not learned as often as they were proposed; see checks 2 and 3';
   const bad =
-    `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} learned ` +
-    'too many or too few times';
+    `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} not learned ` +
+    'exactly as often as proposed';
   const found = createCheck('as-often', null, findings, good, findings.count === 0 ? others : bad);
   return hasOthers && findings.count === 0 ? { ...found, state: 'Failed', text: others } : found;
 }

@@ -169,11 +169,11 @@ export class AppliedSlots {
     const today = digestInThisVersion(this.app, known);
     if (today !== null && today === digestInThisVersion(this.app, told)) return;
     const words = ({ value, origin }: ValueWithEvidence<ReportedState>): string => {
-      const whose =
+      const snapshot =
         origin.node === null
-          ? 'that results from executing the decided commands'
-          : `of ${this.violations.label(origin.node)}`;
-      return `the snapshot ${whose} has the checksum ${hexDigest(value.digest)}`;
+          ? 'the expected snapshot (computed from the decided commands)'
+          : `the snapshot of ${this.violations.label(origin.node)}`;
+      return `${snapshot} has the checksum ${hexDigest(value.digest)}`;
     };
     const [first, second] = [evidence(known.origin, words(known)), evidence(told.origin, words(told))];
     const hint = determinismHint(this.app);
@@ -254,7 +254,7 @@ export class AppliedSlots {
       const text = `two different values are applied in slot ${slot}: ${known} and ${other}`;
       const first = evidence(
         origin,
-        `other nodes had applied ${known} in this slot (the checker no longer has the value itself)`,
+        `other nodes had applied ${known} in this slot (only checksums are kept for old slots)`,
       );
       const second = evidence(origin, `${this.violations.label(node)} applied ${other}`, { slot });
       this.violations.addViolation('agreement', text, first, second);

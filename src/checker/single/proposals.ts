@@ -123,14 +123,14 @@ export function judgeBallot(
   const ballot = violations.ballotText(proposal.ballot);
   const values = `${known.proposal.value} and ${proposal.value}`;
   const text = `ballot ${ballot} is used for two values in ${decreeText(history.decree)}: ${values}`;
-  const first = evidence(known.origin, `ballot ${ballot} was used for ${known.proposal.value}`, {
+  const first = evidence(known.origin, `ballot ${ballot} was used for the value ${known.proposal.value}`, {
     slot: history.decree,
   });
   violations.addViolation(
     'one-value-per-ballot',
     text,
     first,
-    evidence(origin, `ballot ${ballot} was used for ${proposal.value}`),
+    evidence(origin, `ballot ${ballot} was used for the value ${proposal.value}`),
   );
   return null;
 }
@@ -175,7 +175,7 @@ function judgeHigherBallot(
   const lowerBallot = violations.ballotText(chosen.proposal.ballot);
   const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
   const text = `a proposer proposes ${what}, although ${lower} of the same Paxos instance (decree ${decree})`;
-  const second = evidence(other.origin, `ballot ${violations.ballotText(ballot)} was used for ${value}`);
+  const second = evidence(other.origin, `ballot ${violations.ballotText(ballot)} was used for the value ${value}`);
   violations.addViolation('safe-at', text, quorumEvidence(violations, decree, chosen), second);
 }
 

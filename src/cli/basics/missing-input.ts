@@ -63,8 +63,8 @@ function missingLogWorkload(clients: Preset['clients'], app: AppName): MissingWo
   }
   if (clients.some(({ workload }) => workload !== undefined)) return null;
   const suggestedOverride = `clients.0.lanes=[[${exampleCommands[app]}]]`;
-  const action = clients.length === 0 ? 'add a client with' : 'give a client';
-  const advice = `${action} a list of commands to send, for example with --set '${suggestedOverride}'`;
+  const action = clients.length === 0 ? 'add a client and tell it' : 'tell a client';
+  const advice = `${action} what to send, for example with --set '${suggestedOverride}'`;
   return clients.length === 0
     ? { reason: 'has no clients', advice, suggestedOverride: null }
     : { reason: needsTypingReason('commands'), advice, suggestedOverride };

@@ -195,7 +195,7 @@ export function addHostCommand(
       100,
     )
     .addOption(
-      new Option('--acceptors <n>', 'with --course: how many of the 3 acceptors to start; 2/5 starts 2 of 5 acceptors')
+      new Option('--acceptors <n>', 'with --course: how many acceptors to start; 2/5 starts 2 of 5, and 2 means 2/3')
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
     )

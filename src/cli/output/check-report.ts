@@ -147,13 +147,11 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
     return [`replay: paxos-tui ran ${formatQuantity(steps, 'recorded step')} again, with the same results${rest}`];
   }
   const { node, incarnation, sequence, atMs, recorded, now } = difference;
+  const cause = isSame ? coreMismatchText : 'The cause may be that another version of paxos-tui wrote the recording';
   return [
-    'replay: paxos-tui ran the recorded steps again, and got different results. ' +
+    `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}. ` +
       `The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s. ` +
-      `To find that step in the file, look for "incarnation":${incarnation} and "sequence":${sequence}. ` +
-      (isSame
-        ? coreMismatchText
-        : 'Another version of paxos-tui wrote the recording, which may explain the difference'),
+      `Its line in the file contains "incarnation":${incarnation} and "sequence":${sequence}`,
     ...recorded.map((line) => `  - ${line}`),
     ...(now ?? [`(in the replay, ${node} fails with an error at this step)`]).map((line) => `  + ${line}`),
   ];

@@ -117,8 +117,7 @@ export function addRecordingCommands(
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many of the 3 acceptors were running (default: all). ' +
-        'If your cluster has another size, write 2/5 for 2 of 5',
+      'with --course: how many acceptors were running, such as 2/5 for 2 of 5. ' + 'A plain 2 means 2/3 (default: 3/3)',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

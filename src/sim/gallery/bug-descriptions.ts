@@ -92,13 +92,13 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'small-phase-1-quorum': describeBug(
     'safe-at',
-    'Bug: a proposer proposes with one promise less than a quorum. So it may miss the acceptor that would have ' +
-      'reported the chosen value.',
+    'Bug: a proposer proposes while it still needs one more promise for a quorum. So it may miss the acceptor ' +
+      'that would have reported the chosen value.',
   ),
   'small-phase-2-quorum': describeBug(
     'chosen-means-quorum',
-    'Bug: a value counts as chosen with one vote less than a quorum. So the next proposer may hear from none of ' +
-      'the acceptors that voted.',
+    'Bug: a value counts as chosen while it still needs one more vote for a quorum. So the next proposer may ' +
+      'hear from none of the acceptors that voted.',
   ),
   'skips-prepare': describeBug(
     'safe-at',

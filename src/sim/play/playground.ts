@@ -328,8 +328,8 @@ function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   if (own !== undefined) return { state: 'violated', property: own.property, text: own.text };
   const [consequence] = beside.violations;
   if (consequence === undefined) return { state: beside.state, property: '', text: beside.unknown[0] ?? fine };
-  const why = 'perhaps because you injected a forged message';
-  return { state: 'unknown', property: consequence.property, text: `${consequence.text}, ${why}` };
+  const why = 'This does not count as a violation, since your forged message may be the cause';
+  return { state: 'unknown', property: consequence.property, text: `${consequence.text}. ${why}` };
 }
 
 // These functions list what the playground shows: node states, messages in flight, and timers. Each message and timer

@@ -115,8 +115,8 @@ export class QuickChecker {
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
-        `a replica reported that it had executed all slots up to slot ${claimed - 1}. ` +
-        `After a restart, it had forgotten slot ${applied}`;
+        `a replica reported all slots up to slot ${claimed - 1} as executed, but forgot slot ${applied} in a ` +
+        'restart. Other replicas trust such a report when they delete old slots';
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {

@@ -97,7 +97,7 @@ export const broadcastScreen: ProtocolScreen = {
     whyNoSlots: null,
     whyNoLoad: 'Only clients of a replicated log can generate load. Here, press p to submit one value.',
     whyNoNextDecree:
-      'An atomic broadcast has no "next decree": values go into slots instead. Press p to submit another value.',
+      'An atomic broadcast starts the next Paxos instance (slot) by itself. Press p to submit another value.',
     whyNoMembershipChange: 'You cannot add or remove acceptors in an atomic broadcast.',
     whyNoPaceChange: null,
     whyNoCertificate: null,

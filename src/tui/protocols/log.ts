@@ -128,8 +128,7 @@ export const logScreen: ProtocolScreen = {
   unavailableReasons: {
     whyNoSlots: null,
     whyNoLoad: null,
-    whyNoNextDecree:
-      'A replicated log has no "next decree": commands go into slots instead. Press p to propose a command.',
+    whyNoNextDecree: 'A replicated log starts the next Paxos instance (slot) by itself. Press p to propose a command.',
     whyNoMembershipChange: null,
     whyNoPaceChange: null,
     whyNoCertificate: null,

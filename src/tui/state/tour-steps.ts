@@ -376,7 +376,7 @@ export const challenges: readonly TourStep[] = [
     },
     task:
       'This Paxos has one of three bugs. Bug 1 loses promises in a crash. Bug 2 leaves earlier votes out of ' +
-      'promises. Bug 3 lets friends accept ballots that they promised to reject. Play until you know the bug. Then ' +
+      'promises. Bug 3 lets a node break its promise, even without a crash. Play until you know the bug. Then ' +
       'type its number, as in ":answer 1".',
     explanation: Object.fromEntries(
       Object.entries(bugsByAnswer).map(([answer, { explanation }]) => [answer, explanation]),

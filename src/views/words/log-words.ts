@@ -103,7 +103,7 @@ export function firedTimerText(timer: Timer['type'], effects: readonly Effect[])
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
-  'token-resend': 'resends an election message, because the next node did not answer',
+  'token-resend': 'resends an election message, because its neighbour in the ring of nodes did not answer',
   'election-silence': 'has received no election message for a while and restarts the election',
   'announce-resend': 'resends the election result to the nodes that have not confirmed the result',
   'start-query': 'asks whether the election is over; Paxos starts only after the election',

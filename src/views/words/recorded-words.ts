@@ -167,6 +167,7 @@ const ignoredReasons: readonly Rewording[] = [
     /^a snapshot that cannot be read: saved session (\S+) has not mark and results$/,
     'the received snapshot cannot be read: its data about client session $1 is incomplete',
   ],
+  [/^read (\d+): (".*") is not a read$/, 'request $1 was sent as a read, but $2 is not a read-only command'],
   [/^a snapshot that cannot be read: (.*)$/, 'the received snapshot cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,

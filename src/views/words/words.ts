@@ -59,9 +59,11 @@ export function memberChangeIncompleteText(leaving: readonly string[], lacking: 
   return `cannot complete the membership change until ${until}${advice}`;
 }
 
-/** Returns "a quorum is 2 of them", or "a quorum is 4 of them in phase 1, but 2 of them in phase 2". */
+/** Returns "a quorum is 2 of them", or "flexible quorums: phase 1 needs 4 of them, and phase 2 needs 2". */
 export const quorumSizesText = ({ phase1, phase2 }: QuorumSizes): string =>
-  `a quorum is ${phase1} of them${phase1 === phase2 ? '' : ` in phase 1, but ${phase2} of them in phase 2`}`;
+  phase1 === phase2
+    ? `a quorum is ${phase1} of them`
+    : `flexible quorums: phase 1 needs ${phase1} of them, and phase 2 needs ${phase2}`;
 
 /** Returns a text such as "1st", "2nd" or "11th". */
 export function formatOrdinal(count: number): string {

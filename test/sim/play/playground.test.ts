@@ -216,7 +216,7 @@ describe('an injected message', () => {
     const votes = ['inject a2->l5 accepted 1.0 = x', 'inject a3->l5 accepted 1.0 = x', 'deliver all accepted'];
     expect(verdictOf(...votes)).toMatchObject({
       state: 'unknown',
-      text: expect.stringMatching(/because you injected a forged message/),
+      text: expect.stringMatching(/your forged message may be the cause/),
     });
   });
 
