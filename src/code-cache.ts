@@ -51,8 +51,8 @@ function startKind(words: readonly string[]): string {
 }
 
 /**
- * Saves V8's code cache after a delay, if the cache has grown enough. Building the cache takes 40 ms. So a program that
- * exits before the delay is over saves a cache only if none exists yet.
+ * Saves V8's code cache after a delay. If the program exits sooner, we save at exit, but only if no cache exists yet:
+ * saving delays the exit by 40 ms.
  */
 function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: number): void {
   const writtenBefore = fileModifiedAtMs(cacheFile);

@@ -95,13 +95,13 @@ export class DashboardReporting {
   /**
    * Sends a record to the dashboard.
    *
-   * When a dashboard connects to a running node, the node first describes its current state in a made-up step. For that
-   * record this method returns true, and the caller must not pass the record to other listeners.
+   * Returns true if the record is only a dump of the node's state, made for a newly connected dashboard. The caller
+   * must not pass such a dump to other listeners.
    */
   report(record: NodeRecord): boolean {
     const isHoldings = record.kind === 'step' && this.#stateDumps.has(record.input);
-    // A dashboard must get the node's full state first. So reporting starts with the state that was requested for this
-    // dashboard, not with one requested for an earlier dashboard.
+    // The first record that a dashboard gets must be a dump of the node's state. A dump made for an earlier dashboard
+    // does not count.
     if (isHoldings && record.input === this.#pendingStateDump) this.#isReporting = true;
     if (this.#isReporting) this.#link.report(record);
     return isHoldings;

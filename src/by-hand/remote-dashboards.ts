@@ -69,8 +69,9 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
 }
 
 /**
- * How often a new dashboard asks the replicas whether the cluster already has a dashboard. Asking once is not enough: a
- * replica passes such news only to addresses that it has heard from recently.
+ * How often a new dashboard asks the replicas whether the cluster already has a dashboard. A replica does not reply
+ * directly. It forwards the existing dashboard's next announcement, but only to addresses that have asked recently. So
+ * we must keep asking.
  */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;

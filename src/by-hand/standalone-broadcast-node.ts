@@ -39,8 +39,8 @@ export function clusterIdOfGroups({ groups }: MulticastSettings): string {
 }
 
 /**
- * Derives a cluster id from a name, for nodes whose datagrams go through the relay process (course/relay-main.ts). Each
- * of these nodes has its own multicast addresses, so `clusterIdOfGroups` would give each node a different id.
+ * Derives a cluster id from a name. The id normally comes from the multicast addresses. That does not work behind the
+ * relay (course/relay-main.ts), where each node is given different addresses.
  */
 export const clusterIdOfName = (name: string): string => shortDigest(`run ${name}`);
 

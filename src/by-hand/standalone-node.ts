@@ -322,8 +322,8 @@ function createPeerTracker(
     known,
     /** Learns the sender's address from a datagram, if the node will accept the datagram. */
     learnAddress({ bytes, sender, peerIndex }: ReceivedDatagram): void {
-      // If this node is a client, it learns addresses only from authenticated datagrams, which are those with a
-      // `peerIndex`.
+      // A client learns addresses only from authenticated datagrams. A datagram without a `peerIndex` is not
+      // authenticated.
       if (!replicas.has(node) && peerIndex === undefined) return;
       const decoded = decodeHeader(bytes);
       if (!decoded.ok) return;

@@ -197,8 +197,8 @@ class LogAnswerTracker {
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
   /**
-   * For each replica, the step in which it last answered a client. The client's trace may show the answer before the
-   * replica's trace shows that step. Until then, the replica may have applied more slots than we know of.
+   * For each replica, the latest answer that a client received from it. We use this to notice when the replica's own
+   * trace lags behind. The replica may then have applied more slots than we have seen.
    */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;

@@ -43,8 +43,8 @@ export type RunFolder = {
  * Run folders are named run-PID-KERNELID-RANDOM. The pid is only a hint for people: it cannot identify the owner, since
  * processes in different containers may share a pid.
  *
- * Names from paxos-tui 0.1.0 have no kernel id. That version deletes any run folder whose pid it cannot see. Newer
- * folders are safe from 0.1.0, since their names do not match the old pattern.
+ * paxos-tui 0.1.0 used names without a kernel id. It deletes such a folder if it finds no process with that pid. It
+ * does not recognize the longer names, so it leaves our folders alone.
  */
 const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
 const lockFileName = 'alive';
@@ -238,10 +238,7 @@ type LockState = 'held' | 'free' | 'none';
 /** The longest Unix socket path that works on every system. Some systems silently truncate longer paths. */
 const socketPathBytesMax = 103;
 
-/**
- * The name of the lock's socket file until we are listening. It is shorter than the final name, to stay within the
- * length limit for socket paths.
- */
+/** Temporary name of the lock's socket file. The name is short because socket paths have a length limit. */
 const temporarySocketName = 'new';
 
 /** Takes the lock. Returns null if the file system has no sockets or the path is too long. */
@@ -279,8 +276,8 @@ async function stateOfLock(path: string): Promise<LockState> {
     });
     visitor.once('error', ({ code }: NodeJS.ErrnoException) => {
       if (code === 'ECONNREFUSED') resolve('free');
-      // A paused owner accepts no connections. Connecting then times out or finds the queue full (EAGAIN), but the lock
-      // is still held.
+      // The process that holds the lock may be suspended, and then accepts no connections. So a timeout or a full queue
+      // (EAGAIN) means that the lock is still held.
       else resolve(code === 'EAGAIN' || code === 'ETIMEDOUT' ? 'held' : 'none');
     });
   });

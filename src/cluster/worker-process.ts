@@ -119,8 +119,8 @@ export class WorkerProcess {
     this.#subprocess.stderr?.on('data', (chunk: Buffer) => {
       stderrTail = Buffer.concat([stderrTail, chunk]).subarray(-stderrTailBytesMax);
     });
-    // Reports the exit at once. The system may reuse the process id, and our cleanup must not kill the new owner of
-    // that id.
+    // Once the process has exited, the system may give its id to another process, which our cleanup must not kill. So
+    // we report the 'exit' event, without waiting for the later 'close' event.
     this.#subprocess.once('exit', onProcessGone);
     const end = await new Promise<Omit<WorkerExit, 'stderrTail'>>((resolve) => {
       this.#subprocess.once('close', (code, signal) => resolve({ code, signal }));

@@ -11,13 +11,13 @@ export type ProgramAddress = {
   readonly node: NodeId;
   readonly group: string;
   readonly ports: { readonly [Name in GroupName]: number };
-  /** The role on whose port the program listens, normally the program's own role. */
+  /** The program listens on `ports[own]`. */
   readonly own: GroupName;
 };
 
 /**
- * Returns the address at which the relay receives a program's datagrams for its peers, such as from one proposer to the
- * other proposers.
+ * Returns the multicast address that a program is given for its own role. For example, a proposer sends to this address
+ * to reach the other proposers.
  */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 

@@ -29,9 +29,10 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Receives what the program multicasts to its own group, such as from a proposer to all proposers. This socket needs
-   * the same port as the program. If we took the port first, a program that does not enable port sharing could not
-   * bind. So the socket is null until the program is listening.
+   * Receives what the program multicasts to its own group, such as from a proposer to all proposers.
+   *
+   * Null until the program is listening. This socket needs the same port as the program. If we bound the port first, a
+   * program that does not enable port sharing could not bind.
    */
   ownRoleSocket: Socket | null;
   /** The source address of the program's latest datagram. Unicast replies to the program go there. */
@@ -111,9 +112,8 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   socket.addMembership(program.group);
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
-    // Each program is given its own multicast address, so the address normally identifies the sender. But a program may
-    // read another program's address in a message, and then send to that address. So we first try to identify the
-    // sender by the source port.
+    // This socket was opened for `program`, so `program` is normally the sender. But another program may learn the
+    // socket's address from a message, and send here too. So we first try to identify the sender by the source port.
     if (proxyPorts.has(port)) return;
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);

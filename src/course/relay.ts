@@ -63,8 +63,8 @@ for (@addresses) {
 exec $node, $relay, @words;`;
 
 /**
- * Starts the relay through `perlSocketScript`, or directly if Perl is missing. Without Perl, the relay opens the
- * sockets itself, and may fail to share a port with a program that sets only SO_REUSEPORT.
+ * Shell command that starts the process that forwards datagrams. If Perl is installed, the Perl script above runs
+ * first. Without Perl, the process may be unable to share a port with a user's program.
  */
 const relayStartScript = 'if command -v perl >/dev/null 2>&1; then exec perl -e "$0" "$@"; else exec "$1" "$2"; fi';
 

@@ -92,7 +92,10 @@ class CourseSession {
   #plannedKills: readonly PlannedKill[];
   /** Number of clients whose standard input we are still feeding with values to submit. */
   #clientsWithInput = 0;
-  /** The roles seen to multicast to themselves, such as proposers to proposers. The user gets one note per role. */
+  /**
+   * Remembers what the user has been told, so that a note such as "p1 multicasts to all proposers, including itself"
+   * appears only once per role.
+   */
   readonly #rolesWithOwnTraffic = new Set<GroupName>();
   /**
    * The warning we gave about a learner that receives messages but prints nothing, or null. We keep the warning so that

@@ -30,8 +30,8 @@ export class Sfc32 implements Random {
   }
 
   reseed(seed: number): void {
-    // State word i (1 to 3) is `hashNumbers(seed, i)`. We inline the hash and mix in the seed only once, since this
-    // code runs for every message.
+    // A faster way to compute `hashNumbers(seed, 1)`, `hashNumbers(seed, 2)` and `hashNumbers(seed, 3)`. Speed matters,
+    // since this code runs for every message.
     const first = murmurMix(0, seed);
     this.#a = murmurFinalize(murmurMix(first, 1), 2) | 0;
     this.#b = murmurFinalize(murmurMix(first, 2), 2) | 0;

@@ -24,7 +24,7 @@ type PendingRequest = {
   readonly onAnswer: (answer: MessageBody) => void;
   /** Number of messages that the program had sent and received before this request. */
   readonly messageCountAtSend: number;
-  /** Whether the answer to the previous request arrived only after we sent this request. */
+  /** Whether a late answer to an earlier, timed-out request arrived while this request was pending. */
   isOneRequestBehind: boolean;
 };
 
@@ -68,11 +68,11 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * Helps to detect a program that holds each answer back until its next input. With such a program, a request times
-   * out, and the answer arrives once we send the next request.
+   * The id of the request that last timed out, or 0.
    *
-   * This is the id of the request that timed out. It is 0 if the program sent or received other messages during the
-   * wait, which rules out this bug.
+   * Some buggy programs print an answer only when their next input arrives. We keep the id to recognize such a late
+   * answer. If the program sent or received other messages while we waited, this bug cannot be the cause, and we store
+   * 0.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -165,8 +165,10 @@ export class HostedClient {
   }
 
   /**
-   * Fails the pending request because its target program is not running. Does nothing if `request` is a late copy of an
-   * earlier request. `wasDelivered` means that a duplicate did reach the program, so the outcome is unknown.
+   * Fails the request, if it is still pending, because the target program is not running.
+   *
+   * The network may have duplicated the request, and one copy may have reached the program earlier (`wasDelivered`). In
+   * that case the request may have taken effect.
    */
   handleUndeliverable(request: MessageBody, wasDelivered: boolean): void {
     if (this.#pending !== null && request.msg_id === this.#pending.messageId)
@@ -183,8 +185,8 @@ export class HostedClient {
   #handleTimeout(): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // Some buggy programs print an answer only when the next message arrives. That bug can explain this timeout only if
-    // the program has sent and received nothing since our request.
+    // We look out for a common bug: the program prints each answer only when the next message arrives. If the program
+    // has sent or received anything since our request, the timeout has some other cause.
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

@@ -26,8 +26,8 @@ export type HostedRunOptions = {
 const slowStartPollIntervalMs = 1_000;
 const slowStartPollsMax = 60;
 /**
- * A slow program counts as still starting if it uses at least this many CPU ticks (10 ms each) between two polls. A
- * program that is blocked on input uses fewer.
+ * If all CPUs are busy, we give a program extra time to start, provided that it makes progress. Progress means at least
+ * this much time on a CPU, or waiting for one, between two checks. The unit is 10 ms.
  */
 const progressTicksMin = 5;
 

@@ -14,7 +14,10 @@ export type ProcessorTimes = {
   readonly ownProcessesMs: number;
 };
 
-/** The machine counts as busy if other software takes more than this share of the processor time. */
+/**
+ * On a busy machine, we stretch timeouts by slowing down their clock. At this minimum speed, a timeout takes twice as
+ * long.
+ */
 const busyProcessorShareMin = 0.5;
 /** The load-adjusted clock runs at half speed or faster, so that load can at most double a timeout. */
 const clockSpeedMin = 0.5;
@@ -37,7 +40,10 @@ export class MachineLoad {
   #busy: BusyTime = { busyMs: 0, passedMs: 0 };
   #shortage: 'ours' | 'theirs' | null = null;
 
-  /** `read` returns null if the system does not report processor times. The clock is then not adjusted for load. */
+  /**
+   * `read` returns null if the system does not report processor times. We then assume that no other software uses the
+   * CPU.
+   */
   constructor(read: () => ProcessorTimes | null, nowMs: () => number) {
     this.#read = read;
     this.#nowMs = nowMs;
@@ -83,9 +89,10 @@ const idleShare = (before: ProcessorTimes, now: ProcessorTimes): number =>
   (now.idleMs - before.idleMs) / Math.max(1, now.totalMs - before.totalMs);
 
 /**
- * Returns the share of CPU time, from 0 to 1, that other software took away from the hosted programs. This is the other
- * software's share minus the idle share, since the programs could have used the idle time. For example, 60% other
- * software and 10% idle give 0.5.
+ * Estimates the share of CPU time, from 0 to 1, that the programs under test lost to other software.
+ *
+ * Suppose that other software used 60% of the time, and the CPUs were idle for 10%. The programs could have used that
+ * idle time, so they lost only 50%.
  */
 function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): number {
   const passedMs = now.totalMs - before.totalMs;

@@ -72,8 +72,8 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // Client messages are never lost in bursts. They use a shorter list of fault rules, and `bursts` is valid only for
-    // the full list.
+    // Burst loss does not apply to client messages. They use a shorter list of fault rules, and `bursts` is valid only
+    // for the full list.
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,

@@ -197,9 +197,9 @@ export class Program {
   }
 
   /**
-   * Returns a hint about flushing, to append to the warning that a program prints nothing. The hint is for a user who
-   * runs a Python program and relies on PYTHONUNBUFFERED, a variable that we do not pass on. In all other cases,
-   * returns ''.
+   * Returns a hint for a user whose Python program seems to print nothing. The user has set PYTHONUNBUFFERED, but we do
+   * not pass that variable on, so the output may be stuck in a buffer. Returns '' if the variable is not set, or if the
+   * program does not run Python.
    */
   bufferedOutputHint(): string {
     if ((process.env[flushVariable] ?? '') === '' || !this.#runsPython()) return '';

@@ -71,8 +71,10 @@ type SenderState = {
 
 type VerifiedDatagram = {
   /**
-   * The random id that the sending process picked at startup. These ids can be compared with `===`, since we reuse one
-   * Buffer object for as long as we remember the sender.
+   * The random id that the sending process picked at startup.
+   *
+   * Datagrams from the same process share one Buffer object, so `===` works on these ids. This holds until we forget
+   * the sender.
    */
   readonly incarnationId: Buffer;
   /**

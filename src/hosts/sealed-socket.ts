@@ -57,8 +57,8 @@ export type SealedSocketOptions = {
 export type SealedSocket = UdpSocket & {
   readonly address: string;
   /**
-   * Sends a notice, by which nodes and dashboards find each other. If we do not know the receiver's incarnation id yet,
-   * we ask for the id and drop the notice. That does no harm, since callers repeat their notices.
+   * Sends a notice: a datagram by which nodes and dashboards find each other. Callers must repeat their notices, since
+   * a notice is dropped until the receiver has answered our handshake.
    */
   notify(bytes: Uint8Array, place: number): void;
   /**
@@ -106,8 +106,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
-  // `turn` picks the entry of `peers` to reuse, round-robin, when that list is full. `received` counts incoming
-  // datagrams.
+  // When the list of peers is full, new senders replace old ones in rotation; `turn` counts these replacements.
+  // `received` counts incoming datagrams.
   let [turn, received] = [0, 0];
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
   const socket = await bindHostPort(
@@ -168,8 +168,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     socket.send(datagram, peer.port, peer.address);
   };
   /**
-   * Sends an empty datagram, whose header tells the peer our incarnation id. If we do not know the peer's id yet, the
-   * same datagram asks the peer to send that id.
+   * Sends an empty datagram, so that we and the peer learn each other's incarnation id (a random id that a process
+   * picks at its start).
    */
   const greet = (peer: Peer): void => post(peer, 0, 0, new Uint8Array());
   const send = (bytes: Uint8Array, peer: Peer): void => {
@@ -213,8 +213,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const peer = peers[peerIndex] as Peer;
     const { incarnationId: theirs, recipientIncarnation, sequenceNumber, partIndex, partCount, payload } = sealed;
     if (recipientIncarnation !== 'this') {
-      // Each start of this process has a new id, and the datagram lacks the current one. We drop the datagram and tell
-      // the sender the id.
+      // A node picks a new random id at each start, and accepts only datagrams addressed to that id. This sender does
+      // not know our current id. So we drop the datagram, and tell the sender our id.
       greet({ ...peer, incarnationId: theirs });
       if (recipientIncarnation === 'earlier') refuse('earlier start');
       return;

@@ -17,10 +17,11 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * Maximum number of test runs (schedules) in parallel.
+ * Maximum number of test runs in parallel.
  *
- * A new run may reuse commands from an earlier run, but only from one that is sure to have finished. For run 100, those
- * are the runs up to 84. So a seed gives the same search, whichever run finishes first.
+ * A new run may reuse commands from an earlier run. Parallel runs finish in any order, but the same seed must always
+ * give the same search. So a run builds only on runs that are at least this much older: run 100 waits for the runs up
+ * to 84, and uses only those.
  */
 export const scheduleDistance = 16;
 
@@ -48,8 +49,8 @@ export class Explorer {
   }
 
   /**
-   * Returns the plan for schedule number `schedule`. A plan may build on older schedules. So first call `learn` for
-   * every schedule that is at least `scheduleDistance` older than this one.
+   * Plans the test run with this number. The plan may reuse the beginning of an earlier run. So before planning run n,
+   * pass all runs up to n - `scheduleDistance` to `learn`.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;
@@ -66,8 +67,8 @@ export class Explorer {
   }
 
   /**
-   * Records the node behaviours that a finished schedule showed. If any are new, saves the schedule up to the last new
-   * behaviour, as a prefix for later schedules.
+   * Learns from a finished test schedule. If a node did something that we have never seen before, we save the commands
+   * up to the last such moment. Later schedules can begin with these commands.
    */
   learn(schedule: number, played: readonly PlayedCommand[]): void {
     const before = new Map<string, string>();

@@ -46,10 +46,7 @@ export type Habits = {
 
 /** How long we wait at most for an idle program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
-/**
- * Once we have measured how long a program takes to send a message on a timer, we wait at most this many times as long
- * for such a message.
- */
+/** The timeout for an idle program's next message, as a multiple of the longest pause that we have measured. */
 const patiencePauses = 4;
 /**
  * Number of clusters for each processor. While one cluster waits for its programs, another one can use the processor.

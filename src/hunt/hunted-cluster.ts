@@ -36,7 +36,10 @@ export type HuntedProgram = {
   readonly environmentMarker: string;
   /** How long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. */
   patienceMs: number;
-  /** The longest time that we have waited for a spontaneous message. 0 until the first one arrives. */
+  /**
+   * The longest that we have waited so far for an idle program to send a message on its own. 0 until that first
+   * happens.
+   */
   longestPauseMs: number;
 };
 
@@ -101,9 +104,8 @@ export class HuntedCluster {
   #happened: (InFlight | string)[] = [];
   #commandCount = 0;
   /**
-   * Total time that this schedule has waited for programs to send the messages that its commands name. We give up once
-   * the total exceeds `patienceMs`. A timeout on silence would not be enough, since programs with heartbeats never go
-   * quiet.
+   * Total time spent waiting for expected messages. We limit the total because a program may send heartbeats forever
+   * without ever sending the message that we expect.
    */
   #searchedMs = 0;
   #isClosed = false;

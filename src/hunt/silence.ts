@@ -127,6 +127,6 @@ function isTreeAsleep(pid: number): boolean {
       childrenOf(pid).every(isTreeAsleep)
     );
   } catch {
-    return false; // The process has just exited. An exit wakes the parent process, so the program counts as awake.
+    return false; // A process has just exited, so its parent may be about to wake up.
   }
 }

@@ -99,8 +99,8 @@ export function createDatagramReceiver(options: {
     if (named !== null) options.reportMessageFate({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // The user may change the speed (`pace`) while the message waits. The delay is then computed again from the same
-      // random numbers, so a delayed message cannot turn into a lost one.
+      // The delay is a function of the speed (`pace`), since the user may change the speed while the message waits.
+      // Every call uses the same random numbers, so a delayed message cannot turn into a lost one.
       else
         scheduler.hold(
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,

@@ -89,9 +89,11 @@ export function createScheduler(options: {
   };
 
   /**
-   * After a stall, timers are overdue, although the replies that they wait for may already be in the socket. We have
-   * just read those datagrams. In slow motion, however, each datagram is delayed by up to `baseDelayMaxMs`, so the
-   * timers would still fire first. We therefore postpone each overdue timer by that long, but only once.
+   * Prevents false timeouts after the process has stalled.
+   *
+   * During a stall, timers become overdue while the replies that they wait for sit in the socket. We have just read
+   * those replies. But slow motion holds each one back for up to `baseDelayMaxMs`, so the timers would still fire
+   * first. We therefore postpone each overdue timer by that long. No timer is postponed twice.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;

@@ -79,10 +79,10 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // Skip the torn write in two cases:
-      // - `lies`: the disk only pretends to write, so there is nothing to tear.
-      // - `isPaying`: the disk is catching up on the writes that it pretended to make. A torn batch would overwrite
-      //   them.
+      // A disk that only pretends to write (`lies`) has no write to tear.
+      //
+      // When the disk stops pretending, it writes the skipped records for real (`isPaying`). A torn batch during that
+      // time would overwrite those records.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

@@ -42,8 +42,10 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * For ASCII text, bit 0x40 of this number is set if no character has a code below 32. This trick avoids a branch per
-   * character. It works because every code from 32 to 127 has bit 0x20 or bit 0x40 set.
+   * For ASCII text, bit 0x40 is set if no character has a code below 32.
+   *
+   * This number is the AND of `code | (code << 1)` over all characters, which avoids a branch per character. That works
+   * because every code from 32 to 127 has bit 0x20 or bit 0x40 set.
    */
   readonly andedCharacterBits: number;
 };
@@ -95,7 +97,7 @@ const cachedProperties: CachedProperties[] = Array(cachedTextsMax + 1).fill({
 });
 let nextCacheIndex = 0;
 const encoder = new TextEncoder();
-/** Buffer for encoding a text. Batches fit in it, but snapshots do not. */
+/** A reusable buffer for converting a text to UTF-8. */
 const encodeBuffer = new Uint8Array(snapshotLengthMin - 1);
 
 function cacheProperties(text: string, { digest, isAscii, andedCharacterBits }: TextProperties): CachedProperties {

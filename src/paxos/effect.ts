@@ -16,8 +16,8 @@ import type { MemberConfiguration } from './members.js';
 export type Timer =
   | { readonly type: 'token-resend'; readonly election: number; readonly candidate: NodeId; readonly attempt: number }
   /**
-   * Restarts the ring election if the node has received no election message since the timer was set. `heard` is the
-   * node's count of election messages at the time of setting.
+   * Restarts the ring election if it has gone silent. `heard` is the number of election messages that the node had
+   * received when it set the timer. Silent means that no more have arrived since.
    */
   | { readonly type: 'election-silence'; readonly election: number; readonly heard: number }
   /**

@@ -17,8 +17,10 @@ type SendEffect = Effect & { readonly type: 'send' };
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
- * Merges the messages in `steps`, in place. A merged message takes the position of its last part, because the checker
- * must see all contributing steps before the message.
+ * Merges the messages in `steps`, in place.
+ *
+ * If steps 1 and 3 each send a message, the merged message is sent by step 3. Otherwise the checker would see the
+ * message before the step that produced its second half.
  *
  * Merged messages stay within `wholeBytesMax`, the largest datagram size that avoids IP fragmentation. With
  * fragmentation, one lost fragment would lose the whole datagram.

@@ -39,9 +39,8 @@ export const logSettingsText = (log: LogSettings): string => `${commonSettingsTe
 /**
  * Serializes the broadcast settings on which all nodes must agree. The text is used in digests and cluster ids.
  *
- * In version 0.1.0, the text ended with three more settings: batch size, snapshot interval and window. We write fixed
- * numbers in their place, so that the text stays compatible with that version. Nodes need not agree on these three
- * settings. (In a broadcast, the window does not affect configurations.)
+ * The three fixed numbers keep the text compatible with version 0.1.0. That version put the batch size, snapshot
+ * interval and window there, but nodes need not agree on those.
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

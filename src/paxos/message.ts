@@ -127,8 +127,8 @@ export type LogMessage =
       readonly text: string;
     }
   /**
-   * Asks who the members are; it does not make the sender a member. The sender's disk id is in the datagram's header.
-   * Joining nodes send this message. Other replicas send it to check, from the reply, that a peer has the same log.
+   * Asks who the members are. A joining node sends this message, but does not become a member by doing so. Other
+   * replicas send it to check, from the reply, that a peer has the same log.
    */
   | { readonly type: 'join' }
   /**
@@ -146,9 +146,11 @@ export type LogMessage =
   | { readonly type: 'join-reply'; readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
 /**
- * A long promise is sent in parts, which all carry the version number of the acceptor's state. Parts from before and
- * after a restart must not be combined. So each restart moves on to a new range of this many version numbers. The
- * ranges repeat after 2,048 restarts.
+ * At a restart, an acceptor's version number jumps to a new multiple of this constant.
+ *
+ * A long promise is sent in parts. Each part carries the version number of the acceptor's state, and only parts with
+ * the same number are combined. The jump keeps parts from before and after a restart apart. The numbers wrap around
+ * after 2,048 restarts.
  */
 export const stateVersionsPerStart = 1 << 20;
 
@@ -206,9 +208,10 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * Normally the active configuration, which a quorum has persisted. In two cases the acceptor sends the last
-       * configuration that it persisted instead: if the probe contained a configuration, or if the acceptor knows no
-       * active one.
+       * If the probe contained a configuration, this is the configuration that the acceptor persisted last.
+       *
+       * Otherwise this is the active configuration (persisted by a quorum). An acceptor that knows no active
+       * configuration falls back to the one that it persisted last.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;

@@ -59,7 +59,7 @@ export type PlayMessage = {
    * only this message.
    */
   readonly deliverSameTypeCommand: string;
-  /** Drops all messages of this type. If this message is held (`isHeld`), drops only this message. */
+  /** The command that drops all messages of this type. If `isHeld` is true, the command drops only this message. */
   readonly dropSameTypeCommand: string;
 };
 

@@ -47,8 +47,8 @@ function schemaOf(shape: RecordedShape): v.GenericSchema {
 type Layouts = { readonly [code: number]: { readonly [name: string]: Encoding<unknown> } };
 
 /**
- * Returns a schema for each type of message or disk record in `table`, with the names that recordings use. A field that
- * an older layout of the type lacks is optional.
+ * Returns a schema for each type of message or disk record in `table`, with the names that recordings use. Fields that
+ * were added in later versions are optional.
  */
 function schemasOf(kind: 'message' | 'record', table: object): readonly v.GenericSchema[] {
   return Object.entries(table as { readonly [type: string]: Layouts }).map(([type, layoutsByCode]) => {

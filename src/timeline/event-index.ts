@@ -65,8 +65,8 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns an event shortly before the decree began, from which to read its history. A larger `marksBefore` gives an
-   * earlier event. If `decree` is null, the event is early enough for all recent decrees.
+   * Returns an event shortly before the decree began. If `decree` is null, the result is early enough for all recent
+   * decrees. `marksBefore` adds a margin, counted in entries of this index.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -81,12 +81,10 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the earlier events that a caller must process in order to start reading in the middle of the trace, after
-   * `begin`:
+   * A caller that starts reading the trace after event `begin` still needs some earlier events. This function returns
+   * them:
    * - every change of the cluster's state up to `begin`
-   * - the latest event of each running process
-   *
-   * Get `begin` from `indexedEventBefore`. For any other `begin`, the second group is missing.
+   * - the latest event of each running process, provided that `begin` came from `indexedEventBefore`
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);

@@ -26,8 +26,8 @@ export type FeedOptions = TimelineOptions & {
   /** Whether records arrive in the order of time. If so, no record has to wait for earlier ones. */
   readonly isTimeOrdered: boolean;
   /**
-   * Records are held back briefly, to sort them by time. If this option is true, they are all released when no new
-   * record has arrived for a while. It is false for a file, where a pause may only mean that reading is slow.
+   * Whether a pause in the incoming records means that no older record is still on its way. False for a file, where a
+   * pause may only mean that reading is slow.
    */
   readonly isCompleteWhenQuiet: boolean;
   /** Number of log lines, messages, turning points and violations that are kept. */
@@ -41,9 +41,8 @@ const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpoint
 
 export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOptions } = {
   /**
-   * A live cluster keeps only its newest records in memory. To jump back in time, we also save copies of the state
-   * ("checkpoints"), about 400 MB in total. The copies are far apart, since making them often would slow a busy
-   * dashboard.
+   * A live cluster keeps only its newest records in memory. To let the user jump back in time, we also save copies of
+   * the state ("checkpoints"), about 400 MB in total. We do so rarely, since copying slows a busy dashboard.
    */
   live: { isTimeOrdered: false, isCompleteWhenQuiet: true, recordsMax: 200_000, checkpointSpacing: 8_000 },
   recorded: { ...keepAllRecordsOptions, isTimeOrdered: false, isCompleteWhenQuiet: false },
@@ -150,8 +149,7 @@ export class RecordFeed {
     if (this.#closed) return;
     const until = performance.now() + foldTimeSliceMs;
     try {
-      // `do ... while` guarantees progress: on a busy machine, the slice's time may be over before the first record is
-      // processed.
+      // Run at least once, so that we make progress even if the deadline has already passed.
       do {
         this.#foldSome();
         this.#foldInOrder(this.options.isTimeOrdered);

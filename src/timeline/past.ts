@@ -19,8 +19,8 @@ export type PastRecords = {
   /** Returns a record. The result is null if the record was dropped, or does not exist yet. */
   recordAt(event: number): TraceRecord | null;
   /**
-   * Reads one old record without loading a whole page from disk. Unlike `recordAt`, also finds a record that was spared
-   * when its neighbours were dropped.
+   * Returns a record without loading a whole page from disk. Also finds the few old records that we keep after dropping
+   * the rest.
    */
   singleRecordAt(event: number): TraceRecord | null;
   /** Returns the first event after this time, or null if there is none. */
@@ -163,9 +163,14 @@ export class DiskRecords implements PastRecords {
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 
 export class PastVerdicts {
-  /** The verdicts, stored only when they change. Changes in the pending records do not count. */
+  /**
+   * One entry for each change of the verdict. The fields `pending` and `pendingSinceMs` are stored separately, below.
+   */
   #changes: VerdictChange[] = [];
-  /** Three parallel arrays: an event, the number of records that were pending at that event, and since when. */
+  /**
+   * Three parallel arrays: the event, the number of records that were then waiting to be checked, and the timestamp of
+   * the oldest waiting record.
+   */
   #events: number[] = [];
   #pending: number[] = [];
   #sinceMs: number[] = [];
@@ -230,7 +235,7 @@ export type Checkpoint = {
   readonly event: number;
   /** Returns independent copies of the views as of this event, ready to process the records after it. */
   restoreViews(): FoldedViews;
-  /** Returns an empty event log for the events after this one. */
+  /** Returns an empty event log, ready for the events after this checkpoint. */
   eventLog(): EventLog;
   /** Returns an empty message view, ready to process the records after this checkpoint. */
   messages(): MessagesView;

@@ -107,17 +107,14 @@ export class Timeline {
   #checkpoints: Checkpoint[];
   #nearCheckpoints: readonly Checkpoint[] = [];
   #milestoneEvents: number[] = [];
-  /**
-   * The checker's verdict at each event. The stored field `stuck`, which says why the cluster makes no progress, is not
-   * used: `momentAt` recomputes it.
-   */
+  /** The checker's verdict at each event. */
   readonly #verdicts = new PastVerdicts();
   #judgeStamp: string | number;
   /** The id of the first line that the newest event added to the event log. */
   #firstLineId = 0;
   #violations = 0;
 
-  /** Creates the timeline. The views in `folds` must be those that hold the newest state of the run. */
+  /** `folds` must hold the newest state of the run. */
   constructor(
     folds: Omit<FoldedViews, 'blockedReason'> & { readonly judge: Judge },
     { recordsMax, checkpointSpacing, recordStore = null, decreeIndexSpacing, hasPastLists = true }: TimelineOptions,
@@ -226,10 +223,8 @@ export class Timeline {
   }
 
   /**
-   * Returns the events that prove a violation (`proof`). `senders` has the earlier events that led to them:
-   * - for a received message, the event that sent it
-   * - for a result that a client got, the client's request
-   * - for a quorum that the evidence names, the votes or promises of its members
+   * Returns the events that prove a violation, and the earlier events that led to them. Examples of such earlier events
+   * are the sending of a message, a client's request, and the votes of a quorum.
    *
    * Events that the timeline has dropped are left out.
    */
@@ -304,7 +299,7 @@ export class Timeline {
     return null;
   }
 
-  /** Returns the event of a record, or null if the record was dropped. */
+  /** Returns the record's position in the trace, or null if the record is no longer available. */
   eventOf(record: TraceRecord): number | null {
     const incarnation = record.node === null ? 0 : record.incarnation;
     return this.#eventOfRecord({ ...record, incarnation }, this.eventAtTime(record.atMs));
@@ -366,11 +361,11 @@ export class Timeline {
   }
 
   /**
-   * Returns the records up to `event` that show how a decree was decided. A null `decree` means the latest decrees.
-   * Older records that are needed to understand them, such as node starts, come first.
+   * Returns the records that show how a decree was decided, up to `event`. A null `decree` means the latest decrees.
+   * The result begins with any older records that are needed as background, such as node starts.
    *
-   * `marks` says how far before the decree to start, counted in index entries. A range of more than 2 * `eventsMax`
-   * records is cut, and `isComplete` is then false.
+   * The range of events starts shortly before the decree; a larger `marks` makes it start earlier. If the range has
+   * more than 2 * `eventsMax` events, it is truncated and `isComplete` is false.
    */
   recordsOfDecree(
     decree: Decree | null,
@@ -379,7 +374,7 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // If there are too many events, we keep the beginning of the range. If no decree is given, we keep the end instead.
+    // If the range is too long, we keep its beginning when `decree` is given, and its end when `decree` is null.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);
@@ -404,8 +399,8 @@ export class Timeline {
   }
 
   /**
-   * Returns the records that explain an event. A short run is read from its start. A long run is read from the event
-   * that opened the current decree. The result is empty if even this range has more than `eventsMax` events.
+   * Returns the records that lead up to `event`. If there are more than `eventsMax`, starts at the beginning of the
+   * current decree (Paxos instance). If there are still too many, returns nothing.
    */
   explanationRecords(event: number, eventsMax = explanationEventsMax): Iterable<TraceRecord> {
     if (event - this.discarded <= eventsMax) return this.recordsUntil(event);

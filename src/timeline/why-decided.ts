@@ -22,9 +22,8 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * To explain a decision, we also read some events from before the decree began, such as the client's request. We first
- * go back by 1 index entry, and by 12 if a record is still missing. By default, the index has an entry every 8,000
- * events.
+ * To explain a decision, we also need some events from before the decree began, such as the client's request. We first
+ * look back by 1 block of events, and by 12 blocks if a record is still missing. By default, a block has 8,000 events.
  */
 const lookBackIndexEntries = [1, 12] as const;
 

@@ -170,8 +170,8 @@ function planLineSearch(
 }
 
 /**
- * Returns the event at which a search continues once the pane's own lines are exhausted. Null if nothing is left to
- * search.
+ * A pane holds only some of the run's events. If a search finds no match in the pane, it continues in the rest of the
+ * run. Returns where to continue, or null if nothing is left to search.
  */
 function lineSearchStart(
   { state, panes }: Store,
@@ -187,14 +187,15 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // One event can produce several lines, and the pane may have kept only the last of them. So the event of the first
-  // remaining line must be searched, too.
+  // The pane may have dropped some lines of `first.event` and kept others. So the search includes that event.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 
 /**
- * Plans a search through the messages in the order in which they were sent. The search uses each message's final state:
- * "lost" also finds a message that is still in flight at the event on the screen.
+ * Plans a search through the messages in the order in which they were sent.
+ *
+ * The user may be viewing a past moment, at which a message is still in flight. If that message is lost later, a search
+ * for "lost" finds it.
  */
 function planMessageSearch(store: Store, timeline: Timeline, direction: Direction): RunSearchPlan<MessageView> | null {
   const { state, facts, panes } = store;
@@ -204,8 +205,9 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   updateLogAndMessages(panes, state, facts);
   const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
-  // While the user views a past event with no message selected, `from` is the last visible message. That message may
-  // itself be a match, so a backward search includes `from`.
+  // Whether a message lies past the starting point of the search. If the user is viewing the past and has selected no
+  // message, we start at the last visible message. That message may itself be a match, so a backward search includes
+  // it.
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;

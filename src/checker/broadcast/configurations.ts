@@ -1,11 +1,12 @@
 /**
- * Checks the configurations of an atomic broadcast. A configuration lists acceptors, each with its disk id.
+ * Checks the configurations of an atomic broadcast. A configuration lists acceptors, each with its disk id. The rules
+ * are:
  *
- * - A quorum is a majority of the maximum number of acceptors, however few of them are running.
+ * - A quorum is a majority of the maximum number of acceptors, even if fewer are running.
  * - A configuration becomes active only after a quorum of its members has stored it.
  * - An acceptor stores configurations in the order of their numbers.
- * - An acceptor remembers the latest active configuration, and refuses to store a successor that drops a member. So
- *   once a quorum knows that a configuration is active, no member of that configuration can ever be removed.
+ * - Members are never removed. Once a quorum knows that a configuration is active, every later active configuration
+ *   must include all of its members.
  */
 import { groupOf, type MulticastSettings } from '../../paxos/groups.js';
 import { noDisk } from '../../paxos/broadcast/configurations.js';
@@ -51,8 +52,10 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Notes which configuration an acceptor has just stored, and checks it against the previous one. The disk record
-   * lists a configuration twice if the acceptor knows it to be active, and otherwise once.
+   * Records the configuration that an acceptor has just written to disk, and checks that it may follow the acceptor's
+   * previous one.
+   *
+   * The disk record contains `[c]` for a configuration c, or `[c, c]` if the acceptor knows that c is active.
    */
   recordPersistedConfigurations(
     node: NodeId,
@@ -80,8 +83,10 @@ export class ConfigurationChecker {
   ): void {
     const heeded = this.#latestActive.get(acceptor);
     const left = heeded === undefined || isInForce ? [] : membersMissingIn(heeded, configuration);
-    // A newly stored configuration needs a higher number than the previous one. There is one exception: an active
-    // configuration may replace a rival with the same number, since that rival never became active.
+    // An acceptor may replace its stored configuration only with a higher-numbered one.
+    //
+    // There is one exception. Two configurations can compete for the same number, and only one of them becomes active.
+    // An acceptor that stored the loser may replace it with the winner.
     const isLater =
       configuration.number > before.configuration.number ||
       (isInForce && configuration.number === before.configuration.number);
@@ -101,9 +106,10 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Notes that a node treats a configuration as active. A quorum of acceptors must have stored the configuration first.
-   * We check this rule only if the caller sets `isCausal`, which means that we have already seen the steps that led
-   * here.
+   * Notes that a node has begun to use a configuration.
+   *
+   * A quorum of acceptors must have stored the configuration first. We can check that only if we have seen all steps
+   * that led to this one. The caller says so by setting `isCausal`.
    */
   recordActiveConfiguration(
     node: NodeId,

@@ -18,7 +18,7 @@ import { getOrAdd } from '../../paxos/update.js';
 /** The voters of a decree or slot, and the sizes of their quorums. */
 export type VoterSet = { readonly acceptors: readonly NodeId[]; readonly quorum: QuorumSizes };
 
-/** A submission by a client, or the arrival of its request at a proposer. */
+/** A value on its way from a client to a proposer. The same type records both the sending and the arrival. */
 export type ClientSubmission = {
   readonly client: NodeId;
   readonly proposer: NodeId;

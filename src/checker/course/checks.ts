@@ -363,8 +363,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
-  // Missing or unproposed values make this check fail too. We do not list them here, since the course's checks 2 and 3
-  // do.
+  // A value that was never learned or never proposed also has the wrong count. Other checks already list such values,
+  // so here we fail without listing them again.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const others = 'some values were not learned as often as they were proposed; see checks 2 and 3';
   const bad =

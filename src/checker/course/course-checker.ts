@@ -18,8 +18,8 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * How many of the value's submissions could have been decided. A submission made while no quorum of acceptors is
-   * running counts only once a quorum is back.
+   * How often the value was submitted, as of the last moment when a quorum of acceptors was running. Later submissions
+   * cannot have been decided yet.
    */
   countWithQuorum: number;
 };

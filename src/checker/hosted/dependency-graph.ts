@@ -72,8 +72,8 @@ export class DependencyGraph {
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
-    // For each starting point in the graph, computes the earliest time at which a reachable transaction was answered.
-    // One pass is enough, since `finished` lists successors first.
+    // For each transaction, finds the earliest answer time among the transactions that are reachable from it. One pass
+    // is enough, since `finished` lists a transaction's successors before the transaction itself.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
     for (const state of finished) {
@@ -91,8 +91,8 @@ export class DependencyGraph {
   }
 
   /**
-   * Follows each edge out of a transaction, if `rule` allows that edge. `state` packs two things into one number: the
-   * transaction, and (in the lowest bit) what `rule` remembers about the path so far.
+   * Calls `visit` for each outgoing edge of a transaction, if `rule` allows the edge. `rule` is an automaton with the
+   * states 0 and 1. The argument `state` is 2 * transaction + the automaton's state.
    */
   #forEachNext(state: number, rule: PathRule, visit: (next: number, edge: Dependency) => void): void {
     const node = state >> 1;
@@ -138,8 +138,8 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Each transaction t has two states in this search, 2t and 2t + 1. The lowest bit remembers something about the
-    // previous edge. A new path has no previous edge, so it begins at the even state.
+    // Each transaction t appears twice in this search, as 2t and 2t + 1, once for each state of the automaton that
+    // restricts the path. The automaton starts in state 0, so only even numbers are roots.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

@@ -102,8 +102,8 @@ export class RegisterChecker implements WorkloadChecker {
     }
     const [one, other, ...rest] = told;
     if (one === undefined || other === undefined) return;
-    // `addNeverReportedEvent` suppresses the violation if the trace has gaps, since an unrecorded write could explain
-    // the answers.
+    // The trace may have gaps, and a missing write could explain the answers. So this call reports the violation only
+    // if the trace is complete.
     this.violations.addNeverReportedEvent(
       'linearizability',
       counterexampleSummary(shortenedText(name), proof, label),
@@ -299,8 +299,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // Looks for the latest index `at` before which the history can be dropped. The remaining operations may read values
-  // that were written earlier. `earliest` is the oldest such write, which we must keep.
+  // Walk backwards to find the latest point at which we can cut off the old history. An operation after the cut may
+  // have read a value that was written before the cut. So we track the oldest write whose value those operations read.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];

@@ -40,8 +40,8 @@ type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
   /**
-   * Successful `cas` operations link values into chains, such as 1 -> 2 -> 3. Each pair [a, b] is a guess: the whole
-   * chain that starts with value a comes before the chain that starts with value b.
+   * The order in which we assume that values were written. The pair [1, 7] means that 1 came before 7. If `cas`
+   * operations changed 1 to 2 and then to 3, those values also came before 7.
    */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
@@ -104,7 +104,10 @@ function splitByCertainty(accesses: readonly RegisterAccess[]): {
   return { certain, unread: [...open.values()].sort((a, b) => a.from - b.from) };
 }
 
-/** Builds the `ValueChain`s. Returns null if a value was read but never written, or was replaced by two `cas` calls. */
+/**
+ * Links the register's values into chains: `cas(1, 2)` and `cas(2, 3)` give the chain 1 -> 2 -> 3. Returns null if the
+ * history is impossible, for example if a value was read but never written.
+ */
 function valueChainsOf(accesses: readonly RegisterAccess[]): readonly ValueChain[] | null {
   const always = { from: Number.NEGATIVE_INFINITY, until: Number.NEGATIVE_INFINITY };
   const registerValues = new Map<string, RegisterValue>([
@@ -188,11 +191,12 @@ function boundsOf(
 }
 
 /**
- * A failed `cas` must fit into `order` at a point where the register does not hold the expected value. Returns null if
- * all of them fit. Otherwise returns the `cas` for which the search should try alternatives next.
+ * Tries to insert the failed `cas` operations (`refused`) into `order`. Each needs a point at which the register does
+ * not hold the value that it expected. Returns null if all of them fit.
  *
- * Normally that is the first `cas` that does not fit. If the search has already fixed the place of that one (it is in
- * `decided`), an earlier `cas` may be in the way. We then prefer an earlier `cas` whose place is still open.
+ * Otherwise returns the operation on which the search should branch next. Normally that is the first one that does not
+ * fit. If the search has already branched on that operation (it is in `decided`), we return an earlier one that is not
+ * in `decided`, if there is any.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -262,9 +266,8 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // Picks which unanswered writes to try. A write matters individually if a failed `cas` expected its value, so we
-    // try all such writes. No operation mentions the values of the other writes, so trying the earliest of them is
-    // enough.
+    // Picks which unanswered writes to try. If a failed `cas` expected the value of a write, we try that write. The
+    // remaining writes are interchangeable, so we try only the earliest.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -48,8 +48,8 @@ type Transaction = {
 class KeyHistory {
   readonly writers = new Map<string, Transaction>();
   /**
-   * The longest version of the list that any transaction has read. `reader` is the first transaction found to have read
-   * the element.
+   * The longest version of the list that any transaction has read. With each element, we store one transaction that
+   * read it.
    */
   readonly order: { readonly element: string; readonly reader: Transaction }[] = [];
   readonly places = new Map<string, number>();
@@ -373,9 +373,10 @@ export class TransactionChecker implements WorkloadChecker {
           continue;
         }
         for (const each of replacements.get(versionId(key, value))?.writers ?? []) link(reader, each, overwrite, key);
-        // The reader must come before every write that is newer than the value it read. If it read the initial value,
-        // all writes are newer. Otherwise a write is certainly newer if it began after the writer of that value got its
-        // answer.
+        // Orders the reader before the writes that are certainly newer than the value it read:
+        //
+        // - If it read the initial value, every write is newer.
+        // - If it read the value of write W, every write that began after W was answered is newer.
         const answeredAt = value === null ? -1 : (writer?.answeredAt ?? Number.POSITIVE_INFINITY);
         const from = firstPlace(writers, ({ calledAt }) => calledAt > answeredAt);
         for (const each of writers.slice(from, from + unorderedWritesMax))
@@ -403,9 +404,9 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // An edge to or from an unanswered transaction gets the kind `openWrite`, since that transaction may have been
-      // aborted. The check for `read-uncommitted` ignores these edges: that model forbids write cycles only among
-      // committed transactions.
+      // A transaction that got no answer may have been aborted. The `read-uncommitted` check looks for cycles among
+      // committed transactions only, so it must skip edges to or from such a transaction. We mark these edges as
+      // `openWrite`.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -523,9 +524,9 @@ export class TransactionChecker implements WorkloadChecker {
   /**
    * Reports two reads that show the same list in different orders, such as [a, b] and [b, a].
    *
-   * If the reads disagree about committed appends, we report a violation of `read-uncommitted`. Otherwise the cause is
-   * an append that was aborted or never answered. `read-uncommitted` lets a read see such an append, so we report a
-   * violation of `read-committed`.
+   * The report names the weakest isolation level that is violated. We compare the two lists again, this time with only
+   * their committed elements. If the lists still conflict, even `read-uncommitted` is violated. Otherwise the conflict
+   * involves an append that was aborted or never answered, and we report `read-committed`.
    */
   #judgeConflict(key: KeyHistory, reader: Transaction, elements: readonly string[], report: ReportAnomaly): void {
     const longest = key.order.map(({ element }) => element);
@@ -540,8 +541,10 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Describes each dependency of a cycle, and the order that follows from it. With `isBackInTime`, real time closes the
-   * cycle: the dependencies lead from A to B, but B was answered before A began.
+   * Explains why no order of these transactions is possible, with one sentence for each dependency.
+   *
+   * If `isBackInTime` is true, the dependencies form only a chain: A must come before B, and B before C. The
+   * contradiction is then that C was answered before A began.
    */
   #tellCycle(model: ConsistencyModel, cycle: readonly Dependency[], isBackInTime = false): Anomaly {
     const places = [...new Set(cycle.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b);

@@ -36,11 +36,7 @@ export type ReportedSnapshot = {
   readonly text: string | null;
 };
 
-/**
- * A snapshot of the app's state, kept for comparison with other snapshots of the same slot. It comes from a replica or
- * from the checker's own replay of the log. For the checker's snapshots, `origin.node` is null, and `text` is null to
- * save memory.
- */
+/** A snapshot of the app's state, kept for comparison with other snapshots of the same slot. */
 type ReportedState = Pick<ReportedSnapshot, 'digest' | 'text'>;
 
 /** How many recent snapshots are kept, one per slot, for comparison with the snapshots of other replicas. */

@@ -202,7 +202,8 @@ export class ClientChecker {
     const { command, slot } = executed;
     const asked = this.#sessions.get(command.session)?.get(command.sequence);
     if (asked === undefined) {
-      // No replica has applied this command yet, so no client can have seen its effect. There is nothing to check.
+      // Only the checker has executed this command so far. No replica has reported applying it, so no client can have
+      // seen its effect, and there is nothing to check.
       if (!executed.isReported) return;
       if (this.#wasKilled) this.#commandsWithoutCall.add(executed);
       else this.#judgeCommandWithoutCall(executed);
@@ -272,8 +273,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // The answer looks wrong. But a null in `results` means that we could not compute one of the possible answers, so
-    // it is too early to judge.
+    // The answer matches none of the `results` that we computed. But some results are unknown (null), and one of those
+    // might match. So we do not judge the read yet.
     if (!isOver && results.includes(null)) {
       if (this.#isAhead(asked) && this.#readsAhead.size < answersWithoutSlotMax) this.#readsAhead.add(asked);
       return;
@@ -509,9 +510,11 @@ export class ReadsOfKilledReplicas {
   }
 
   /**
-   * Checks that a read's answer matches some state that the read could have seen. A mismatch may only mean that the
-   * checker has not computed that state yet. So the check waits until the log contains an operation that began after
-   * the read was answered. By then all possible states are known, and a mismatch is a violation.
+   * Checks that a read's answer matches some state that the read could have seen.
+   *
+   * If no state matches, the checker may simply not have computed the right state yet. So the check waits until the log
+   * contains an operation that began after the read was answered. By then all possible states are known, and a mismatch
+   * is a violation.
    */
   judgeRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): 'settled' | 'waits' | 'unknown' {
     const { operation, origin, client } = asked;

@@ -307,8 +307,7 @@ export class LinearizabilitySearch {
     const extended: SearchState[] = [];
     for (const [id, { operation, after }] of this.#open) {
       if (pendingResults.has(id)) continue;
-      // Skip this operation until all operations in `after` have taken effect. An operation has taken effect if it has
-      // left `#open` or has a pending result.
+      // This operation cannot take effect before the operations in `after`.
       if (after?.some((each) => this.#open.has(each) && !pendingResults.has(each)) === true) continue;
       this.#spent++;
       const next = this.model.apply(state, operation);

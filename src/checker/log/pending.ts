@@ -39,17 +39,14 @@ export class ReportTimes {
     if ((this.#gone.get(node) ?? incarnation) < incarnation) this.#gone.delete(node);
   }
 
-  /**
-   * Whether the node has exited and not yet restarted. Its last steps may then be missing from the trace until a
-   * restart reveals what is on its disk.
-   */
+  /** Whether the node has exited and not yet restarted. If so, the trace may lack the node's last steps. */
   hasExited(node: NodeId): boolean {
     return this.#gone.has(node);
   }
 
   /**
-   * Notes the latest record of the supervisor, which watches the node processes. An exited node sends no more records,
-   * so we treat its trace as complete up to the time of this record.
+   * Remembers the latest record from the supervisor, which watches the node processes. This record tells us how far
+   * time has advanced for nodes that have exited and report nothing themselves.
    */
   recordSupervisorReport(origin: EvidenceRecord): void {
     this.#lastSupervisorReport = origin;
@@ -167,9 +164,10 @@ type PendingQuorum = {
 };
 
 /**
- * Limit on the applied slots that wait for their votes to be reported. Slots beyond the limit skip the quorum check. A
- * bug that applies many slots without a quorum is still found, since the first such slot is reported long before the
- * limit is reached.
+ * A replica may apply a slot before the votes for that slot appear in the trace. The quorum check of that slot then has
+ * to wait. At most this many checks can wait; further checks are skipped.
+ *
+ * Skipping does not hide a bug: the first slot without a quorum is reported long before the limit is reached.
  */
 const pendingQuorumsMax = 10_000;
 

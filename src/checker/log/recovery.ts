@@ -137,8 +137,7 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // Suppose the disk has lost the record of a promise, but still holds a vote at that ballot or a higher one. The vote
-  // binds the acceptor just as the promise did. We report the lost record anyway.
+  // A lost promise is a violation even if the disk still holds a vote at that ballot or a higher one.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost its promise for ballot ${violations.ballotText(before)}`;
@@ -210,9 +209,13 @@ function judgeVotesOnDisk(
     if (vote === null) continue;
     const order = kept === undefined ? -1 : compareBallots(kept.ballot, vote.ballot);
     const isOther = order === 0 && kept !== undefined && digestOfText(kept.value) !== vote.digest;
-    // The acceptor voted in this slot, so its disk must have that vote or a later one. The vote may be missing if the
-    // disk has the decided value, or a snapshot that covers the slot. A different value under the same ballot is never
-    // allowed.
+    // The acceptor voted in this slot. Its disk must therefore hold one of these:
+    //
+    // - the same vote, or a vote at a higher ballot
+    // - the decided value
+    // - a snapshot that covers the slot
+    //
+    // A different value at the same ballot is always a violation.
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);

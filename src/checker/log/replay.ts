@@ -41,7 +41,7 @@ type ExecutableSlot = Pick<ReplayedCommand, 'slot' | 'isReported' | 'node' | 'or
 /** Functions that the replay calls, in the order of the log. */
 export type ReplayListener = {
   onExecuted(executed: ReplayedCommand): void;
-  /** Called after the last command of a slot. Reads see only the state between two slots. */
+  /** Called after the last command of a slot has been executed. Only at this point can a read see the app's state. */
   onSlotExecuted(): void;
   /** Called if the slot's value cannot be parsed as a batch of commands. Replicas execute nothing for such a slot. */
   onMalformedSlot(slot: number, origin: EvidenceRecord): void;
@@ -86,8 +86,8 @@ export class LogReplay {
   /** The history hash of all executed slots. */
   #history = emptyHistoryHash;
   /**
-   * Up to two snapshots of the app, the older one first. Each comes with the operations of all later slots, so that the
-   * state before any of these slots can be recomputed.
+   * Lets us recompute the app's state at a recent slot: load a snapshot (`savedState`), then replay the `operations`
+   * that followed it. Holds at most two snapshots, the older one first.
    */
   #pastStates: { readonly slot: number; readonly savedState: string; readonly operations: (readonly string[])[] }[];
 
@@ -136,7 +136,10 @@ export class LogReplay {
       this.#execute(ready);
   }
 
-  /** Ends the trace. After this, a chosen value is executed even if no replica reported that it applied the slot. */
+  /**
+   * Call this when the trace ends. The checker then executes the remaining chosen values without waiting for a replica
+   * to apply them.
+   */
   endTrace(): void {
     this.#isOver = true;
     this.executeDecidedSlots();
@@ -177,8 +180,8 @@ export class LogReplay {
   }
 
   /**
-   * Whether the read returns `result` in any state from just before slot `from` up to now. Returns null if the stored
-   * states do not reach back that far.
+   * Whether the read `operation` could have returned `result` at some point between the start of slot `from` and now.
+   * Returns null if we no longer have states that old.
    */
   couldReadReturn(from: number, operation: string, result: string): boolean | null {
     if (this.#app.read(operation) === result) return true;

@@ -78,8 +78,8 @@ export class SlotRunChecker {
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
   /**
-   * Killed processes whose own records we have not reached yet, as incarnation numbers by node. We handle each kill
-   * when we reach the start of its process.
+   * Kills to be handled later. We may hear that a process was killed before we have seen it start. The kill then waits
+   * here until we see the start. Maps each node to the incarnation numbers of such processes.
    */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */
@@ -201,9 +201,8 @@ export class SlotRunChecker {
   }
 
   /**
-   * Whether this is the first process (incarnation) that the dashboard has seen of a hand-started node. The trace
-   * record that identifies the first process may arrive late. Until then, we answer true for every process of such a
-   * node.
+   * Whether the user started this node by hand, and `incarnation` is the first of its processes that we saw. If we do
+   * not know yet which process was first, we assume that it is this one.
    */
   #isFirstLife(node: NodeId, incarnation: number): boolean {
     return this.isByHand && (this.#firstIncarnations.get(node) ?? incarnation) === incarnation;

@@ -27,8 +27,8 @@ export type Candidate = {
   /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
   lastVote: EvidenceRecord | null;
   /**
-   * The number of voters at the moment when the quorum was reached, or so far if there is no quorum yet. A violation
-   * message names only these voters.
+   * The length of `voters`, except that it stops growing once a quorum is reached. A violation message names only this
+   * many voters.
    */
   votesAtLastVote: number;
   /** True if we no longer need to check that the leader was allowed to propose this value. */

@@ -368,9 +368,10 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Normally the checker sees the votes for a slot before any node applies the slot. But suppose that `receiver` hears of
- * decisions from a node whose trace records are lost. The checker may then see the votes only later. So we exempt
- * `receiver` from that order for all slots before `below`.
+ * Notes that `receiver` may apply the slots before `below` even though the checker has not yet seen their votes.
+ *
+ * This happens when `receiver` hears of decisions from a node whose trace records are lost. Without those records, the
+ * checker cannot put the votes first.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

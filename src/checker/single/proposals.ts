@@ -385,5 +385,5 @@ export class ValidityChecker {
   }
 }
 
-/** At most this many values without a known submitter are listed. One is enough to make the verdict 'unknown'. */
+/** Maximum number of warnings about values that cannot be traced back to a client. */
 const untraceableValuesMax = 16;

@@ -251,8 +251,8 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // The acceptor sent this vote and then restarted. The restart reported no state for this decree, so the disk held
-      // no promise.
+      // The acceptor has restarted since it voted. On restarting, it reported nothing about this decree. So we note
+      // that its disk held no promise.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });

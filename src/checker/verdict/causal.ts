@@ -2,15 +2,16 @@
  * Puts the nodes' trace records into causal order. Records arrive out of order: a learner's record of counting a vote
  * may come 50 ms before the acceptor's record of sending that vote.
  *
- * - The records of one incarnation (one process of a node) are ordered by sequence number. A missing number is a gap.
+ * - The records of one process are ordered by sequence number.
  * - The record of receiving a message waits for the record of sending it.
- * - The first record of a restarted node waits until the previous incarnation has ended, except if both ran at the same
+ * - The records of a restarted node wait until its previous process has ended, unless both processes ran at the same
  *   time.
- * - A killed process loses its last records. Once its exit is known, the steps that received its unreported messages
- *   are delivered with `senderLost`. The received message is then the only evidence of what was sent.
- * - `nodeOfLostCause` says whether a record depends on a lost record, through any number of steps, messages and
- *   restarts. If so, a missing earlier event does not prove a bug, since the event may have been in the lost record.
  * - If a node was started by hand, we wait for its records only as long as it keeps reporting.
+ *
+ * A process may send a message and be killed before it reports doing so. The record of sending will then never arrive.
+ * Once we know of the exit, we stop waiting, and pass on the receiver's record with the flag `senderLost`.
+ *
+ * We also track which later records depend on a lost record, so that the checker does not mistake the loss for a bug.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { PersistRecord } from '../../paxos/effect.js';
@@ -55,15 +56,13 @@ type IncarnationRecords = {
    */
   isSuperseded: boolean;
   /**
-   * Earlier processes of this node that were still running when this process started.
-   *
-   * Normally, the records of a node's earlier processes are checked first. We do not wait for the processes in this
-   * list.
+   * Earlier processes of this node that were still running when this process started. We check this process's records
+   * without waiting for those processes to end.
    */
   concurrentIncarnations: readonly IncarnationRecords[];
   /** The latest gaps in the sequence numbers, each with its first and last missing number. */
   readonly sequenceGaps: { readonly from: number; readonly to: number }[];
-  /** The processes whose next record cannot be delivered until this process delivers one of its records. */
+  /** Other processes whose next record must wait for a record of this process, to keep causal order. */
   blockedIncarnations: IncarnationRecords[];
   /**
    * Set if a trace record of `node` is lost, and the lost step may have influenced this incarnation. `sequence` is this
@@ -119,8 +118,8 @@ export class CausalOrder {
   }
 
   /**
-   * Returns the node whose unreported step causally precedes this record. Returns null if all preceding steps were
-   * reported.
+   * A step that is missing from the trace may have influenced the given record. If so, returns the node that took the
+   * missing step. Otherwise returns null.
    */
   nodeOfLostCause(node: NodeId, incarnation: number, sequence: number): NodeId | null {
     const lost = this.#streams.get(streamKey(node, incarnation))?.lostCause ?? null;
@@ -287,8 +286,9 @@ export class CausalOrder {
   }
 
   /**
-   * Returns the incarnation that the next record of `stream` must wait for, or null if that record can be delivered.
-   * `cause` is the message that led to the record.
+   * `stream` holds the records of one process. Its next record may have to wait for another process: an earlier process
+   * of the same node, or the sender of the message `cause`. Returns the records of that other process, or null if there
+   * is no need to wait.
    */
   #blockerOf(stream: IncarnationRecords, cause: MessageKey | null): IncarnationRecords | null {
     if (stream.nextDeliverySequence === 0) {
@@ -309,8 +309,8 @@ export class CausalOrder {
   /**
    * Yields the node's earlier incarnations (process lifetimes), newest first.
    *
-   * We pass on an incarnation's records only after waiting for the older incarnations. So once we reach an incarnation
-   * whose records we have begun to pass on, we need not look further back.
+   * Stops at the first incarnation from which we have already passed on a record. Before we passed on that record, we
+   * had finished waiting for all older incarnations.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;

@@ -82,8 +82,8 @@ export class Violations {
   }
 
   /**
-   * A killed node may never report its last steps. The caller supplies `lostBefore`, which says whether a record
-   * depends on such a step. It returns the node that took the step, or null.
+   * A killed node may never report its last steps. Given a record that depends on such an unreported step, `lostBefore`
+   * must return the killed node. For any other record, it must return null.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;
@@ -111,8 +111,11 @@ export class Violations {
   }
 
   /**
-   * Adds a violation for a required event that never happened. The caller must first wait for all records that could
-   * show the event. Does nothing once `addUnknownReason` has been called, since the event's record may then be lost.
+   * Reports that a required event never happened. Call this only after waiting for all records that could show the
+   * event.
+   *
+   * If the trace is already in doubt, the event may have happened without leaving a record. In that case we report
+   * nothing.
    */
   addNeverReportedEvent(
     property: PropertyName,

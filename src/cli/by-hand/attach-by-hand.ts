@@ -94,8 +94,8 @@ async function openSession(
     printNotice(`another dashboard (process ${pid}) already watches this cluster; yours will show the same data`);
     return { ...attachment, standaloneSession: null };
   }
-  // If the first dashboard no longer listens, it has exited or is exiting, and we take over its role. Any other failure
-  // to connect is an error.
+  // If the other dashboard no longer listens, it has exited or is exiting, and we take its place below. Any other
+  // failure to connect is an error.
   if (!/^no cluster listens/.test(attachment.reason)) {
     return {
       ok: false,

@@ -336,9 +336,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 }
 
 /**
- * Returns the line that lists the members. `isTold` means that the list is second-hand: it came from the disk or from
- * another replica. Otherwise this replica has just helped to form the cluster, and so knows that all members are
- * running.
+ * Returns the line that lists the members. `isTold` is true if the list came from the disk or from another replica. In
+ * that case we do not know whether all members are running.
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;

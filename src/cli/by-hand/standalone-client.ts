@@ -139,8 +139,8 @@ async function closeClient(node: StandaloneNode, conversation: ClientRequestLog)
 // request, and how long the answer took.
 
 /**
- * Harmless reasons for refusing a datagram, which we do not report: the datagram was meant for the process before a
- * restart, or it is a duplicate.
+ * We do not warn about datagrams that are refused for these harmless reasons: the datagram was addressed to an earlier
+ * incarnation of this client, or it is a duplicate.
  */
 const expectedRefusals: ReadonlySet<DatagramRefusalReason> = new Set(['earlier start', 'repeated']);
 

@@ -46,7 +46,7 @@ import { datagramRefusalWords, ignoredReasonWords } from '../../views/words/mess
 
 export type ValueFeed = {
   start(): void;
-  /** Processes the effects of the client's node, which report decided values. */
+  /** Looks in `effects` for values that have been decided, and resumes reading if there is room for more values. */
   handleEffects(effects: readonly Effect[]): void;
 };
 

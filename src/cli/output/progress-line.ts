@@ -4,7 +4,7 @@
  */
 
 export type ProgressLine = {
-  /** Shows the line if it is due. `textAfter` is called only if the line is shown. */
+  /** Shows the progress, unless the last update was too recent. The callback builds the text from the elapsed time. */
   show(textAfter: (elapsedMs: number) => string): void;
   /** Erases the line. */
   clear(): void;

@@ -76,7 +76,7 @@ export function watchSession(
       ? tracePrinter
       : createRunPrinter(options, !isRecorded);
   let preset: Preset | null = null;
-  /** Address of the cluster. Null means a simulation, which has no shutdown phase. */
+  /** Address of the cluster. Null for a simulation, which has no shutdown phase. */
   let url: string | null = null;
   let ownFault: string | null = null;
   let isOver = false;
@@ -97,9 +97,11 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // A truncated recording may end in the middle of the shutdown, when some nodes are already gone. So we prefer a
-      // successful result from before the shutdown, unless the run really failed afterwards. A timeout is no real
-      // failure here, so `inTime` checks the expectation with an elapsed time of 0.
+      // The recording may stop in the middle of the shutdown, when some nodes are already gone. A successful run could
+      // then look unfinished. So if the run had succeeded before the shutdown, we report that success, unless the run
+      // failed later.
+      //
+      // A timeout must not count as such a failure, so we pass 0 as the elapsed time.
       const inTime = expectation.state(0);
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -113,9 +115,9 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // We want the result from just before the shutdown. But an `ending` record only says that one node is being
-        // stopped, perhaps by the user. So we save the result whenever such records begin to arrive. The last time that
-        // happens is the shutdown.
+        // We want the result from just before the shutdown. The shutdown is a series of `ending` records, one per node.
+        // But the user may also stop a node earlier, and that looks the same. So we save the result at every such
+        // series, and the last series wins.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;

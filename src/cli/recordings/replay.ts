@@ -27,8 +27,7 @@ export async function replayRecording(
 /** Number of records that are printed and checked per batch. In a live run, a worker sends batches of the same size. */
 const recordsPerBatch = 500;
 /**
- * Maximum number of records that `TeardownDetector` holds back after a request to stop a node. If more records follow,
- * the run evidently went on, so the request was not part of the final shutdown.
+ * If more than this many records follow a request to stop a node, the request was not part of the run's final shutdown.
  */
 const heldRecordsMax = 20_000;
 /** Limit on the output that is buffered for a slow consumer. Above it, we pause reading the recording. */
@@ -89,7 +88,7 @@ class TeardownDetector {
   add(record: TraceRecord): void {
     if (record.node === null) {
       const isEnding = record.kind === 'process' && record.event.type === 'ending';
-      // Consecutive stop requests of the supervisor form one series. This branch handles the first request of a series.
+      // The supervisor begins to stop nodes. This may be the final shutdown, so we hold back the records until we know.
       if (isEnding && !this.#wasEnding) {
         this.#release();
         this.#held = [];
@@ -102,8 +101,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // The supervisor's last requests to stop nodes were normally the final shutdown. We cannot assume so if the end of
-    // the recording is missing, or if the run went on for long afterwards (`#held` is then null).
+    // Treat the last requests to stop nodes as the final shutdown, unless the recording is cut short or the run went on
+    // long after those requests.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

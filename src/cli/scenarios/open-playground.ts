@@ -107,9 +107,8 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 }
 
 /**
- * Opens the example run for a question of `paxos-tui ask`, shortly before the decisive moment. The answer to each
- * question relies on a list of Paxos rules. `withoutRule` is the number of the rule that the nodes should break,
- * counted from 1. With 0, the nodes follow all rules.
+ * Opens the example run for a question of `paxos-tui ask`, shortly before the decisive moment. With `withoutRule` = 0,
+ * the nodes run correct Paxos. With 1, they break the first Paxos rule that the answer depends on, and so on.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,
@@ -199,10 +198,7 @@ export async function openBrokenVersion(text: string, installation: Installation
   return openRecords(trace, { title: 'Broken Paxos', steps, index: 0, isLecture: false, firstEvent });
 }
 
-/**
- * Opens a lecture at step `index`, counted from 0. If the user goes to a step in another run of the lecture, that run
- * is opened.
- */
+/** Opens a lecture at step `index`, counted from 0. */
 export async function openLecture(name: string, index: number, installation: Installation): Promise<OpenTargetResult> {
   const played = await readLecture(name, installation);
   if (!played.ok) return played;
@@ -254,7 +250,7 @@ const hideBug = (playground: Playground, hiddenBug: BugName): Playground =>
     playedCommands: state.playedCommands.map((page, index) => ({
       ...page,
       command: page.command.replace(/ quirk=\S+/, ''),
-      // The first command only starts the cluster, which its heading already says.
+      // The first command only starts the cluster, so it needs no explanation.
       explanation: index === 0 ? [] : page.scenarioOutput,
     })),
   }));

@@ -1,22 +1,21 @@
 /**
- * Configurations of an atomic broadcast. A configuration lists acceptors by node id and disk id. A "run" is the life of
- * one cluster: a chain of active configurations, in which members are added but never removed. Acceptors that start
- * with empty disks can begin a new run.
+ * Configurations of an atomic broadcast. A configuration lists the acceptors that are members, each by node id and disk
+ * id. Over the life of a cluster (a "run"), members are added but never removed. Acceptors that start with empty disks
+ * can begin a new run.
  *
- * A quorum is always a majority of `acceptorsMax`, the maximum number of acceptors, even if the configuration has fewer
- * members. So any two quorums share a node id. As long as no disk is lost, that node id means the same acceptor in
- * both.
+ * A quorum is always a majority of the maximum number of acceptors (`acceptorsMax`). If that maximum is 5, a quorum is
+ * 3, even with only 3 members. So any two quorums share a node id. As long as no disk is lost, they therefore share an
+ * acceptor.
  *
- * Each configuration has a number, which works like a ballot. A proposer must complete two steps before it uses a
- * configuration:
+ * Each configuration has a number, which works like a ballot. Before a proposer uses a new configuration C, the
+ * following must happen:
  *
- * 1. Acceptors persist the configuration. An acceptor refuses if it has already persisted an equal or higher number, or
- *    if a member of the active configuration would be dropped. The new configuration is active once a quorum of its
- *    members has persisted it.
- * 2. Acceptors persist the fact that the configuration is active, unless they have already persisted a later
- *    configuration. Once a quorum has done so, no later active configuration can drop any of these members.
- *
- * A configuration that was persisted but never became active has no effect.
+ * 1. The proposer asks the acceptors to persist C. An acceptor refuses if it has already persisted an equal or higher
+ *    number. It also refuses if C lacks a member of the configuration in which the acceptor now votes.
+ * 2. A quorum of C's members persists C. From then on, we call C "active". If C never gets this far, it has no effect.
+ * 3. The proposer asks the acceptors to persist the fact that C is active. An acceptor refuses if it has meanwhile
+ *    persisted a higher number.
+ * 4. A quorum persists that fact. From then on, every later active configuration must include all members of C.
  */
 import type { NodeId } from '../ballot.js';
 import type { MemberConfiguration } from '../members.js';
@@ -58,12 +57,12 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
   before.members.every(({ node, disk }) => isMember(after, node, disk));
 
 /**
- * Whether two configurations belong to the same run: the life of one cluster, as opposed to a fresh start with empty
- * disks.
+ * Whether two configurations belong to the same run. A run is the life of one cluster; a fresh start with empty disks
+ * begins a new run.
  *
- * Usually it is enough to check that no node has different disks in the two configurations. But a configuration that is
- * not in use yet may list a different disk even within one run. So we also return true if the two configurations share
- * a quorum of members, which cannot happen across runs.
+ * A node with different disk ids in the two configurations normally indicates two runs. But one of the configurations
+ * may be a proposal that never became active, and such a proposal can have a different disk id within the same run. So
+ * we also return true if the two configurations share a quorum of members. Two runs never share a quorum.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

@@ -79,19 +79,20 @@ export function handleAcceptorStatus(
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // If the acceptor does not know that its configuration is active, it has missed the probe that announced this. So the
-  // leader sends another probe.
+  // A probe tells the acceptors when their configuration has become active. This acceptor has missed the news, so the
+  // leader probes again.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
 }
 
 /**
- * Handles an acceptor's status message at the leader. An acceptor that hears this leader counts towards check-quorum.
- * Counting votes would not be enough, since an idle leader gets none.
+ * Handles an acceptor's status message at the leader.
  *
- * If the acceptor has not promised the leader's ballot yet, for example because it started late, the leader sends the
- * prepare again.
+ * An idle leader gets no votes, so check-quorum relies on these messages. An acceptor counts if it reports that it
+ * hears this leader.
+ *
+ * An acceptor that started late may not have promised the leader's ballot yet. The leader then sends the prepare again.
  */
 function recordActiveAcceptor(
   proposer: Proposer,
@@ -251,8 +252,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   const { configuration, proposedConfiguration, acceptorsMax, quorum, probeCount, probesOutstanding } = proposer;
   const base = latestActiveConfiguration(proposer, answers) ?? latestLegacyConfiguration(answers);
   const members = nextMembers(proposer, base, answers);
-  // Collects what each proposed member has on its disk, according to recent reports. Other acceptors are ignored, since
-  // they do not count towards the quorum that activates the new configuration.
+  // Collects the configuration that each future member has persisted, skipping members without a recent report. Only
+  // members matter, since a quorum of them must persist the new configuration.
   const persistedConfigurations = members.flatMap(({ node, disk }) => {
     const report = answers.get(node);
     return report?.disk === disk && report.answeredProbe >= Math.max(1, probeCount - probesOutstanding)
@@ -261,16 +262,17 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // Reuses `base`, the latest active configuration, if there is no member to add. The number of `base` must still be
-  // the highest, because an acceptor that has persisted a higher number would refuse `base`.
+  // With no member to add, we can reuse the latest active configuration (`base`). The exception is when an acceptor has
+  // persisted a configuration with a higher number: that acceptor would refuse `base`.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
       : { configuration: base, isActive: true };
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
-  // If acceptors are already persisting a configuration that contains all of `members`, the proposer finishes that one
-  // instead of starting a competing one. That configuration may list additional acceptors.
+  // Some acceptors may already have persisted a new configuration that is not active yet. Proposing our own would
+  // compete with theirs. So we adopt theirs, provided that it includes all the members that we want and can still reach
+  // a quorum.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>
@@ -293,7 +295,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
  * Returns the latest active configuration of this proposer's cluster.
  *
  * Acceptors with empty disks can form a new cluster, so the answers may come from several clusters. A proposer that has
- * no configuration yet picks the cluster with the most members among the answers.
+ * no configuration yet must choose one of the clusters. It chooses the cluster from which the most members have
+ * answered.
  */
 function latestActiveConfiguration(
   { configuration, proposedConfiguration }: Proposer,

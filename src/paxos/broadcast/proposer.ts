@@ -66,21 +66,21 @@ export type Proposer = {
   /** This proposer does not campaign until it has probed the acceptors this many times in total. */
   backOffUntilProbe: number;
   /**
-   * The slot at which phase 1 would have started in the last postponed campaign, or -1. A campaign is postponed again
-   * only if it would start at a higher slot.
+   * A proposer may postpone its campaign so that lagging acceptors can catch up. It then stores here the slot that they
+   * had reached. It postpones again only if they have advanced since. Initially -1.
    */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
   leaderBallot: Ballot | null;
   leadership: Campaign | Leader | null;
   /**
-   * Set when a client keeps resending without an answer from the leader. This proposer then campaigns, even if the
-   * acceptors still hear the leader.
+   * Set when the leader seems to ignore a client. This proposer then campaigns, even if the acceptors still hear the
+   * leader.
    */
   isCampaignNeeded: boolean;
   /**
-   * Clients whose resends this proposer tracks, in order to forward their values to the leader if needed. Keyed by
-   * session, least recently heard first.
+   * If a client keeps resending a value, this proposer forwards the value to the leader. This map counts the resends.
+   * The key is the client's session, and the client that has been silent longest comes first.
    */
   readonly forwardedClients: Map<number, ForwardedClient>;
 };
@@ -238,8 +238,9 @@ type ForwardedClient = {
   /** The lowest sequence number among the values that the client keeps resending. */
   firstSequence: number;
   /**
-   * How often the client has resent its oldest value. Resends within one probe interval count as one. `lastProbe` is
-   * the interval of the last counted resend.
+   * How often the client has resent its oldest value. A burst counts only once: we count at most one resend between two
+   * of this proposer's probes of the acceptors. `lastProbe` is the number of probes that had been sent at the last
+   * counted resend.
    */
   resendCount: number;
   lastProbe: number;

@@ -177,8 +177,8 @@ export function forwardSubmitAck(
     effects.push(sendToGroup(groupMembers, 'clients', message));
 }
 
-// The queue of values that wait for a slot. Each entry is the batch text of a client's message, as it arrived. The
-// leader joins whole entries into the batch of a slot, and never splits an entry.
+// The queue of values that wait for a slot. Values that arrived in the same client message always go into the same
+// slot.
 
 export type ValueBatch = { readonly text: string; readonly valueRanges: ValueRanges };
 

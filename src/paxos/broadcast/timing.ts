@@ -35,16 +35,18 @@ export const configurationWaitProbes = 3;
 /** Number of probes that a preempted proposer sends before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * Limits how much one late answer can raise the proposer's round-trip estimate, in probe intervals. Without a limit, a
- * single outlier would make stale answers look recent. On a really slow network every answer is late, so the estimate
- * still reaches the real delay.
+ * A proposer estimates the round-trip time to the acceptors. One late answer can raise the estimate by at most this
+ * many probe intervals. Otherwise a single outlier would make stale answers look recent.
+ *
+ * On a slow network every answer is late, so the estimate still reaches the real delay.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
 /**
- * A lagging acceptor can force a new leader to propose slots again that are already decided. If there are more such
- * slots than this, the candidate postpones phase 1 once, so that the acceptor can catch up.
+ * If some acceptors lag behind, a new leader may have to repeat phase 2 for slots that are already decided. When that
+ * would affect more than this many slots, the candidate postpones its campaign once, so that the acceptors can catch
+ * up.
  */
 export const reportedSlotsMax = 256;
 /**
@@ -53,7 +55,7 @@ export const reportedSlotsMax = 256;
  */
 export const campaignTicksMax = 20;
 export const checkQuorumTicks = 12;
-/** Returns how many ticks of the leader's timer last as long as `lag` probe intervals, rounded up. */
+/** Converts a duration from probe intervals (`lag`) to ticks of the leader's timer, rounding up. */
 export const ticksForProbes = (self: NodeId, lag: number): number =>
   Math.ceil((lag * probeWait(self).maxMs) / broadcastTimerWaits.lead.minMs);
 /** The number of ticks between a leader's probes of the acceptors. */
@@ -93,8 +95,8 @@ export const inFlightSlotsMin = 8;
  */
 export const queuedCharactersMax = 4_000_000;
 /**
- * Limits the list of ranges in an acknowledgement to a client. Each range takes two numbers, so a limit of 400 allows
- * 200 ranges.
+ * Maximum length of the array of ranges in an acknowledgement to a client. Each range takes two entries: its start and
+ * its end.
  */
 export const acknowledgedRangesMax = 400;
 

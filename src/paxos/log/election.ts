@@ -7,9 +7,8 @@
  * 4. Becoming leader: once a phase-1 quorum has promised that ballot, the replica leads and sends heartbeats.
  * 5. Check-quorum: a leader steps down if no phase-2 quorum replies within an election timeout.
  * 6. Stepping down: a leader or candidate that learns of a higher ballot becomes a follower of that ballot.
- * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. It resumes
- *    with that ballot if a pre-vote times out, provided that a phase-2 quorum has replied "no leader, and no higher
- *    promise".
+ * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. If nobody
+ *    else is elected, it may resume without a new phase 1 (see `resumeIfUnopposed`).
  *
  * Vocabulary: a scout runs phase 1 of a ballot, and a commander runs phase 2 of one slot (Paxos Made Moderately
  * Complex). A member is identified by node id and disk id, because a node whose disk was wiped has forgotten its
@@ -49,8 +48,8 @@ import { update } from '../update.js';
 
 /** Handles a heartbeat, which restarts the election timeout. */
 export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effect[]): void {
-  // We lengthen the election timeout when pre-vote replies are slow. Now that heartbeats are arriving, the normal
-  // timeout is enough again: even on a slow network, heartbeats arrive at regular intervals.
+  // Go back to the normal election timeout. A longer one is needed only to wait for slow pre-vote replies. Heartbeats
+  // arrive at regular intervals even on a slow network.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
   resetElectionTimer(replica, effects);
@@ -170,8 +169,7 @@ export function handlePreVoteReply(
 }
 
 /**
- * A late reply to one of our earlier pre-votes makes us lengthen the election timeout. We ignore the reply if we have
- * started this many pre-votes since then, or more.
+ * A late reply to a pre-vote lengthens the election timeout, but only if it answers one of this many latest pre-votes.
  */
 const preVoteReplyAgeMax = 100;
 
@@ -325,8 +323,8 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised, for any slot at all. A promise covers every slot from its start slot on, so we
- * test a very high slot. We subtract 1 because `hasPromisesFor` uses `MAX_SAFE_INTEGER` to mean "no quorum".
+ * Whether a phase-1 quorum has promised. The promises may start at different slots, so we ask about a very high slot
+ * that they all cover. `MAX_SAFE_INTEGER` itself would pass even without a quorum.
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
@@ -500,12 +498,7 @@ function suspendLeadership(replica: Replica, leader: Leader): void {
   if (scout !== null) leadership.suspendedLeader = { scout, leader };
 }
 
-/**
- * Handles the timeout of a pre-vote. Late replies still count until the next pre-vote starts.
- *
- * If this replica stepped down earlier because it lost contact with a quorum, it may now become leader again with its
- * old ballot.
- */
+/** Handles the timeout of a pre-vote. Replies that arrive later still count, until the next pre-vote starts. */
 export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: Effect[]): void {
   const { preVote } = replica.leadership;
   if (preVote?.nonce !== nonce) return;

@@ -52,8 +52,7 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
     holeAtLastHeartbeat: null,
   };
   replica.leader = leader;
-  // The 'adopted' effect reports that phase 1 is won: `promises` includes a quorum of the current members. After a
-  // membership change, the leader may need more promises.
+  // Announces that phase 1 has succeeded for the current configuration.
   effects.push({
     type: 'adopted',
     ballot: scout.ballot,
@@ -132,8 +131,7 @@ function valueForSlot(
   if (slot < scout.endSlot) return { value: noOp, adoptedFrom: null };
   const change = takeReadyChange(replica, leader, scout, effects);
   if (change !== null) return { value: change, adoptedFrom: null };
-  // Reserves the last slot of the pipeline (`window`) for a pending membership change. The leader can then propose the
-  // change as soon as enough new members have replied to a heartbeat.
+  // Only `window` slots may be in flight. While a membership change is waiting, keep one of those slots free for it.
   if (leader.pendingChange !== null && slot + 1 >= learner.appliedBelow + replica.logSettings.window) return null;
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
@@ -227,10 +225,7 @@ export function countVotes(
   return decides;
 }
 
-/**
- * Resends accepts to members that have not voted. Slots proposed since the resend timer last fired wait until next
- * time.
- */
+/** Resends accepts to members that have not voted. Skips a slot if it was proposed only after the previous call. */
 export function resendAccepts(replica: Replica, leader: Leader, attempt: number, effects: Effect[]): void {
   const { commanders, ballot } = leader;
   if (commanders.size === 0) {

@@ -192,8 +192,8 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
   if (learner.isCatchingUp || learner.peersDecidedBelow <= learner.appliedBelow || snapshots.snapshotFetch !== null)
     return;
   if (from === replica.self) return;
-  // If the next slot is decided but not applied, we lack the list of members, not decisions. A catch-up request would
-  // not help with that.
+  // We already have the decision for the next slot, so asking for decisions would not help. This happens when a replica
+  // cannot apply slots because it does not know the members yet.
   if (learner.decided.has(learner.appliedBelow)) return;
   learner.isCatchingUp = true;
   effects.push(send([from], { type: 'catch-up', from: learner.appliedBelow }));

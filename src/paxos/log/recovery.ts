@@ -20,8 +20,8 @@ export function recoverReplica(replica: Replica, records: readonly PersistRecord
   learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, learner.appliedBelow);
   for (let slot = learner.appliedBelow; slot < known; slot = slotPlus(slot, 1)) {
     const accepted = acceptor.accepted.get(slot);
-    // This slot is decided. If our vote was not for the decided value, we stored the decision separately, and have
-    // already restored it. Otherwise our vote is the decision.
+    // This slot is decided. We write a decision to disk separately if it differs from our vote. So if no decision was
+    // restored for this slot, our vote is the decision.
     if (!learner.decided.has(slot) && accepted !== undefined) learner.decided.set(slot, accepted);
   }
   learner.durableBelow = maxSlot(learner.durableBelow, known);
@@ -60,8 +60,8 @@ function replayRecord(replica: Replica, record: PersistRecord): void {
       learner.endSlot = maxSlot(learner.endSlot, slotPlus(record.first, record.proposals.length));
       break;
     case 'log-members':
-      // A restored snapshot may already have supplied the members. Even then, we need the log's initial members from
-      // this record: their disk ids distinguish this log from other logs.
+      // This record names the disks of the initial members, which identify the log. So we need the record even if a
+      // snapshot has already restored the membership.
       if (!hasMembers(replica))
         replica.membership = createMembership(replica.logSettings.window, record.configurations);
       recordInitialConfiguration(replica, record.configurations);

@@ -21,7 +21,10 @@ import { type Effect, send } from '../effect.js';
 type SessionState = {
   /** The client has received all results up to this sequence number. Commands up to this number are ignored. */
   acknowledgedUpTo: number;
-  /** Results of executed commands above `acknowledgedUpTo`. The client's window of sequence numbers bounds the size. */
+  /**
+   * Results of the executed commands that the client has not acknowledged yet. The client's window of sequence numbers
+   * limits how many there can be.
+   */
   readonly results: ResultsBySequence;
 };
 
@@ -346,8 +349,8 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * When two sequence numbers collide in the ring buffer, the buffer grows only if it is at least a quarter full.
- * Otherwise just two results with distant numbers could make it huge.
+ * Keeps the ring buffer from becoming huge but nearly empty. The buffer stops growing once it has more than this many
+ * entries per stored result. If a new result then collides with a stored one, the new result goes into a separate map.
  */
 const ringLengthPerResult = 4;
 

@@ -213,7 +213,10 @@ export type Scout = {
    * does not propose in these slots; it fetches a snapshot instead.
    */
   compactedBelow: Slot;
-  /** Cache for `hasPromisesFor`: for each configuration number, the lowest slot that a quorum of promises covers. */
+  /**
+   * Cache for `hasPromisesFor`, keyed by configuration number. The value is the first slot for which a phase-1 quorum
+   * has promised.
+   */
   readonly promiseStartByConfiguration: Map<number, Slot>;
 };
 
@@ -263,8 +266,9 @@ export type Leader = {
    */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /**
-   * The number of the current configuration, if the leader lacked a quorum of promises from it at the last
-   * check-quorum. Otherwise null. If the promises are still missing at the next check, the leader steps down.
+   * The leader needs promises from a quorum of the current members. If check-quorum finds too few promises, it stores
+   * the configuration's number here. If the next check finds too few for the same configuration, the leader steps down.
+   * Null if no promises were missing.
    */
   unpromisedConfigurationNumber: number | null;
   /** The value of `appliedBelow` at the last check-quorum; null before the first check. */
@@ -341,8 +345,8 @@ export type Follower = {
 type PendingMembershipChange = {
   readonly command: Command;
   /**
-   * Before the leader proposes the change, it checks that the members are still running. Only heartbeat replies with
-   * this nonce or a higher one are recent enough to count. Null until a slot is free and the check can begin.
+   * Before the leader proposes a membership change, it checks with fresh heartbeats that the members are still running.
+   * This is the nonce of the first such heartbeat; replies to older ones do not count. Null until the check begins.
    */
   readonly heartbeatNonce: number | null;
 };
@@ -369,10 +373,8 @@ export type ExecutedCommand = {
  */
 type RedirectedClients = {
   /**
-   * A coarse clock: the number of times that the catch-up timer has fired.
-   *
-   * We count at most one redirect per client and tick, because a client may send many requests before our first
-   * redirect reaches it.
+   * A coarse clock: the number of times that the catch-up timer has fired. Several redirects of one client within a
+   * tick count as one, since the client may have sent all those requests before our first redirect arrived.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */
@@ -381,7 +383,7 @@ type RedirectedClients = {
 
 type RedirectedClient = {
   readonly client: NodeId;
-  /** The ballot of the leader that the client was redirected to. */
+  /** The last timer tick in which this client was redirected. */
   readonly ballot: Ballot;
   /** The last timer tick in which this client was redirected, and the number of ticks with at least one redirect. */
   readonly lastRedirectTick: number;
@@ -394,8 +396,10 @@ type SnapshotState = {
   readonly durableSnapshots: DurableSnapshots;
   readonly stateHashes: StateHashes;
   /**
-   * Nodes that are started by hand may lose their disks, and then create a second log with the same cluster id. So we
-   * track which replicas share our log. Null if a supervisor starts the nodes, since there is then only one log.
+   * Says which disks hold the same log as ours.
+   *
+   * If the user starts the nodes by hand, they may lose their disks and create a second log with the same cluster id.
+   * That cannot happen if a supervisor starts the nodes, and this field is then null.
    */
   sameLogByDisk: SameLogByDisk | null;
   /**

@@ -95,9 +95,10 @@ export function handleLearnerTimer(
   const attempt = timer.attempt + 1;
   if (timer.type === 'learn-query') {
     if (learning.decided !== null) return [];
-    // Ask the proposers and the other learners as well as the acceptors: after an acceptor has lost its disk, too few
-    // votes may be left to show the decision. If this node is also an acceptor, it asks itself too, because it may hold
-    // the missing vote.
+    // Asking only the acceptors is not enough. If one of them has lost its disk, the remaining votes may fall short of
+    // a quorum. A proposer or another learner may still know the decision, so we ask them too.
+    //
+    // If this node is an acceptor, its own vote may complete the quorum, so the node also asks itself.
     const { acceptors, learners, proposers, self, bugs } = learner;
     const others = learners.filter((node) => node !== self);
     const all = [...new Set([...acceptors, ...others, ...proposers])];

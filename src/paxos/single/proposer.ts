@@ -52,8 +52,8 @@ type ProposerState = {
    */
   postponedTimers: readonly ProposerTimer[];
   /**
-   * The proposer normally stops retrying once a decree is old. When a node asks about the decree, the proposer resumes
-   * for a limited number of timeouts. This is the number that remain.
+   * Number of further timeouts that the proposer will handle even if this decree is old. Normally it stops retrying an
+   * old decree. A query about the decree refills this counter.
    */
   timersBeforePostponing: number;
   decided: Proposal | null;
@@ -153,8 +153,8 @@ export function handleProposerTimer(proposer: Proposer, timer: ProposerTimer): E
 }
 
 /**
- * Postpones a timer of an old decree (see `activeDecreesMax`). If a node has recently asked for that decree's decision,
- * the timer is handled at once instead.
+ * Called when a timer fires for an old decree. The timer is set aside, unless a node has recently asked about that
+ * decree.
  */
 export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer): Effect[] {
   const proposing = stateOf(proposer, timer.decree);
@@ -168,8 +168,8 @@ export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer):
 }
 
 /**
- * Lets the proposer resume work on an old decree (see `activeDecreesMax`), because a node has asked about it. The node
- * might ask only once, so the work goes on for the next `timersAfterQueryMax` timer firings.
+ * A proposer stops working on old decrees. When a node asks about such a decree, this function lets the proposer work
+ * on it again for a few timeouts.
  */
 export function reactivateDecree(proposer: Proposer, decree: Decree): void {
   stateOf(proposer, decree).timersBeforePostponing = timersAfterQueryMax;

@@ -127,9 +127,8 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Every node sends its own token, even after seeing a higher candidate's token. Otherwise nobody would win if the
-  // highest candidate can send but not receive, since that candidate never gets its token back. The ring skips the deaf
-  // candidate, so a lower token can complete the circle.
+  // Suppose that the highest candidate can send but not receive. It never gets its token back, so it cannot win.
+  // Another node must win instead. So every node sends its own token, even after seeing a higher one.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';

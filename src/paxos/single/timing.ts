@@ -36,9 +36,11 @@ export const startMessageSendsMax = 6;
 /** Number of times that a decision is sent to one node. After that the node has to ask for it. */
 export const decisionSendsMax = 6;
 /**
- * Number of queries from one node after which an idle proposer runs a ballot to find out whether a value was chosen.
- * The number doubles after each such ballot, up to `queriesBeforeBallotMax`. The cap ensures that a chosen value is
- * found within a minute.
+ * A node that lacks the decision keeps asking for it. After the same node has asked this many times, an idle proposer
+ * runs a ballot to find out whether a value was chosen.
+ *
+ * Each such ballot doubles the threshold, up to `queriesBeforeBallotMax`. The cap ensures that a chosen value is found
+ * within a minute.
  */
 export const queriesBeforeBallot = 4;
 export const queriesBeforeBallotMax = 16;
@@ -51,7 +53,7 @@ export const requestSendsMax = 2;
  */
 export const activeDecreesMax = 8;
 /**
- * A proposer stops working on old decrees. If a node asks about such a decree, the proposer works on it again until its
- * timers have fired this many times. That is enough to resend some lost messages and to start one higher ballot.
+ * Limits the work that a proposer spends on an old decree after a node has asked about it. The work stops after this
+ * many timeouts, which is enough to resend some lost messages and to start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

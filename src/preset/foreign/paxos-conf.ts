@@ -41,8 +41,8 @@ export const isPaxosConf = (text: string): boolean =>
 export function readPaxosConf(text: string): PaxosConfResult {
   const all = text.split(/\r?\n/).map((whole, index): ConfLine => ({ words: splitLine(whole), lineNumber: index + 1 }));
   /**
-   * The first word of each line. We accept `Clients` or `client` for `clients`, but only if no line has the exact
-   * spelling.
+   * The first word of each line. The loop below accepts a near miss such as `Clients` only if the correct word,
+   * `clients`, is not in this set.
    */
   const exact = new Set(all.map(({ words: [word] }) => word));
   const lines = new Map<ConfKey, ConfLine>();

@@ -272,8 +272,10 @@ class ScriptInterpreter {
   }
 
   /**
-   * Simulates a shell command's output to hosts.txt. Returns false if we cannot tell what hosts.txt will contain. That
-   * happens if the output uses an unknown variable, for example, or if lines with host addresses go to another file.
+   * Updates our copy of hosts.txt if a shell command writes to that file.
+   *
+   * Returns false if we cannot tell what the file will contain. For example, the command prints an unknown variable, or
+   * writes host addresses to a file with another name.
    */
   #writeHostsLines(
     printed: readonly string[],

@@ -100,7 +100,8 @@ export function diagramOf(run: RunStartRecord, records: readonly TraceRecord[], 
     );
   }
   const busy = drawing.activeNodes();
-  // `busy` adds the clients that were started by hand, which the configuration does not list.
+  // The configuration does not list clients that were started by hand, so we also include every node that appears in
+  // the events.
   const lifelines = [...new Set([...lifelineOrder(configuration), ...busy])]
     .filter((node) => (selection.nodes === null ? busy.has(node) : selection.nodes.has(node)))
     .map((node) => ({
@@ -349,8 +350,9 @@ export class TimeWindowRecords {
     const gone = this.keptRecords.slice(0, recent);
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // The records are later sorted into causal order, and that sort waits for missing records. So `left` keeps each
-    // node's last old record, which tells the sort not to wait for the node's earlier records.
+    // The records will later be sorted into causal order. If a node's earlier records were simply gone, the sort would
+    // wait for them. So we keep the last of each node's old records, which tells the sort where that node's records
+    // begin.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }

@@ -8,7 +8,10 @@ import { foldedColumns } from '../../views/diagram/drawing.js';
 import type { Arrow, Diagram, Lifeline, Moment } from './diagram.js';
 import type { Mark } from './marks.js';
 
-/** Where several nodes share a lifeline, events within this time are drawn as one point (a `Moment`). */
+/**
+ * When several nodes are drawn as one vertical line, their events may be merged into one point if they are at most this
+ * far apart.
+ */
 const momentMergeWindowMs = 5;
 
 export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayout): Diagram {
@@ -71,8 +74,8 @@ function mergeMoments(
       place !== undefined &&
       earlier !== undefined &&
       moment.atMs - earlier.first.atMs <= momentMergeWindowMs &&
-      // Merging moves this moment up in the diagram. A message that arrives at this moment must still have been sent
-      // further up, or its arrow would not point downward.
+      // Arrows must point downward. So we do not merge if a message would then arrive in or above the row where it was
+      // sent.
       (sentBefore.get(index) ?? []).every((sent) => (newIndexes[sent] ?? 0) < place);
     if (isJoined) earlier.members.push(moment);
     else newest.set(node, joined.push({ first: { ...moment, node }, members: [moment] }) - 1);

@@ -95,7 +95,7 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
   return rows;
 }
 
-/** Maximum number of cluster-wide changes, such as a chosen value, to keep. We read only the newest few. */
+/** How many of the latest major events, such as a chosen value, we remember. */
 const turningPointsMax = 20;
 
 function sentMessagesOf(records: readonly TraceRecord[]): ReadonlyMap<string, Sent> {

@@ -152,8 +152,8 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // We can ignore `told.findings`. The search also takes the same step without a crash, and reports any violations
-      // there.
+      // We need not report violations of this step here. The search also takes the same step without a crash, and
+      // reports them then.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {

@@ -353,12 +353,10 @@ const initialTableBits = 12;
 export const createVisitedStates = (): VisitedStates => new VisitedTable();
 
 /**
- * A hash table that maps the fingerprint of each visited state to the fingerprint of its parent. It uses open
- * addressing with linear probing, and grows when it is two thirds full.
+ * The states that the search has visited. Maps the fingerprint (hash) of each state to the fingerprint of its parent.
  *
- * A fingerprint is two numbers. The second number is never 0, so 0 marks an empty bucket. The highest bits of that
- * number select the bucket. When the table doubles, bucket i thus splits into 2i and 2i + 1, and entries keep their
- * order. Parents are in a separate array, since most lookups do not need them.
+ * This is a hash table with linear probing. A fingerprint is a pair (a, b) in which b is never 0, so b = 0 marks an
+ * empty bucket. Parents are in a separate array, since most lookups do not need them.
  */
 class VisitedTable implements VisitedStates {
   #bits = initialTableBits;

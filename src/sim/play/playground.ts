@@ -311,11 +311,13 @@ const isAcceptorProperty = (property: PropertyName): boolean =>
   property === 'promise-monotone' || property === 'accept-respects-promise';
 
 /**
- * Returns the verdict that the playground shows, normally that of the checker `judge`. After a forged message, `judge`
- * waits forever for the step that sent the message, so the checker `lenient` takes over.
+ * Returns the verdict that the playground shows.
  *
- * From then on, the verdict is 'violated' only if an acceptor broke the rules for acceptors. Any other violation gives
- * 'unknown', since the forged message may be to blame.
+ * Normally the verdict comes from `judge`. But the user can forge a message, and `judge` then waits forever for the
+ * step that sent it. In that case we ask `lenient`, a second checker that does not wait for this step.
+ *
+ * A forged message can make even correct Paxos fail. So a violation that `lenient` finds is shown as 'unknown'. The
+ * exception is an acceptor that breaks its promise, which no message can excuse.
  */
 function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const { state, violations, unknown, pending } = sortAgreementFirst(judge.verdict());

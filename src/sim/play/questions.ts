@@ -91,15 +91,10 @@ export type QuestionRun = {
 };
 
 /**
- * Shows why a rule of Paxos is needed, by playing a scenario twice. A command is skipped if its message or timer does
- * not exist.
- * - `withRule` runs correct Paxos until the cluster has decided.
- * - `withoutRule` turns on `bug`, which breaks the rule. This run stops at the violation (see `worstFailure`).
+ * Shows why a rule of Paxos is needed, by playing a scenario twice: once with correct Paxos, and once with `bug`, which
+ * breaks the rule. The two runs diverge, so a command is skipped if its message or timer does not exist.
  *
- * The scenario's comments describe only one of the runs: `withoutRule` if the scenario itself turns on the bug,
- * otherwise `withRule`.
- *
- * `galleryText` is the example scenario of the bug. Its opening comment supplies the wording of the rule.
+ * `galleryText` is the bug's example file, from which we take the wording of the rule.
  */
 export function playQuestion(
   scenario: string,
@@ -157,11 +152,11 @@ function questionRunOf(
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
   const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
-  // When a scenario's comment is shown depends on the kind of scenario:
-  // - In a scenario that demonstrates a bug, a comment describes all commands up to the next comment, and is shown
-  //   after those commands.
-  // - In any other scenario, a comment describes the next command, and is shown with that command. The opening comment
-  //   is dropped, since it sums up the whole run and would repeat `Question.answer`.
+  // Attaches the scenario's comments to its steps. There are two styles:
+  //
+  // - 'after the events': a comment describes all commands up to the next comment, and appears after those commands.
+  // - 'with the events': a comment appears with the command that follows it. The first comment is dropped, since it
+  //   only sums up the run.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
     const decisive = index === decisiveStep ? [decisiveComment] : [];

@@ -376,8 +376,7 @@ function crashCommand(
   if (how !== undefined && how !== 'written')
     return requestRejected(`expected "crash ${name}" or "crash ${name} written"`);
   return runWithNode(cluster, name, (node) => {
-    // If a disk sync is waiting for a `sync` command, the crash must discard that sync. `holdDisk` does that, and keeps
-    // holding back later syncs.
+    // Discards the node's pending disk sync, if any: a crash must not let that sync complete later.
     if (cluster.world.heldDisks.has(node)) holdDisk(cluster.world, node);
     endNode(cluster.world.nodes, node, 'kill', how === 'written');
     return describeNewRecords(scenario, cluster);

@@ -24,8 +24,8 @@ type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: 
  * Maps the wording of earlier releases to the current wording. The replacements also run on current output, so a
  * pattern must not match its own replacement.
  *
- * A verdict, a refusal or an explanation of a stuck cluster needs an entry only if it names no node and no number.
- * Otherwise we compare just the nodes and numbers, and ignore the wording.
+ * Verdicts, refusals and explanations of a stuck cluster are compared by the nodes and numbers that they name. Such a
+ * sentence needs an entry here only if it names neither.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -145,7 +145,10 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
   return `${begin}${factsOf(plain, nodesByName) ?? plain}`;
 }
 
-/** Puts "=" before the value in today's `accepts x in ballot 2.p0`, since earlier releases wrote `2.p0 = x`. */
+/**
+ * Turns "accepts x in ballot 2.p0" into "accepts = x in ballot 2.p0". Earlier releases wrote "2.p0 = x", and we rely on
+ * the "=" to find the value when we compare the two wordings.
+ */
 const withMarkedValues = (sentence: string): string =>
   sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');
 

@@ -17,7 +17,10 @@ type SelectionContext = {
   readonly protocol: PaxosProtocol;
   readonly nodesByName: ReadonlyMap<string, NodeId>;
   readonly ballotText: BallotFormatter;
-  /** Decodes the values in a message's description from bytes to text, for comparison with a command. */
+  /**
+   * Turns the values in a message's description into text, so that we can compare the description with a command. An
+   * atomic broadcast stores its values as bytes.
+   */
   readonly decodeValues: (line: string) => string;
 };
 

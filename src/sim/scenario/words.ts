@@ -45,10 +45,7 @@ type ProtocolFormatter = {
   effect(effect: Effect, ballotText: BallotFormatter): string | null;
   /** Types of the effects that are still printed when a command has the prefix `quietly`. */
   readonly milestoneTypes: ReadonlySet<Effect['type']>;
-  /**
-   * Appended to the output line "starts with ..." if the node has lost the disk with which it joined, and so may not
-   * vote.
-   */
+  /** A note such as " (it has lost its original disk)", printed when a node starts but may not vote. */
   readonly notMemberText: string;
   /** Describes the request to propose a value. */
   request(value: string): string;

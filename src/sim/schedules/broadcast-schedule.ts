@@ -266,8 +266,10 @@ function submitRandomValue({ world, random, preset }: BroadcastFaultContext): vo
 }
 
 /**
- * Returns the nodes that a random fault may kill. With in-memory storage, killing an acceptor erases its promises, so
- * `wipeableAcceptor` is then the only acceptor in the list.
+ * Returns the nodes that a random fault may kill.
+ *
+ * With in-memory storage, a killed acceptor forgets its promises. Only one acceptor, `wipeableAcceptor`, is allowed to
+ * lose its data. So we spare the other acceptors.
  */
 function killableNodes({ nodes, wipeableAcceptor, preset }: BroadcastFaultContext): readonly NodeId[] {
   const { acceptors } = preset.configuration;

@@ -39,7 +39,7 @@ export type SingleDecreeScheduleOptions = WorldOptions & {
    * The test keeps adding rounds of faults, each with a new decree, until it has produced at least this many events.
    */
   readonly eventsMin?: number;
-  /** With a value of n, one run in n ends by permanently stopping nodes until just enough remain to decide. */
+  /** How often a run ends by stopping all nodes but a bare quorum. For example, 3 means one run in three. */
   readonly runsPerMinimalQuorum?: number;
 };
 

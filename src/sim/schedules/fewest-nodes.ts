@@ -23,10 +23,7 @@ const stopDelayMaxMs = 2500;
 
 type StopOptions = {
   readonly survivors: ReadonlySet<NodeId>;
-  /**
-   * What to do with a non-survivor that is already down. True: leave it down. False: restart it, and stop it for good
-   * later, like the other non-survivors.
-   */
+  /** If true, a node that is already down is restarted only if it is meant to survive. */
   readonly leavesNodesDown?: boolean;
   /** Whether the test may restart this running node. */
   mayRestart(node: NodeId): boolean;

@@ -1,8 +1,4 @@
-/**
- * Tracks which acceptors of an atomic broadcast have persisted the active configuration, so that a randomized test can
- * stop or wipe acceptors without losing the quorum. A wiped acceptor stops counting towards the quorum until a new
- * active configuration includes that acceptor.
- */
+/** Tells a randomized test of an atomic broadcast which acceptors it can stop or wipe without losing the quorum. */
 import type { NodeId } from '../../paxos/ballot.js';
 import { isSameConfiguration, noDisk } from '../../paxos/broadcast/configurations.js';
 import type { MemberConfiguration } from '../../paxos/members.js';

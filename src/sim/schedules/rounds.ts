@@ -36,8 +36,8 @@ export type ScheduleOutcome = WorkReport & {
 };
 
 /**
- * Adds the event count and the elapsed time to the report `work`. `sinceMs` is the time at which the faults stopped.
- * The nodes in `gone` have stopped for good.
+ * Returns `work` with the event count and the elapsed time added. `sinceMs` is the time at which the faults stopped.
+ * `gone` lists the nodes that are permanently down.
  */
 export function phaseOutcome(
   world: World,
@@ -64,8 +64,8 @@ export type ProtocolSchedule<Context extends FaultContext> = {
   faultContextOf(faultContext: FaultContext): Context;
   injectFault(faultContext: Context): void;
   /**
-   * Applies to a node that crashes as planned, at a chosen point in its code. If true, the node restarts while the
-   * random faults are still going on. If false, it restarts when the cluster heals.
+   * Whether a node that hits an injected crash point may restart while faults are still going on. If false, the restart
+   * waits until the faults have ended.
    */
   readonly restartsDuringFaults: boolean;
   /** Chooses at random the nodes that are healthy once the faults have ended. */

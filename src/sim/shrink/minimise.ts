@@ -22,8 +22,8 @@ export type MinimisedScript = {
  */
 const commandBudgets = { decrees: () => 2_000_000, log: () => 150_000, broadcast: () => 150_000 };
 /**
- * Longest script, in commands, for which the shrinker tries the slow fallback of substituting similar messages for
- * missing ones (see `#playLoosely`).
+ * Replaying a script with fuzzy matching of messages is slow. So we try it only for scripts with at most this many
+ * commands.
  */
 const lenientReplayCommandsMax = 120;
 

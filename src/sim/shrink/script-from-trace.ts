@@ -176,9 +176,8 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // The node may have written to disk and then crashed before reporting that step. Its disk then holds records that
-    // the trace does not explain. To reproduce these writes, we deliver the messages that could have caused them, just
-    // before the crash. We deliver copies, so the original messages stay in flight.
+    // The node may have written to disk and then crashed before it could report the write. The replay must reproduce
+    // that write. So just before the crash, we deliver a duplicate of each message that could have caused the write.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The crash may have lost records that the node had reported as written. To reproduce that loss, insert a
@@ -215,9 +214,11 @@ class TraceReader {
 }
 
 /**
- * Adds `sync` commands to a script. To make a crash lose a node's writes, the script first suspends the node's disk
- * with `hold-disk`. The disk stays suspended after the restart, so the node's later writes would never finish. So after
- * the crash, we add a `sync` behind each delivery or timer at that node.
+ * Adds the `sync` commands that a node needs after a crash.
+ *
+ * To make a crash lose a node's writes, the script suspends the node's disk before the crash. The disk is still
+ * suspended after the restart, and a write then finishes only on a `sync` command. So we add a `sync` after each
+ * command that delivers a message to that node or fires one of its timers.
  */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();

@@ -173,8 +173,8 @@ function performAction(
       return expireMatchingTimer(world, wanted, isLoose);
     case 'crash':
       if (isDown(nodes, wanted.node)) return null;
-      // The crash must discard a disk sync that the script is holding back. `holdDisk` forgets that sync, and keeps
-      // holding back later ones.
+      // The script may have suspended this node's disk in the middle of a sync. That sync must not finish after the
+      // crash. Calling `holdDisk` again discards the sync and leaves the disk suspended.
       if (world.heldDisks.has(wanted.node)) holdDisk(world, wanted.node);
       endNode(nodes, wanted.node, 'kill', false);
       return performedAsRequested(wanted);

@@ -47,8 +47,8 @@ export type ShrinkOutcome =
   | { readonly type: 'not-by-hand'; readonly property: PropertyName };
 
 /**
- * Maximum number of commands in a scenario, since nobody could follow a longer one. If a violation does not shrink this
- * far, we try shrinking the violation of another property.
+ * A scenario with more commands than this is too hard to follow. So if the seed violates several properties, we look
+ * for a shorter scenario among the other violations.
  */
 const commandsMax = 40;
 
@@ -172,8 +172,8 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // Some values cannot be written in a scenario file. An atomic broadcast never looks inside its values, so we can
-    // replace them with short names. A replicated log executes its values, so there we have to skip the script.
+    // A scenario file cannot express every value. In an atomic broadcast the content of a value does not matter, so we
+    // substitute short names. In a replicated log the content does matter, so we give up on such a script.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script

@@ -41,8 +41,8 @@ export type BroadcastWalk = {
 type BroadcastWalkStep = (broadcastWalk: BroadcastWalk) => string | null;
 
 /**
- * Stages membership changes that reach only a few acceptors, while some acceptors start late or lose their disks. This
- * tests that the acceptors still keep track of the active configuration.
+ * Tests that acceptors keep track of the active configuration under bad conditions: membership changes reach only a few
+ * acceptors, and some acceptors start late or lose their disks.
  */
 export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void {
   const { walk, proposers, acceptors, mayLoseDisk } = broadcastWalk;
@@ -273,9 +273,9 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // We wipe most disks, so that a new cluster forms. The old leader and a few acceptors survive with their data. We
-  // pick acceptors that have not promised the old leader's ballot. That leader then keeps resending its prepare while
-  // the new cluster runs.
+  // Choose who keeps their data: the old leader, and perhaps a minority of the acceptors. We take only acceptors that
+  // have not promised the old leader's ballot, so that the old leader keeps resending its prepare while the new cluster
+  // runs.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -359,8 +359,11 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
 };
 
 /**
- * Stages a membership change that one acceptor misses: the leader adds acceptors while that acceptor is cut off. The
- * leader then restarts, and the first answer comes from the outdated acceptor.
+ * Makes one acceptor miss a membership change:
+ *
+ * 1. The acceptor is cut off.
+ * 2. The leader adds more acceptors.
+ * 3. The leader restarts, and hears first from the acceptor that missed the change.
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
@@ -432,8 +435,11 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
 const isActiveAcceptorStatus = (message: Message): boolean => message.type === 'acceptor-status' && message.isActive;
 
 /**
- * Stages a failover, followed by a restart of all acceptors. The heartbeats that announce decisions are dropped
- * meanwhile. So the acceptors may lack the latest decisions, while the new leader assumes that the acceptors have them.
+ * Sets up a case in which a new leader wrongly assumes that the acceptors know the latest decisions:
+ *
+ * 1. The old leader decides some slots, but its heartbeats, which announce the decisions, are lost.
+ * 2. A new leader takes over.
+ * 3. All acceptors restart.
  */
 const restartAfterFailover: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -481,9 +487,11 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   const hearPast = (types: readonly MessageType[]): void => {
     for (const inFlight of past) if (types.includes(inFlight.message.type)) walk.deliverMessage(inFlight);
   };
-  // All disks were just wiped, and a new cluster has formed. The learner now receives delayed messages from the old
-  // cluster. It must not count new votes towards an old value. Status messages help it to tell the two clusters apart,
-  // so half of the time we withhold the old ones.
+  // All disks were just wiped, and a new cluster has formed. The learner now receives delayed proposals and votes from
+  // the old cluster, and must not mix them up with those of the new cluster.
+  //
+  // Status messages from the old acceptors would help the learner to tell the clusters apart. So we deliver them only
+  // half of the time.
   if (walk.chanceOneIn(2)) hearPast(['acceptor-status']);
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);
@@ -497,8 +505,9 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
 };
 
 /**
- * Bootstraps the cluster again, while a few acceptors keep their old data. Their old ballots are higher than the new
- * cluster's ballots. Then all acceptors restart, and no node remembers the leader of either cluster.
+ * Mixes the acceptors of an old and a new cluster. The cluster is bootstrapped anew, but a few acceptors keep their old
+ * disks, which hold higher ballots than the new cluster uses. Then all acceptors restart, so that they forget who the
+ * leader was.
  */
 const mixAcceptorsOfTwoRuns: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;

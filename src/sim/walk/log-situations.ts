@@ -170,8 +170,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // This situation needs at least five members. In a smaller cluster, the heartbeat replies that complete the
-  // membership change would also confirm the read. But the read must still be waiting after the change.
+  // The read must still be waiting after the membership change. Both wait for heartbeat replies. With fewer than five
+  // members, enough replies for the change would also be enough for the read.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /**
    * Makes the client send a request, and delivers all resulting messages except the heartbeat replies. Returns those
@@ -207,8 +207,10 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // Add the removed member again. Then deliver only some of the heartbeat replies: enough for the membership change to
-  // go ahead, but too few for the leader to answer the read.
+  // The read that we sent above is still waiting at the leader. Now we add the removed member again.
+  //
+  // The membership change and the read both need heartbeat replies. We deliver enough replies for the change, but too
+  // few for the read.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));

@@ -112,7 +112,10 @@ export const sendHeartbeat: LogWalkStep = ({ walk }, node) => {
 
 const catchUpTypes: readonly MessageType[] = ['catch-up', 'decisions', 'snapshot', 'snapshot-request'];
 
-/** Fires the timer that makes a replica ask for decisions. Half of the time, catch-up messages ignore cut links. */
+/**
+ * Lets a replica ask for the decisions that it missed. Half of the time, we deliver the requests and replies even
+ * across a partition.
+ */
 export const catchUp: LogWalkStep = ({ walk }, node) => {
   for (let turn = walk.random.between(1, 3); turn > 0; turn--) walk.expireTimer(node, 'catch-up');
   const isFar = walk.chanceOneIn(2);
@@ -363,9 +366,8 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
   return `a partition separates ${processNamesOf([...side])} from the others`;
 }
 
-// Tracks the voters of a log, to tell which disks a test may wipe. A wipe is allowed if no membership change is pending
-// and the members with intact disks still form quorums. A change stops being pending when its client gets the answer,
-// since the client then relies on the new members.
+// Tracks the voters of a log, to tell which disks a test may wipe. A wipe is allowed only if no client is waiting for
+// the answer to a membership change, and the members with intact disks still form quorums.
 
 export class VoterTracker {
   /** The latest configuration that any node reported; null before there is one. */

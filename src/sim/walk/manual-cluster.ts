@@ -1,8 +1,4 @@
-/**
- * A cluster whose processes take a step only on request. A trace records the steps and messages. Protocol code, node
- * runners and disks are the same as in other simulations, but there is no clock or network. A node may run as two
- * processes.
- */
+/** A simulated cluster without a clock or a network. The caller decides which process takes the next step. */
 import type { NodeId } from '../../paxos/ballot.js';
 import { allNodes, multicastGroupOf, labelOf } from '../../paxos/configuration.js';
 import type { Input, Timer } from '../../paxos/effect.js';
@@ -61,8 +57,8 @@ export type ManualClusterOptions = {
   /** Called when a broken invariant ends a process. */
   readonly onFailure: (manualProcess: ManualProcess, reason: string) => void;
   /**
-   * Whether to simulate nodes that run without a supervisor. Such a node may vote with any disk, and does not know the
-   * disk ids of the other nodes.
+   * Whether to simulate nodes that a user starts by hand. Nobody tells such nodes which disk belongs to which node. So
+   * a node may try to vote even after its disk was replaced.
    */
   readonly isStandalone: boolean;
   /** Nodes that may have a second process at the same time. */

@@ -70,10 +70,7 @@ export class QuickChecker {
   readonly #ballotText: BallotFormatter;
 
   constructor(
-    /**
-     * Whether the cluster is an atomic broadcast. Its quorum size never changes, so the checker can keep counting votes
-     * after a membership change.
-     */
+    /** Whether the cluster runs an atomic broadcast rather than a replicated log. */
     private readonly isBroadcast: boolean,
     /**
      * Ids of the disks that are left over from before the cluster bootstrapped again. The checker ignores the processes

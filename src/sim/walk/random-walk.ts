@@ -18,10 +18,7 @@ import {
   type ManualProcess,
 } from './manual-cluster.js';
 
-/**
- * Selects the messages that are delivered in one step. Cut links block messages as well, except those that
- * `ignoresConnectivity` lets through.
- */
+/** Selects the messages that are delivered in one step. */
 export type DeliveryFilter = {
   /** Message types that are lost, from any sender. */
   readonly lostTypes?: readonly MessageType[];

@@ -244,8 +244,8 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     ? random.between(0, stepsAfterSituationMax)
     : most;
   for (let count = 0; count < strokes && !walk.isOver; count++) makeBroadcastStep(broadcastWalk);
-  // The cluster may have lost its disks and bootstrapped again. Proposers left over from the old cluster can then block
-  // progress. So progress is required only if the cluster has never bootstrapped again.
+  // The test may have wiped most disks, so that a new cluster formed. A surviving proposer of the old cluster can block
+  // the new cluster. In that case we do not require progress.
   const isFirstRun = !broadcastWalk.hasStartedNewRun;
   if (isLosing && !walk.isOver && walk.chanceOneIn(2)) underreplicateConfigurations(broadcastWalk);
   const gone =

@@ -72,8 +72,8 @@ const firstInjectedStep = 1_000_000;
 export const isInjectedMessage = ({ step }: MessageKey): boolean => step >= firstInjectedStep;
 
 /**
- * Whether a node that sends this message to itself must use the network. A scenario can then choose when the message
- * arrives.
+ * Normally, a message from a node to itself skips the network. The messages selected here go through the network
+ * anyway, so that a scenario can choose when they arrive.
  */
 const isSentToSelf = (message: Message): boolean => hasDecree(message) && message.type !== 'request';
 
@@ -221,8 +221,8 @@ export function releaseMessage(world: ManualWorld, datagram: Datagram, how: Rele
 }
 
 /**
- * Discards the held messages of receivers that are down. Also discards those of the node `restarted`, since the process
- * that held them has exited.
+ * An injected fault can make messages wait inside the receiving process. Such messages are lost when the process exits.
+ * So this function discards them for every node that is down, and for the node `restarted`.
  */
 export function discardHeldMessages(world: ManualWorld, restarted: NodeId | null = null): void {
   retainItems(world.heldMessages, ({ to }) => to !== restarted && !isDown(world.nodes, to));

@@ -58,8 +58,8 @@ export type WorldOptions = {
   /** Whether a node's messages to itself go over the network like all others. See `SharedSettings`. */
   readonly isSentToSelf?: (message: Message) => boolean;
   /**
-   * Whether to simulate nodes that users start by hand. No supervisor tells such nodes which disk each node originally
-   * had. So a node with a replaced disk may still vote, and datagrams carry no disk id for the receiver.
+   * Whether to simulate nodes that users start by hand, without a supervisor. Nobody tells such a node that its disk
+   * was replaced, so it is not barred from voting.
    */
   readonly isStandalone?: boolean;
   /**

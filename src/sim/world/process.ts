@@ -95,7 +95,7 @@ type ProcessOptions = {
 };
 
 export type SimulatedProcess = {
-  /** Passes the first inputs to the node. `decree` is the open decree. */
+  /** Starts the node. `decree` is the Paxos instance that the cluster is currently working on. */
   boot(decree: Decree): void;
   handleInput(input: Input): void;
   /** Receives a datagram from the socket. `fate` is null unless a fault affects the delivery. */

@@ -185,7 +185,7 @@ function scheduleDelivery(
     deliveryFault: deliveryFaultOf(delaysMs, pace),
   });
   for (let place = 1; place < delaysMs.length; place++) {
-    // If the network duplicates the datagram, only the first copy is marked with a fault.
+    // These are the extra copies of a duplicated datagram. The fault is already noted on the first copy.
     heap.push(nowMs + (delaysMs[place] ?? 0), { type: 'datagram', datagram, deliveryFault: null });
   }
 }

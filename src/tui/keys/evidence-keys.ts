@@ -169,10 +169,7 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
   return selectedRow === null ? null : protocolScreenOf(facts).openDecree(facts);
 }
 
-/**
- * Returns the reason why the decision of a slot cannot be explained, or null if it can. A slot that has aged out of the
- * slot list also gives null, since the timeline may still have the slot's events.
- */
+/** Returns the error to show if the slot has no decision to explain, or else null. */
 function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFacts): string | null {
   if (slot !== null) {
     // A chosen value (accepted by a quorum) can be explained even before any node has learned it.

@@ -63,8 +63,8 @@ function expectedNetworkFaults({ pendingFaults, nowMs }: State, facts: RunFacts)
 }
 
 /**
- * Updates the list of fault changes that this dashboard has requested but not yet seen in the trace. Adds the changes
- * that `commands` request.
+ * Returns the fault changes that we have requested but not yet seen in the trace, including the new requests in
+ * `commands`.
  */
 export function pendingFaultsAfter(
   state: State,
@@ -84,10 +84,7 @@ export function pendingFaultsAfter(
   };
 }
 
-/**
- * Whether the network now has the faults that this dashboard last asked for. If so, we can forget the request: any
- * later change of the faults comes from another user.
- */
+/** Whether the network now has the faults that this dashboard last asked for. */
 function arePendingFaultsApplied(asked: PendingFaults | null, facts: RunFacts): boolean {
   const last = asked?.expectedFaults.at(-1);
   return last !== undefined && areSameNetworkFaults(last, networkFaultSettings(facts));

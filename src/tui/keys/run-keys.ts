@@ -137,7 +137,7 @@ const controlKeys: KeySection = {
 
 /**
  * The keys that open the next or previous run. They also work while a page covers the run, since some tutorial tasks
- * end there.
+ * end on such a page.
  */
 const adjacentTargetKeys: KeySection = {
   heading: 'Run',
@@ -292,8 +292,8 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
       state: withFooterNotice(state, 'To leave the lecture, you must quit the program. Press q.', 'info'),
       commands: [],
     };
-  // In the tour and in challenges, users often restart a step or go to the next step. So opening something else from
-  // there skips the warning about unsaved moves.
+  // Warns about unsaved moves, except when the user opens something from a step of the tour or of a challenge. Users
+  // often restart or switch those steps.
   const isLost =
     facts.playState?.isUnsaved === true && !(state.openedTarget?.type === 'step' && command.type === 'open');
   if (isLost) {
@@ -310,11 +310,8 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
 }
 
 /**
- * Returns the next or previous item of the same kind in a section of the home screen. For example, if `running` is a
- * preset, so is the result.
- *
- * An item can appear in several sections. We use the section that the user has selected, if the item is there.
- * Otherwise we use the last section with the item, since an earlier one may list only part of the tour.
+ * Returns the next or previous item of the same kind on the home screen. For example, if `running` is a preset, so is
+ * the result.
  */
 export function adjacentTarget(home: Home, running: HomeTarget, direction: Direction): HomeTarget | null {
   const isIt = ({ target }: HomeEntry): boolean =>

@@ -56,8 +56,8 @@ export function isScreenTooSmall(columns: number, rows: number): boolean {
 }
 
 /**
- * Divides the screen among its parts. If room is short, most nodes shrink from a table row to a small cell.
- * `voterCount` is the number of nodes that shrink last, such as proposers and acceptors.
+ * Divides the screen among its parts. If room is short, nodes shrink from a table row to a small cell. `voterCount` is
+ * the number of nodes that shrink last, such as proposers and acceptors.
  */
 export function screenLayoutOf(options: {
   readonly columns: number;

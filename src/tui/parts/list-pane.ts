@@ -56,8 +56,8 @@ export type ListView = {
 };
 
 /**
- * Returns the filters of a list. The filter text and the search come from the given settings. The log level (such as
- * `info`) and the node filter always come from the event log.
+ * Returns the filters of a list. Each list has its own filter text and search. All lists share the log level and the
+ * node filter, which are stored in `eventLog`.
  */
 export function listSettingsOf(
   { eventLog, selected }: State,

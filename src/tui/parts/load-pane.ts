@@ -152,8 +152,6 @@ function trafficTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
   const load = nodesOf(facts).find(({ label }) => label === who[0])?.client?.workload ?? null;
   const parts: TitlePart[] = [];
   const mayChange = facts.mayControl && facts.endReason === null;
-  // A preset's fixed list of operations does not count as `load`. So the hint "press b" also appears while clients are
-  // sending such a list.
   if (load === null) parts.push(...(mayChange ? [{ text: 'press b to generate load', paint: dim }] : []));
   else {
     const text = `${who.join(' ')}: ${workloadWords(load)}${mayChange ? ' (b stops it)' : ''}`;

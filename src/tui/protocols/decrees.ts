@@ -51,7 +51,7 @@ const columns = columnsAround([
   [[ 12,   12,   14,    14,    14], textColumn(...decreeCells.accepted)],
 ]);
 
-/** A client's request is a sentence across the four columns above, so that it is not read as an accepted value. */
+/** A client's row has one wide column for its request, so that the request is not mistaken for an accepted value. */
 const clientColumns = columnsAround([[[28, 28, 30, 30, 42], textColumn('request', requestText, () => looks.dim)]]);
 
 export const decreesScreen: ProtocolScreen = {

@@ -146,8 +146,10 @@ export const logScreen: ProtocolScreen = {
 };
 
 /**
- * Returns the text of the state column. The table shows the countdown to an election only in place of the text "up". So
- * during a countdown we return "up", even for a replica that is catching up.
+ * Returns the text of the state column, such as "up" or "catching up".
+ *
+ * During the countdown to an election, we return "up" instead of "catching up". The table then replaces "up" with the
+ * countdown.
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;

@@ -91,7 +91,7 @@ function includesLink(where: AffectedLinks, from: HeldMessageCopy['node'], to: H
 const ruleMessageTypeOf = (message: Message): RuleMessageType =>
   message.type === 'json' ? `json:${hostedMessageParts(message.body).type}` : message.type;
 
-/** Sample texts about one node, such as one of its links. The faults panel inserts these texts into its examples. */
+/** Texts from which the faults panel builds example commands for one node. */
 export type FaultExample = NodeFaultExample & {
   /** A link that the node uses, such as "p0 -> a3". */
   readonly linkText: string;

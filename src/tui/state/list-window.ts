@@ -63,8 +63,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   /** Matching items that are too old to be in the list. A background search of the whole run finds them. */
   #older: readonly Item[] | null = null;
   /**
-   * Matching items that the list dropped after the background search began. That search does not cover them, so we keep
-   * them here.
+   * Matches that became too old for the list after the background search had started. The search will not find them, so
+   * we keep them here.
    */
   #aged: Item[] = [];
   #key = '';
@@ -90,8 +90,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   /**
    * Reads the items that were appended since the last call.
    *
-   * `items` holds only recent items. A background search can supply matches from earlier in the run: pass these as
-   * `older`, in a new array whenever there are more. Pass null if there is no search.
+   * `older` has the matches that a background search has found in earlier parts of the run, or is null if there is no
+   * search. We detect new matches by comparing references, so pass a new array when the matches change.
    */
   update(
     items: readonly Item[],
@@ -101,9 +101,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // `#aged` holds matches that have left the list since the background search began. Clear `#aged` when the filter
-    // changes or the search ends. Also clear it when a new search starts, because that search finds the same items
-    // again.
+    // The saved matches in `#aged` belong to one filter and one background search. Discard them if the filter changes,
+    // or if the search ends or restarts.
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {

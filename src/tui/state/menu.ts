@@ -178,8 +178,8 @@ export type HomeTarget =
    */
   | { readonly type: 'step'; readonly name: string; readonly film?: string }
   /**
-   * An entry of the "Questions" section, by its number. Each answer relies on some rules of Paxos. To show why a rule
-   * is needed, `withoutRule: n` makes the nodes break the answer's nth rule. 0 means correct Paxos.
+   * An entry of the "Questions" section. With `withoutRule: 2`, the nodes break the second Paxos rule that the answer
+   * relies on. With 0, they break no rule.
    */
   | { readonly type: 'question'; readonly number: number; readonly withoutRule: number }
   /** A lecture. `file` is a path, or the name of a shipped lecture. Steps count from 0. */

@@ -94,8 +94,8 @@ type Overlay =
       readonly decree: Decree | null;
       readonly offset: number;
       /**
-       * Whether the page draws on the whole run, including events after the one that the user is viewing. Set when the
-       * page explains a violation.
+       * Whether the page also uses events later than the one that the user is viewing. True when the page explains a
+       * violation.
        */
       readonly isOfWholeRun?: boolean;
     };
@@ -156,9 +156,9 @@ export type UndoableChange = { readonly undoneText?: string } & (
 );
 
 /**
- * Changes to the network faults that the dashboard has requested, but that the trace may not show yet. `expectedFaults`
- * holds the expected faults after each request, in order. `previousFaultSettings` holds the settings from before the
- * first request.
+ * Changes to the network faults that the dashboard has requested, but that the trace may not show yet. For example, the
+ * network has the faults A, and the user asks for B and then for C. Then `previousFaultSettings` is A, and
+ * `expectedFaults` is [B, C].
  */
 export type PendingFaults = {
   readonly previousFaultSettings: FaultSettings | null;
@@ -520,8 +520,8 @@ export function currentListPage({ overlay }: State): ListPage | null {
 }
 
 /**
- * Opens an input line on top of the open list. The line is prefilled with `proposed`, so the user can just press Enter.
- * For 'home-filter', the line starts with the current filter text instead, and each edit takes effect at once.
+ * Opens an input line, prefilled with `proposed`. The filter of the home screen is prefilled with its current text
+ * instead.
  */
 export function openInput(
   state: State,

@@ -100,9 +100,8 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
 }
 
 /**
- * Returns the next or previous step of the tour. In the first step, the student picks a film title to propose, and the
- * later steps keep that title. A title that another node proposes is not kept, since the two proposals would look
- * alike.
+ * Returns the next or previous step of the tour. The film title that the student proposed in the first step carries
+ * over, unless the tour already uses that title for another node's proposal.
  */
 export function nextStepTarget(
   running: Extract<HomeTarget, { type: 'step' }>,
@@ -185,8 +184,8 @@ export function stepGuide(state: State, direction: Direction): Transition {
     const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
     return transitionTo(withFooterNotice(state, text, 'info'));
   }
-  // This step opens another run, which takes time. We store the new index at once, so that a key press during the wait
-  // already counts from this step.
+  // Opening another run takes time. Store the new index now, so that pressing "next" during the wait goes to the
+  // following step.
   if (step.target !== undefined)
     return transitionTo({ ...state, guide: { ...guide, index } }, { type: 'open', to: step.target });
   const { eventLog, messages, diagram } = state;

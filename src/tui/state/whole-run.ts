@@ -82,8 +82,8 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // `told` counts batches of items, normally one per event. A search for messages can yield extra batches at the end,
-    // so the progress is capped at 1.
+    // We estimate the progress by assuming one batch of items per event. A search for messages can yield extra batches,
+    // so we cap the progress at 1.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });

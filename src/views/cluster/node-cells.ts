@@ -262,10 +262,7 @@ export function valueCountText({ node }: NodeView, { cluster }: ShownRun): strin
   return learned === 0 ? '' : `${formatThousands(learned)} learned`;
 }
 
-/**
- * Returns the text of a student's program for the compact node table. The text counts a client's submitted values, a
- * learner's learned values, or any other node's received messages.
- */
+/** Returns the count that the compact node table shows for a node that runs a student's program. */
 function courseCellText(node: NodeView, { cluster }: ShownRun): string {
   if (node.client !== null) return formatThousands(node.client.invokedOperations);
   return node.roles.includes('learner')

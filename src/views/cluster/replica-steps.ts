@@ -153,8 +153,7 @@ export class LogClusterFold implements LogClusterView {
         this.#decide(replica, effect.decree);
         break;
       case 'blocked':
-        // Show `effect.nodes` only if they keep this replica from starting or joining. Ignore a blocked membership
-        // change.
+        // This effect also reports delayed membership changes, which we do not show here.
         if (effect.leaving === undefined && effect.change === undefined) replica.nodesBlockingStart = effect.nodes;
         break;
       case 'send':

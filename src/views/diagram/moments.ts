@@ -85,9 +85,6 @@ function firstEventWithWords(records: Iterable<TraceRecord>, words: string, afte
   return null;
 }
 
-/**
- * Buffer sizes for `firstEventWithWords`. They can be small, since that search looks only at the output of the latest
- * record.
- */
+/** The searches in this file need only the latest events, so their buffers can be small. */
 const turningPointsMax = 20;
 const linesMax = 100;

@@ -37,7 +37,9 @@ type ProtocolWords = {
   readonly leadershipPhrase: string;
   /** Describes a value that a quorum has accepted. */
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
-  /** Returns the phrases in `told`, plus phrases about the sent messages, such as "promises 1.r0". */
+  /**
+   * Extends the description of a step (`told`) with phrases about the messages that were sent, such as "promises 1.r0".
+   */
   addSentMessages(
     messages: readonly MessageView[],
     told: readonly string[],
@@ -168,10 +170,8 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Adds a phrase for each sent message, such as "promises 1.r0", to the texts that describe a row (`told`). Skips
- * phrases that would repeat those texts.
- *
- * Set `isNews` if the texts already say something important. Then only replies to clients get a phrase.
+ * Extends the description of a diagram row (`told`) with phrases for the messages sent, such as "promises 1.r0". If the
+ * row already reports something important (`isNews`), only replies to clients are added.
  */
 function addSentMessages(
   messages: readonly MessageView[],

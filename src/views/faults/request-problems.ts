@@ -62,10 +62,7 @@ function nodesInRequest(request: NetworkRequest) {
 
 // Network faults and planned crashes.
 
-/**
- * The longest allowed network delay: one hour, as in presets. Slow motion multiplies delays, and even the multiplied
- * delay must fit in a timer.
- */
+/** The longest allowed network delay: one hour. A much longer delay could overflow a timer in slow motion. */
 const delayLimitMs = 3_600_000;
 
 export const unknownNodeText = (node: NodeId): string => `there is no node ${node} in this cluster`;

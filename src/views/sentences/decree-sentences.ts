@@ -70,7 +70,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
       return info(`is asked to propose ${input.value}${where}`);
     }
     case 'act':
-      return null; // Only hosted programs (users' own node implementations) get this input. See hosted-sentences.ts.
+      return null; // Only nodes that run a user's own program get an 'act' input. See hosted-sentences.ts.
     case 'open-decree':
       return debug(`opens decree ${input.decree}`);
     case 'load':

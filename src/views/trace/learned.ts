@@ -75,9 +75,8 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Whether clients exit on their own after their last value, as students' programs do. If true, a client's
-     * unacknowledged values count as abandoned only when the client is stopped or killed. If false, they count as
-     * abandoned on any exit.
+     * Whether clients exit on their own after their last value, as students' programs do. After such an exit, we still
+     * expect the client's unacknowledged values to be learned.
      */
     private readonly mayEnd = false,
   ) {

@@ -34,8 +34,8 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // A step's messages get consecutive ids. So if `id` is too far from `first`, the step appears twice in the trace.
-    // We then index the later occurrence.
+    // If the same step appears twice in the trace, index the later occurrence. We notice the repeat by a jump in `id`,
+    // since the messages of one step have consecutive ids.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 

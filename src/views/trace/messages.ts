@@ -67,9 +67,7 @@ export type MessagesView = {
   /** All held copies, the longest waiting first. */
   readonly heldCopies: readonly HeldMessageCopy[];
   fold(record: TraceRecord): void;
-  /**
-   * Returns an independent copy. If `messages` is given, the copy contains these messages in place of the current ones.
-   */
+  /** Returns an independent copy. Pass `messages` to give the copy a different list of messages. */
   fork(messages?: readonly MessageView[]): MessagesView;
 };
 
@@ -312,8 +310,8 @@ class LateLogMessages {
   }
 
   /**
-   * Tracks the node's own ballot. For each step, call `lateMessageReason` first, since that method needs the ballot
-   * from before the step.
+   * Tracks each node's own ballot. Call this after you have checked whether the step's message came too late, since
+   * that check needs the old ballot.
    */
   fold({ node, effects }: StepRecord): void {
     for (const effect of effects) {

@@ -55,7 +55,10 @@ class TimeSamples {
 /** A value that was acknowledged to its client, but has not yet been read from every node. */
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
-  /** The start time of the latest read that did not return the value. */
+  /**
+   * The last time at which a node is known to have lacked this value: the start of the latest read that missed it.
+   * Initially, the time of the acknowledgement.
+   */
   lackedAtMs: number;
   readonly shownBy: Set<NodeId>;
 };
@@ -106,10 +109,7 @@ export class RunCostFold {
     return { messagesPerRequest, answers, shownByAll: this.spreadTimes.distribution() };
   }
 
-  /**
-   * Number of acknowledged values that have not yet been read from every node. The `shownByAll` times of `cost()` leave
-   * these values out.
-   */
+  /** Number of acknowledged values that have not yet been read from every node. */
   get spreadingCount(): number {
     return this.spreading.size;
   }

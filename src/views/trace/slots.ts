@@ -61,7 +61,7 @@ export type SlotsView = {
 export type UpdatableSlotsView = SlotsView & {
   readonly keptSlots: readonly SlotView[];
   fold(record: TraceRecord): void;
-  /** Returns an independent copy. If `views` is given, the copy contains these slots in place of the current ones. */
+  /** Returns an independent copy. Pass `views` to give the copy a different list of slots. */
   fork(views?: readonly SlotView[]): UpdatableSlotsView;
 };
 

@@ -48,7 +48,7 @@ export type TurningPoints = {
   fold(record: TraceRecord): void;
   /** The turning points and the votes as plain data, so that a checkpoint can store them on disk. */
   readonly savedState: SavedTurningPoints;
-  /** Returns an independent copy. If `kept` is given, the copy takes its turning points and votes from there. */
+  /** Returns an independent copy. Pass an earlier `savedState` as `kept` to restore that state in the copy. */
   fork(kept?: SavedTurningPoints): TurningPoints;
 };
 
@@ -59,8 +59,8 @@ export type SavedTurningPoints = {
 };
 
 /**
- * We remember the votes of at most this many decrees or slots. Chosen ones count too: we remember them so that later
- * votes do not announce the same choice again.
+ * Maximum number of decrees or slots that we track. This includes those whose value is already chosen: we keep them so
+ * that later votes do not announce the same choice again.
  */
 const trackedDecreesMax = 5_000;
 

@@ -6,7 +6,10 @@
  * Strings that are not listed here are shown unchanged.
  */
 
-/** A regular expression that matches the whole string, and its replacement. Rewording must be idempotent. */
+/**
+ * A regular expression that matches a whole string, and the text to show instead. Rewording that text a second time
+ * must leave it unchanged.
+ */
 type Rewording = readonly [recorded: RegExp, shown: string];
 
 function reword(text: string, rewordings: readonly Rewording[]): string {
@@ -85,9 +88,9 @@ export const plainResult = (result: string): string =>
 const stopped = 'so this replica stops; its disk must not be used again';
 
 /**
- * Users' scenario files contain these strings as expected output. After you reword a string, those files still pass
- * only if the node names, numbers and quoted parts are the same. So keep them, and add no quotation marks. See
- * src/sim/scenario/released-wording.ts.
+ * Take care when you edit the texts in this table. Users have scenario files that contain the old texts as expected
+ * output. The comparison ignores the wording, but not node names, numbers or text in quotes. So do not add, remove or
+ * change any of those three. See src/sim/scenario/released-wording.ts.
  */
 const ignoredReasons: readonly Rewording[] = [
   [

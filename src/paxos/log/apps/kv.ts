@@ -43,9 +43,9 @@ export const kv: App<KeyValueStore> = {
   isRead: (operation) => operation.startsWith('get '),
   read: (store, operation) => (kv.isRead(operation) ? kv.execute(store, operation) : usage),
   save(store) {
-    // Replaces each value with a copy, to save memory: a value is a substring of a batch of commands, and V8 keeps the
-    // whole batch alive for it. Copying earlier would gain nothing, because the log holds the batches until a snapshot
-    // is taken.
+    // Each value is a substring of a large batch of commands. V8 cannot free the batch while the substring exists, so
+    // we replace the value with a copy. We wait until this snapshot to do so, because until now the log needed the
+    // batches anyway.
     for (const [key, value] of store) store.set(key, detachedCopy(value));
     return [...store.keys()]
       .sort()

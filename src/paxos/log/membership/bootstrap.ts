@@ -114,8 +114,8 @@ export function handleBootstrapProbe(
 }
 
 /**
- * Handles the reply "my disk is empty" to the current round of probes. Creates the first configuration once all other
- * initial members have sent this reply in two consecutive rounds, each with an unchanged disk id.
+ * Handles the reply "my disk is empty". We ask all other initial members twice. If every member gives this reply both
+ * times, with the same disk id, we create the first configuration.
  */
 export function handleBootstrapEmpty(
   bootstrap: Bootstrap,
@@ -157,8 +157,8 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // Before it creates the cluster, this node asks the other initial members at least twice whether their disks are
-  // empty. If it is still waiting in the second or a later round, report that it is blocked.
+  // Creating the cluster takes at least two rounds of probes. Here the first round is complete, but the timer has fired
+  // before the cluster was created. So we report that this node is blocked.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -412,9 +412,9 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 /**
  * Whether this replica may take its first list of members from this `join-reply`.
  *
- * An initial member that was started by hand trusts only replies from current or former members. Suppose that all
- * initial members have lost their disks, while a non-voting replica still runs the old log. The initial members must
- * not join the old log through that replica, because no member is left to vote in that log.
+ * Suppose that all members lose their disks and are restarted by hand. A non-voting replica still has the old log, and
+ * answers their requests to join. If they joined the old log, they would be stuck, since nobody can vote in it any
+ * more. So an initial member that was started by hand trusts only a reply from a current or former member.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,

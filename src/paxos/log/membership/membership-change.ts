@@ -57,8 +57,8 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
   // Allows only one membership change at a time: a second change could depend on members that the first one removes.
   //
-  // Looking for another change is slow, so we look only twice: before we wait for heartbeat replies, and once enough
-  // replies have arrived.
+  // This function runs repeatedly while a change waits for heartbeat replies, and `hasChangeInProgress` is slow. So we
+  // call it only at the start and at the end of that wait.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
@@ -216,8 +216,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Returns the members of the newest configuration that have not yet applied all slots below `below`. Returns an empty
- * list if the other members are enough for both quorums.
+ * Returns the members that we must wait for, because they have not yet applied the log up to the given slot
+ * (exclusive). The list is empty once a phase-1 and a phase-2 quorum have caught up.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);

@@ -53,10 +53,10 @@ function storeSnapshot(
   learner.durableBelow = maxSlot(learner.durableBelow, slot);
   recordDurableSnapshot(snapshots.durableSnapshots, self, replica.ownDiskId, slot);
   compactLog(replica, effects);
-  // We have compacted the log first, so that the checkpoint is smaller.
+  // Writes the snapshot to disk. We have compacted the log first, so that there is less to write.
   //
-  // The message below tells the other replicas that the snapshot is on disk. That will be true when they receive it,
-  // because node-runner.ts finishes this write before it sends anything.
+  // The message below announces the snapshot as durable. That is safe, since a node sends nothing until its write has
+  // finished.
   effects.push(persist(checkpointOf(replica, snapshot)));
   const others = replicas.filter((node) => node !== self);
   const ballot = acceptor.promised ?? { round: 0, node: self };
@@ -268,8 +268,8 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
 }
 
 /**
- * Corrects `compactedBelow` after a restart: a slot whose accepted value is still on disk was not compacted. Call this
- * once all records are restored.
+ * Lowers `compactedBelow` to the lowest slot whose vote is still on disk, since that slot was evidently not compacted.
+ * Call this after a restart, once all records are restored.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
@@ -339,8 +339,9 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 /**
  * Returns the slot below which the log may be compacted.
  *
- * A future leader may need the dropped slots, and must then get them from a snapshot. So every phase-1 quorum must
- * include a member with such a snapshot on disk. We require this of the current configuration and of all later ones.
+ * A future leader may lack the slots that we drop. That leader then needs a snapshot that covers them. So we drop a
+ * slot only if, in every phase-1 quorum, some member has a snapshot on disk that covers the slot. This must hold in the
+ * current configuration and in all later ones.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>

@@ -278,8 +278,8 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
       const text = `${what}, but r${other} executed "${batchWords(all[other]?.executedValues[slot] ?? '')}"`;
       findings.push({ property: 'agreement', text });
     }
-    // It is enough to count the current votes. Once a quorum has accepted a value, higher ballots can propose only that
-    // value, so the same quorum must still hold it.
+    // We need no history of past votes. Suppose that a quorum accepted x. Every higher ballot then proposes x too, so
+    // the latest vote of each of those acceptors is still for x.
     if (holding >= phase2) continue;
     const voters = holding === 0 ? 'no acceptor' : `only ${formatQuantity(holding, 'acceptor')}`;
     const text = `${what}, but ${voters} accepted that value, and a quorum needs ${phase2}`;
@@ -323,8 +323,10 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
       return number;
     },
     /**
-     * Removes this replica's replies in flight that `asker` is no longer waiting for, and returns the replica's new
-     * state id. `number` is the id of the leadership state of `asker`.
+     * Drops the replies that this replica has sent to the node `asker`, if that node no longer waits for them. Returns
+     * the id of the replica's new state.
+     *
+     * `number` identifies the election state of `asker`, which tells us what that node waits for.
      */
     withoutUnusedReplies(state: number, asker: number, number: number): number {
       const key = (state * 8 + asker) * logEnvelopesMax + number;

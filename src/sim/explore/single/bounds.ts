@@ -22,10 +22,7 @@ export type SingleDecreeBounds = {
    * at once.
    */
   readonly crashes: number;
-  /**
-   * Number of times that each retransmission timer may fire. Back-off timers start a new round, so `rounds` limits them
-   * instead.
-   */
+  /** How often each retransmission timer may fire. */
   readonly timers: number;
   /** Whether losing a message is a step of its own. If not, a loss is modelled by never delivering the message. */
   readonly loss: boolean;
@@ -92,7 +89,7 @@ export type StateLayout = {
    * acceptor are stored in that acceptor's entry instead.
    */
   readonly linksIndex: number;
-  /** Index of the number that says how many crashes and duplicates may still happen. */
+  /** Index of the entry that counts the crashes and duplicates that are still allowed. */
   readonly faultBudgetIndex: number;
   /** Index of the first acceptor. The acceptors fill the rest of the vector, with one entry for each. */
   readonly firstAcceptorIndex: number;

@@ -130,7 +130,10 @@ function messageOrTimerText({ node, to, input }: TrailStep, name: (node: NodeId)
 export type TrailStep = {
   readonly type: MoveType;
   readonly node: NodeId;
-  /** The receiver of the message. Equals `node`, unless the step drops a message that `node` sent. */
+  /**
+   * The receiver of the message. Normally this is `node`. But if the step is the loss of a message from `node`, this is
+   * the node to which the message was addressed.
+   */
   readonly to: NodeId;
   readonly input: Input | null;
   /** The result of the input; null if there was no input. */
@@ -138,9 +141,8 @@ export type TrailStep = {
 };
 
 /**
- * Reconstructs the steps to a violation from `trail`, the fingerprints of the states on the way. Symmetry reduction has
- * reordered the acceptors in those states, but the returned steps and the findings of the last step use the original
- * ids.
+ * Reconstructs the steps that lead to a violation. `trail` has the fingerprint of each state on the way. The result
+ * uses the original acceptor ids, not the ids after symmetry reduction.
  */
 export function retraceTrail(
   world: SingleDecreeWorld,

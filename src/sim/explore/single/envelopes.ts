@@ -17,8 +17,8 @@ import {
 import { canonicalKeyOf } from '../plain-data.js';
 
 /**
- * A message with its sender and receiver. In `from` and `to`, null means "the acceptor with which this envelope is
- * stored".
+ * A message with its sender and receiver. Each acceptor has its own sets of incoming and outgoing messages. Within
+ * these sets, null stands for the acceptor itself.
  */
 export type Envelope = {
   readonly from: NodeId | null;

@@ -70,7 +70,8 @@ export function createExpansion(options: ExpansionOptions) {
    * - The message arrives, and a duplicate stays in flight.
    * - The message arrives, and the receiver then crashes.
    *
-   * To take the message out of the network, we set entry `holder` of the state vector to `without`.
+   * A state is an array of numbers. `holder` is the index of the number that encodes this message as being in flight.
+   * `without` is the value of that number once the message is gone.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);

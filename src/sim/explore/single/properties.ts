@@ -273,9 +273,10 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // The proposal is safe if no lower ballot can choose another value:
-      // - A lower ballot without votes is blocked once a quorum has promised the proposal's ballot.
-      // - A lower ballot with votes must also pass `isSafe`.
+      // The proposal is safe if no lower ballot can choose another value. That takes two conditions:
+      // 1. A quorum has promised the proposal's ballot. This rules out the lower ballots in which nobody has voted yet.
+      // 2. For each lower ballot that has votes, there is a quorum in which each acceptor either voted for the same
+      //    value, or did not vote in that ballot and has promised a higher one.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);

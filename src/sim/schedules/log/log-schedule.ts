@@ -282,8 +282,7 @@ function drawHealthyNodes({
   for (let leaving = random.between(1, 2); leaving > 0; leaving--) {
     const node = pick(random, replicasOf(logSettings));
     healthyNodes.delete(node);
-    // The healthy nodes must form quorums, and at least one of them must know the member list so that the others can
-    // learn it.
+    // The healthy nodes must be able to form quorums. Also, at least one healthy node must know who the members are.
     const isServed =
       canFormQuorums(world, serving, (other) => healthyNodes.has(other)) &&
       nodes.some(canShareMembership(healthyNodes, progress));

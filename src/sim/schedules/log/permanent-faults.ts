@@ -232,7 +232,8 @@ function leaderOf({ world, progress }: LogFaultContext, healthyNodes: ReadonlySe
   const ballot = voter === undefined ? null : progress.leaderBallotAt(voter);
   if (ballot === null || findVoterWithoutLeader(world, progress, remain) !== undefined) return null;
   const leader = nodeOfMemberId(ballot.node);
-  // Asks the leader itself, too. It may have just restarted, and the other members take a while to notice.
+  // The voters may still follow a leader that has just restarted. So check that this node still considers itself the
+  // leader.
   const leads = isUp(world.nodes, leader) && isSameBallot(progress.leaderBallotAt(leader), ballot);
   return healthyNodes.has(leader) && leads ? leader : null;
 }

@@ -63,8 +63,9 @@ export function canFormQuorums(
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // Count only the replicas that already know the member list. If too few of them remained, the log would stall for
-  // good, because the initial members are never chosen a second time.
+  // A cluster bootstraps only once. After that, a replica can learn the member list only from another replica. If too
+  // few replicas knew the list after the wipe, the log would stall for good. So we count only those that know it
+  // already.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 
