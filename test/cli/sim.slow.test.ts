@@ -22,6 +22,13 @@ function operationsOf(times: number): string {
 }
 
 describe('one seed', () => {
+  test('has the same trace hash in the built program and in the sources, which have no build id', async () => {
+    const hashIn = ({ stdout }: { stdout: string }) => /trace hash (\w+)/.exec(stdout)?.[1];
+    const built = hashIn(await run('sim', 'run3', '--seed', '6'));
+    expect(built).toHaveLength(16);
+    expect(hashIn(await runHere('sim', 'run3', '--seed', '6'))).toBe(built);
+  });
+
   test('is printed message by message with its verdict, and the output is identical each time', async () => {
     const first = await run('sim', 'run3', '--seed', '6');
     expect(first).toMatchObject({ code: 0, stderr: '' });

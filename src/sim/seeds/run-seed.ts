@@ -292,7 +292,14 @@ const typeTags = { null: 1, false: 2, true: 3, integer: 4, fraction: 5, text: 6,
  */
 function createTraceHash(): TraceHash {
   const hash = new TwoLaneHash();
-  return { fold: (record) => hash.addValue(toReleasedRecord(record)), digest: () => hash.digest() };
+  return { fold: (record) => hash.addValue(toReleasedRecord(withoutBuildId(record))), digest: () => hash.digest() };
+}
+
+/** Removes `core`, which identifies the build. So two versions of the program give the same hash for the same run. */
+function withoutBuildId(record: TraceRecord): TraceRecord {
+  if (record.kind !== 'run') return record;
+  const { core: _core, ...rest } = record;
+  return rest;
 }
 
 class TwoLaneHash {
