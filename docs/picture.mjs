@@ -146,6 +146,11 @@ function draw(screen, name) {
   process.stdout.write(`${output}\n${screen.text()}\n`);
 }
 
+// A reworded screen would otherwise make the waits below last for ever.
+setTimeout(() => {
+  throw new Error('a screen did not show the text that this script waits for');
+}, 60_000).unref();
+
 // The README's example: an acceptor is killed after its promise, and the two others still choose a value. At the slow
 // pace the kill comes before the accepts, unless the machine is busy.
 const run = open(['run3', '--pace', 'slow'], 112, 34);
@@ -155,7 +160,7 @@ await run.shows(/known to 5 of 5/);
 run.child.write('5');
 await run.shows(/\[Diagram\][\s\S]* is CHOSEN: /);
 // The cursor moves up to the moment of the choice, which the lines below the diagram then explain.
-while (!/for good, although nobody knows/.test(run.text())) {
+while (!/CHOSEN forever/.test(run.text())) {
   const before = run.text();
   run.child.write('k');
   await run.changes(before);
