@@ -325,6 +325,6 @@ test(':slot goes to a slot, and d is refused', () => {
     [{ type: 'scroll', pane: 'slots', scroll: { by: 'id', id: 3 } }],
   ]);
   expect(commanded('slot 99')).toBe('Slot 99 cannot be shown: the list has only slots 0 to 5.');
-  expect(press(stateAt(80, 24), facts, 'd').state.notice?.text).toContain('commands go into slots');
+  expect(press(stateAt(80, 24), facts, 'd').state.notice?.text).toContain('starts the next Paxos instance');
   expect(press(stateAt(80, 24, { selected: r1 }), facts, 'enter').state.overlay).toEqual({ type: 'node' });
 });
