@@ -189,6 +189,10 @@ export function judgeCheckpoint(
   judgeVotesOnDisk(logProperties, acceptor, held, 'rewrites the data on its disk and forgets', origin);
 }
 
+/** Whether a value has this digest. Comparing it with the slot's known value is faster than hashing it again. */
+const hasDigest = (value: string, digest: number, history: SlotHistory): boolean =>
+  value === valueTextOf(history, digest) || digestOfText(value) === digest;
+
 function judgeVotesOnDisk(
   logProperties: LogProperties,
   acceptor: Acceptor,
@@ -200,7 +204,7 @@ function judgeVotesOnDisk(
   for (const history of logProperties.slots.liveHistories()) {
     const { slot, chosen } = history;
     const told = held.decided.get(slot);
-    if (told !== undefined && chosen !== null && digestOfText(told) !== chosen.digest) {
+    if (told !== undefined && chosen !== null && !hasDigest(told, chosen.digest, history)) {
       reportWrongDecision(logProperties, acceptor, history, chosen, told, origin);
       return;
     }
@@ -208,7 +212,7 @@ function judgeVotesOnDisk(
     const kept = held.accepted.get(slot);
     if (vote === null) continue;
     const order = kept === undefined ? -1 : compareBallots(kept.ballot, vote.ballot);
-    const isOther = order === 0 && kept !== undefined && digestOfText(kept.value) !== vote.digest;
+    const isOther = order === 0 && kept !== undefined && !hasDigest(kept.value, vote.digest, history);
     // The acceptor voted in this slot. Its disk must therefore hold one of these:
     //
     // - the same vote, or a vote at a higher ballot
