@@ -58,7 +58,7 @@ export class LogClusterFold implements LogClusterView {
   ballot: Ballot | null = null;
   lastDecidedSlot: Slot | null = null;
   configurations: readonly MemberConfiguration[] = [];
-  /** Of the nodes that consider themselves leader, the one with the highest ballot. */
+  /** The current leader. If several nodes consider themselves leader, the highest ballot wins. */
   leader: NodeId | null = null;
 
   constructor(

@@ -66,8 +66,8 @@ function logCounterexampleOf({ core, bounds, quirks, findings, moves }: LogViola
   const cluster = [`cluster replicas=${replicas} clients=${leaders}`, ...quirks.map((quirk) => `quirk=${quirk}`)];
   const replay = (commands: readonly string[]) =>
     replayScenario(`${comments}\n${commands.join('\n\n')}`, (options) => createReplayedMachine(core, options));
-  // At the start of a scenario, the first replica sends pre-votes (called `canvass` in scenarios). They are not part of
-  // the counterexample, so we drop them.
+  // Drops the pre-votes that the first replica sends at its start, since they are not part of the counterexample.
+  // `canvass` is the released name of the message `pre-vote`.
   const commands = [cluster.join(' '), ...(replicas > 1 ? ['drop all canvass'] : [])];
   const requests = new Map<NodeId, number>();
   for (const [index, move] of moves.entries()) {
