@@ -277,18 +277,18 @@ export function judgeRecovery(
 ): void {
   const acceptor = acceptorHistoryOf(history, node);
   const { promised, accepted, highestUnreportedBallot } = acceptor;
-  const holds = evidence(boot, `at the restart, the disk contained ${diskText(violations, disk)}`);
+  const diskEvidence = () => evidence(boot, `at the restart, the disk contained ${diskText(violations, disk)}`);
   const known = higherPromise(promised, highestUnreportedBallot);
   if (known !== null && (disk.promised === null || compareBallots(disk.promised, known.value) < 0)) {
     const text =
       `${violations.label(node)} restarted and forgot that it promised ballot ` +
       `${violations.ballotText(known.value)}`;
-    violations.addViolation('promise-monotone', text, promisedEvidence(violations, known, node), holds);
+    violations.addViolation('promise-monotone', text, promisedEvidence(violations, known, node), diskEvidence());
   } else if (accepted !== null && isLowerBallot(disk.accepted, accepted.value)) {
     const what = violations.proposalText(accepted.value);
     const text = `${violations.label(node)} restarted and forgot that it accepted ${what}`;
     const first = evidence(accepted.origin, `${violations.label(node)} accepted ${what}`);
-    violations.addViolation('promise-monotone', text, first, holds);
+    violations.addViolation('promise-monotone', text, first, diskEvidence());
   }
   const onDisk = disk.promised === null ? null : { value: disk.promised, origin: boot };
   acceptor.promised = higherPromise(promised, onDisk);

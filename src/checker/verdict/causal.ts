@@ -249,7 +249,7 @@ export class CausalOrder {
     if (recovered.length === 0) return null;
     const earlier = [...this.#earlierIncarnations(stream)];
     const { count, lastRecord } = this.#persisted.get(stream.node) ?? noPersistedRecords;
-    const isReported = count === recovered.length && JSON.stringify(lastRecord) === JSON.stringify(recovered.at(-1));
+    const isReported = count === recovered.length && isSameRecord(lastRecord, recovered.at(-1) ?? null);
     if (!isReported && !earlier.every(({ isFullyReported }) => isFullyReported)) return stream.node;
     return earlier.find(({ lostCause }) => lostCause !== null)?.lostCause?.node ?? null;
   }
@@ -364,6 +364,9 @@ export class CausalOrder {
     return stream;
   }
 }
+
+const isSameRecord = (one: PersistRecord | null, other: PersistRecord | null): boolean =>
+  one === other || JSON.stringify(one) === JSON.stringify(other);
 
 const causeOf = (record: NodeRecord): MessageKey | null => (record.kind === 'step' ? record.cause : null);
 

@@ -47,7 +47,7 @@ export function phaseOutcome(
 ): ScheduleOutcome {
   const lost = gone.length === 0 ? '' : `, with node ${gone.join(' and node ')} permanently down`;
   const whenText = `${world.nowMs() - sinceMs} ms after the faults stopped${lost}`;
-  return { ...work, events: world.eventCount(), whenText };
+  return { events: world.eventCount(), whenText, ...work };
 }
 
 export const hasFailed = ({ mustFinish, unfinishedWork }: ScheduleOutcome): boolean =>

@@ -87,7 +87,8 @@ export class LogClusterFold implements LogClusterView {
     }
     if (node.replica === null) return this.leader;
     if (input.type === 'boot') this.#boot(node, input.disk ?? null, input.recovered);
-    const replica: MutableReplica = { ...node.replica };
+    // Earlier views share the old row, so change a copy. Here `Object.assign` is several times faster than a spread.
+    const replica: MutableReplica = Object.assign({}, node.replica);
     node.replica = replica;
     for (const effect of effects) this.#foldEffect(node, replica, effect);
     this.#updateCatchUp(replica);

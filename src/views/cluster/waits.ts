@@ -47,7 +47,7 @@ export const stretchWaits = (waits: readonly Wait[], atMs: number, ratio: number
  * Compares all fields of two timers. Comparing only the type would let a stale timer end the countdown of a newer one.
  */
 const isSameTimer = (one: Timer, other: Timer): boolean =>
-  one.type === other.type && JSON.stringify(one) === JSON.stringify(other);
+  one === other || (one.type === other.type && JSON.stringify(one) === JSON.stringify(other));
 
 /**
  * Whether this is a periodic resend timer. A tick resends only messages that were already outstanding at the previous
