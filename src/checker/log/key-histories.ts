@@ -237,9 +237,10 @@ export type HistoryEvent =
 
 /**
  * One possible state of the object. Some unanswered operations may already have taken effect in this state.
- * `pendingResults` holds their results.
+ * `pendingResults` holds their results, sorted by operation id.
  */
-type SearchState = { readonly state: string; readonly pendingResults: ReadonlyMap<number, string> };
+type SearchState = { readonly state: string; readonly pendingResults: readonly PendingResult[] };
+type PendingResult = { readonly id: number; readonly result: string };
 
 /** The result of the search. 'unknown' means that the search has spent its budget. */
 export type LinearizabilityResult = 'linearizable' | 'violated' | 'unknown';
@@ -256,7 +257,7 @@ export class LinearizabilitySearch {
     private readonly model: SequentialModel,
     private readonly budget: number,
   ) {
-    this.#searchStates = [{ state: model.initialState, pendingResults: new Map() }];
+    this.#searchStates = [{ state: model.initialState, pendingResults: [] }];
   }
 
   /** Returns the states that the object may have after the events so far. */
@@ -282,9 +283,9 @@ export class LinearizabilitySearch {
     const seen = new Set<string>();
     const work = [...this.#searchStates];
     for (let each = work.pop(); each !== undefined; each = work.pop()) {
-      const own = each.pendingResults.get(id);
+      const own = each.pendingResults.find((pending) => pending.id === id);
       if (own !== undefined) {
-        if (own === result) addStateAfterAnswer(left, each, id);
+        if (own.result === result) addStateAfterAnswer(left, each, id);
         continue;
       }
       for (const next of this.#extended(each)) {
@@ -305,26 +306,30 @@ export class LinearizabilitySearch {
   /** Returns the successors of a search state: one for each unanswered operation that could take effect next. */
   #extended({ state, pendingResults }: SearchState): SearchState[] {
     const extended: SearchState[] = [];
+    const hasTakenEffect = (id: number): boolean => pendingResults.some((pending) => pending.id === id);
     for (const [id, { operation, after }] of this.#open) {
-      if (pendingResults.has(id)) continue;
+      if (hasTakenEffect(id)) continue;
       // This operation cannot take effect before the operations in `after`.
-      if (after?.some((each) => this.#open.has(each) && !pendingResults.has(each)) === true) continue;
+      if (after?.some((each) => this.#open.has(each) && !hasTakenEffect(each)) === true) continue;
       this.#spent++;
       const next = this.model.apply(state, operation);
-      extended.push({ state: next.state, pendingResults: new Map(pendingResults).set(id, next.result) });
+      const place = pendingResults.findLastIndex((pending) => pending.id < id) + 1;
+      extended.push({
+        state: next.state,
+        pendingResults: pendingResults.toSpliced(place, 0, { id, result: next.result }),
+      });
     }
     return extended;
   }
 }
 
 function addStateAfterAnswer(left: Map<string, SearchState>, { state, pendingResults }: SearchState, id: number): void {
-  const rest = new Map(pendingResults);
-  rest.delete(id);
-  const next = { state, pendingResults: rest };
+  const next = { state, pendingResults: pendingResults.filter((pending) => pending.id !== id) };
   left.set(searchStateKey(next), next);
 }
 
 function searchStateKey({ state, pendingResults }: SearchState): string {
-  const parts = [...pendingResults].sort(([a], [b]) => a - b).map(([id, result]) => `${id}=${result.length}:${result}`);
-  return `${state.length}:${state};${parts.join(';')}`;
+  let key = `${state.length}:${state}`;
+  for (const { id, result } of pendingResults) key += `;${id}=${result.length}:${result}`;
+  return key;
 }
