@@ -287,8 +287,8 @@ const typeTags = { null: 1, false: 2, true: 3, integer: 4, fraction: 5, text: 6,
 
 /**
  * Hashes a trace with two 32-bit FNV-1a hashes that use different constants and together give 64 bits. The input is
- * every field name and value, in the form that a recording stores. Hashing the fields directly is twice as fast as
- * converting each record to JSON first.
+ * the value of every field, in the form that a recording stores. Field names are left out: they follow from the type
+ * of the record, and hashing them would take a quarter of a simulation's time.
  */
 function createTraceHash(): TraceHash {
   const hash = new TwoLaneHash();
@@ -311,7 +311,7 @@ class TwoLaneHash {
   }
 
   addValue(value: unknown): void {
-    if (typeof value === 'string') this.#text(typeTags.text, value);
+    if (typeof value === 'string') this.#text(value);
     else if (typeof value === 'number') this.#number(value);
     else if (typeof value === 'boolean') this.#word(value ? typeTags.true : typeTags.false);
     else if (value === null) this.#word(typeTags.null);
@@ -321,10 +321,7 @@ class TwoLaneHash {
 
   #object(object: object): void {
     this.#word(typeTags.object);
-    for (const name in object) {
-      this.#text(typeTags.text, name);
-      this.addValue(object[name as keyof typeof object]);
-    }
+    for (const name in object) this.addValue(object[name as keyof typeof object]);
     this.#word(typeTags.end);
   }
 
@@ -343,8 +340,8 @@ class TwoLaneHash {
     if (!isInteger) this.#word(Math.floor((number - whole) * 2 ** 32));
   }
 
-  #text(mark: number, text: string): void {
-    this.#word(mark + (text.length << 4));
+  #text(text: string): void {
+    this.#word(typeTags.text + (text.length << 4));
     let first = this.#first;
     let second = this.#second;
     for (let place = 0; place < text.length; place++) {

@@ -24,8 +24,8 @@ export type SeedsReport = {
   /** Failures in ascending order of the seeds. */
   readonly failures: readonly SeedFailure[];
   /**
-   * Coverage counts, by name. With random faults, a count is the number of seeds that reached one coverage goal. With
-   * random walks, a count is the number of times that one type of message reached one kind of receiver.
+   * Coverage counts, by name. With random faults, a count says how often one coverage goal was reached. With random
+   * walks, it says how often one type of message reached one kind of receiver.
    */
   readonly sightings: { readonly [name: string]: number };
 };
