@@ -128,7 +128,7 @@ export class WebSocketHub {
     } else if (admission.admittedAs === 'viewer' && this.#viewers.size >= viewersMax) {
       this.#noteOnce(
         'viewers',
-        `another dashboard could not attach: the limit of ${viewersMax} connections is reached`,
+        `another dashboard was refused: too many are attached (the limit is ${viewersMax} connections)`,
       );
       refuseUpgrade(socket, '503 Service Unavailable', `${viewersMax} viewers are connected already`);
     } else {

@@ -33,7 +33,7 @@ export function planPacketLoss(preset: Preset): PacketLossPlan {
   if (multicast === undefined) {
     return {
       ok: false,
-      reason: `--netem works only with presets that use multicast, and the preset "${preset.name}" does not`,
+      reason: `--netem works only with multicast, but the preset "${preset.name}" does not use multicast`,
     };
   }
   const everywhere = preset.rules.find(isUniformLoss);
@@ -68,7 +68,7 @@ async function runIptables(verb: '-I' | '-D', { address, port, probabilityText }
   if (!failed) return;
   const found = code === 'ENOENT' ? 'iptables was not found' : stderr.trim().split('\n')[0] || shortMessage;
   throw new Error(
-    `"--netem kernel" needs root rights and the program iptables (${found}). ` +
+    `"--netem kernel" failed (${found}). It needs root rights and the program iptables. ` +
       'If you leave out --netem, the nodes simulate the message loss themselves',
   );
 }

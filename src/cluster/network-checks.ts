@@ -153,7 +153,7 @@ function probeErrorReason(error: NodeJS.ErrnoException, place: string): string {
   const { code } = error;
   if (code === 'EADDRNOTAVAIL' || code === 'ENODEV')
     return 'this computer has no active network interface with that address';
-  if (code === 'EADDRINUSE') return `another program is using ${place} and does not share it`;
+  if (code === 'EADDRINUSE') return `another program has reserved ${place} for itself`;
   if (code === 'ENETUNREACH' || code === 'EHOSTUNREACH')
     return `this computer has no network route to the multicast address ${place}`;
   return `the multicast address ${place} cannot be used (${errorReason(error)})`;

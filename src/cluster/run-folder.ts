@@ -324,7 +324,7 @@ export function startRunFolderGuard(options: {
     onUnexpectedExit: () =>
       journal().note(
         'warning',
-        `the process that cleans up after paxos-tui has died. If paxos-tui is killed now, ${leftoverWarning}`,
+        `paxos-tui's clean-up process has died. If paxos-tui is killed now, ${leftoverWarning}`,
       ),
   });
   teardown.add(() => guard.dismiss());

@@ -91,7 +91,7 @@ const noInterfaceText =
 const noRouteText = 'the network interface has no route to the multicast address';
 
 const errorReasons: { readonly [code: string]: string } = {
-  EADDRINUSE: 'another program is using this port and does not share it',
+  EADDRINUSE: 'another program has reserved this port for itself',
   EADDRNOTAVAIL: noInterfaceText,
   ENODEV: noInterfaceText,
   EACCES: 'you have no permission to use this port or to send to this address',
@@ -115,9 +115,9 @@ const errorCodeOf = (error: unknown): string =>
   error instanceof Error && 'code' in error ? String(error.code) : String(error);
 
 function smallBufferText(bytes: number): string {
-  const granted = `the operating system buffers only ${Math.floor(bytes / 1024)} KiB of incoming messages`;
+  const granted = `the buffer for incoming messages holds only ${Math.floor(bytes / 1024)} KiB`;
   return (
-    `${granted}. If many arrive at once, some are lost and must be sent again. ` +
-    'On Linux, the setting net.core.rmem_max raises this limit'
+    `${granted}. If it overflows, messages are lost and must be sent again. ` +
+    'For a larger buffer on Linux, raise the kernel setting net.core.rmem_max'
   );
 }

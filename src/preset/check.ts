@@ -221,7 +221,7 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
   if (ports.length !== count && ports.length !== replicas) {
     // It is enough to list the ports of the replicas. Clients may use any port, since they always send first.
     const wish = replicas === count ? 'one for each node and each client' : 'one for each replica and each client';
-    const shorter = replicas === count ? '' : ` or ${replicas} (for the replicas only)`;
+    const shorter = replicas === count ? '' : ` or ${replicas} ports (one for each replica)`;
     return { path, text: `expected ${count} ports (${wish})${shorter}, found ${ports.length}` };
   }
   const again = ports.findIndex((port, index) => ports.indexOf(port) < index);
@@ -282,7 +282,7 @@ function nodeReferenceProblems(shape: PresetShape, configuration: ClusterLayout,
     if (!nodes.includes(id))
       return [{ path, text: `this cluster has no node ${found}; its node ids are 0 to ${nodes.length - 1}` }];
     if (typeof written !== 'string' || written === label) return [];
-    return [{ path, text: `node ${id} is called ${label} in this cluster, not ${found}` }];
+    return [{ path, text: `this cluster has no node ${found}; the node with id ${id} is ${label}` }];
   });
   const again = shape.faults.flatMap(({ start }, index): readonly Problem[] =>
     start !== undefined && shape.faults.findIndex((other) => other.start === start) < index

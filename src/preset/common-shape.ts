@@ -90,15 +90,15 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of a run without the dashboard (--headless). The setting "pace" is the speed with the ' +
-        'dashboard. If the two speeds differ, a fault planned for a fixed time may hit a different step of Paxos.',
+      'Speed of a run without the dashboard (--headless). For runs with the dashboard, see "pace". ' +
+        'Changing the speed can move a planned fault to a different step of Paxos.',
     ),
     'full',
   ),
   seed: v.optional(
     describe(
       wholeNumberShape(0, 4_294_967_295),
-      'The number from which random faults and random timeouts are generated. Default: a new seed for each run.',
+      'Seed of the random number generator for faults and timeouts. Default: a new seed for each run.',
     ),
   ),
   loss: v.optional(ratioShape('Probability that a message between any two nodes is lost, such as 0.2 or 20%.'), 0),

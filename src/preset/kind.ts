@@ -28,8 +28,8 @@ export function presetKindOf(data: unknown): PresetKindResult {
   }
   if (ofDecrees !== undefined && ofLog !== undefined) {
     const text =
-      `this setting works only with replicas, but this preset has ${ofDecrees}. ` +
-      'Remove the setting, or use "replicas" under "nodes"';
+      `this setting is only for presets with replicas, but this preset has ${ofDecrees} instead. ` +
+      'Remove the setting, or list only "replicas" under "nodes"';
     return { ok: false, problem: { path: [ofLog], text } };
   }
   return { ok: true, kind: replicas !== undefined || ofLog !== undefined ? 'log' : 'decrees' };
@@ -43,7 +43,7 @@ function multicastKindOf(replicas: string | undefined, ofLog: string | undefined
     ok: false,
     problem: {
       path: [ofLog],
-      text: 'this setting works only with replicas, and a preset that uses multicast has no replicas',
+      text: 'this setting is only for presets with replicas. A multicast preset has no replicas, so remove the setting',
     },
   };
 }

@@ -114,8 +114,9 @@ export function problemOfClients(shape: LogShape): Problem | null {
       };
     }
     if (!hasValidSessionEnd(client)) {
-      const reason = 'After this operation, the client can send nothing more';
-      const text = `"${endSessionCommand}" may be sent only once, as the last operation of its list. ${reason}`;
+      const text =
+        `a client can send nothing after "${endSessionCommand}". ` +
+        'Put it at the end of a list, and send it only once ("times" and "keys" repeat it)';
       return { path: [...path, 'lanes'], text };
     }
   }

@@ -83,10 +83,10 @@ const clientShape = v.pipe(
     lanes: v.optional(
       describe(
         v.array(laneShape, expectedMessage('a list of lists of operations, such as [[put A 9, get A], [get B]]')),
-        'The operations that the client sends, as a list of lists. The inner lists run in parallel, each in order. ' +
+        'The operations that the client sends, in lists that run in parallel. ' +
           'With [[put A 9, get A], [get B]], the client sends "put A 9" and "get B" ' +
           'at the same time. It sends "get A" once "put A 9" is answered. ' +
-          'In an operation, you can write $client for the number of the client, counting from 0.',
+          'In an operation, $client is replaced by 0 for the first client, 1 for the second, and so on.',
       ),
     ),
     keys: v.optional(
@@ -156,8 +156,8 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. This number also delays adding or removing a replica: ' +
-        'with a window of 10, such a change decided in slot 5 takes effect in slot 15.',
+      'How many slots the leader may work on at the same time. Adding or removing a replica takes effect this many ' +
+        'slots later: with a window of 10, a change decided in slot 5 applies from slot 15.',
     ),
     defaultLogSettings.window,
   ),

@@ -69,7 +69,7 @@ export function problemOfMulticast(shape: MulticastShape): Problem | null {
   const most = acceptorsMaxOf(shape);
   if (acceptors > most) {
     const text =
-      `the preset has ${acceptors} acceptors, but this setting allows only ${most}. ` +
+      `the preset has ${acceptors} acceptors, but "acceptors-max" allows only ${most}. ` +
       `Set it to ${acceptors} or more`;
     return { path: ['broadcast', 'acceptors-max'], text };
   }

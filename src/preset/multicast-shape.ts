@@ -44,8 +44,8 @@ const clientShape = sectionShape({
         [valueCountShape, v.array(valueShape, expectedMessage('a list of values'))],
         expectedMessage(`a whole number from 0 to ${valuesMax}, or a list of values`),
       ),
-      'What this client submits. Give a list of values, or say how many random numbers (from 0 to 32767) it submits. ' +
-        'If you leave this out, the setting "values" at the top level of the preset applies.',
+      'The values that this client submits. Give a list, or a count: 100 means 100 random numbers from 0 to 32767. ' +
+        'Default: the setting "values" at the top level of the preset.',
     ),
   ),
   after: v.optional(durationShape(`How long the client waits before its first request. ${slowedDownNote}`), '0ms'),
@@ -128,8 +128,8 @@ const broadcastSettingsShape = sectionShape({
   'acceptors-max': v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'Quorums are majorities of this number of acceptors. You may start fewer acceptors, but not more. ' +
-        'If this number is 5, a quorum is always 3 acceptors, however many you start.',
+      'The most acceptors that you may start. A quorum is a majority of this number: ' +
+        'with 5, a quorum is 3 acceptors, even if you start fewer than 5.',
     ),
   ),
 });

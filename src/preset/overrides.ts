@@ -71,7 +71,8 @@ function listGapReason(data: unknown, path: DataPath): string | null {
   for (const [index, part] of path.entries()) {
     const length = Array.isArray(current) ? current.length : 0;
     if (typeof part === 'number' && part > length) {
-      return `${formatPath(path.slice(0, index + 1))}: this index is too high; the next free index is ${length}`;
+      const place = formatPath(path.slice(0, index + 1));
+      return `${place}: this index is too high. To add an item, use index ${length}`;
     }
     current = typeof current === 'object' && current !== null ? Reflect.get(current, part) : undefined;
   }

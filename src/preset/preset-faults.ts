@@ -129,7 +129,7 @@ export const faultRuleShape = ({ nodeShape, protocol }: NodeNaming) =>
     burst: v.optional(
       describe(
         lossBurstShape,
-        'Loses messages in bursts (periods of heavy loss). On each link, bursts begin and end at random.',
+        'Adds bursts: periods in which many messages are lost. On each link, bursts begin and end at random.',
       ),
     ),
     hold: v.optional(
@@ -147,7 +147,7 @@ export const crashShape = (naming: NodeNaming) =>
     crashSectionShape(naming),
     `${naming.linkExample[1]} before-persist accept`,
     'Crashes a node while it handles a message. Give the node, the moment of the crash, and the message type. ' +
-      'The moment "before-persist" is just before the node writes to its disk.',
+      'For example, "before-persist accept" means: after receiving an accept, but before writing to disk.',
     (text) => {
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
@@ -302,8 +302,8 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   ),
   honest: v.optional(
     naming.nodeShape(
-      'The disk of this node stops lying (see "lie"). It now saves the writes that it only pretended to save, ' +
-        'unless a crash has already lost them.',
+      'The disk of this node stops lying (see "lie") and saves the writes that it had only pretended to save. ' +
+        'Writes that a crash has already lost stay lost.',
     ),
   ),
 });

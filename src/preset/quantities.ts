@@ -26,7 +26,7 @@ function parseDuration(text: string): number | null {
 }
 
 /** A sentence to append to the help text of every duration that slow motion stretches. */
-export const slowedDownNote = 'If the setting "pace" slows the run down, this time gets longer too.';
+export const slowedDownNote = 'If the run is slowed down, this time gets longer too.';
 
 /** The shape of a duration, such as `500ms`, `2s`, `1.5s` or `1m`. The result is in milliseconds. */
 export function durationShape(about: string) {
@@ -57,7 +57,7 @@ export function delayShape(about: string) {
     }),
     v.check(
       (range) => range !== null,
-      'this delay is longer than an hour, or its range is backwards. Write the shorter time first, as in 80ms-120ms',
+      'expected a delay of at most an hour. In a range, write the shorter time first, as in 80ms-120ms',
     ),
     v.transform((range) => range ?? { minMs: 0, maxMs: 0 }),
   );

@@ -32,8 +32,8 @@ const clientShape = sectionShape({
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
-      'The proposer that this client asks first: 0 is the first proposer. Larger numbers wrap around: with three ' +
-        'proposers, 3 means the first one again.',
+      'Which proposer this client asks first, counting from 0. ' +
+        'The number is taken modulo the number of proposers.',
     ),
     0,
   ),

@@ -76,13 +76,14 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
   if (half !== undefined)
     return refuse(
       offsetOf(half),
-      'this text has a \\u code that is only half of a character. Type the character instead of its code',
+      'this text has a \\u escape that is not a complete Unicode character. Type the character itself instead',
     );
   const [alias] = aliases;
   if (alias !== undefined)
     return refuse(
       offsetOf(alias),
-      `*${alias.source} is a YAML alias, which presets cannot use. Write the value itself, or put the text in quotes`,
+      `YAML reads *${alias.source} as an alias (a reference to another value), and presets cannot use aliases. ` +
+        'Write out that value. If you meant plain text, put it in quotes',
     );
 
   if (document.contents === null) return { ok: false, reason: `${file}: is empty` };

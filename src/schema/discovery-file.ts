@@ -84,9 +84,7 @@ export function prepareDiscoveryFolder(): void {
     if (!stat.isDirectory())
       throw new Error(`${each} is a link or a file, but paxos-tui needs a folder there. Remove it and start again`);
     if (stat.uid !== userId())
-      throw new Error(
-        `the folder ${each} belongs to another user, so the dashboard cannot leave its address there for the nodes`,
-      );
+      throw new Error(`the folder ${each} belongs to another user, so the dashboard cannot save its address there`);
     if ((stat.mode & 0o077) !== 0) chmodSync(each, 0o700);
   }
 }

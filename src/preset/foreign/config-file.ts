@@ -95,7 +95,8 @@ function replicaLineMistake(
   const { host, port, id } = replica;
   const [first] = before;
   if (first !== undefined && (first.id === null) !== (id === null)) {
-    return `only some lines have an id (compare line ${first.lineNumber}); give an id on every line or on none`;
+    const [here, there] = id === null ? ['no id', 'one'] : ['an id', 'none'];
+    return `this line has ${here}, but line ${first.lineNumber} has ${there}. Give an id on every line, or on no line`;
   }
   if (!isLocalReplica(replica) && remoteHostAdvice !== null) {
     // If several lines name a remote host, only the first of them is reported.
@@ -106,8 +107,8 @@ function replicaLineMistake(
   if (first !== undefined && isLoopback(first) !== isLoopback(replica)) {
     const local = isLoopback(replica) ? host : `${first.host} in line ${first.lineNumber}`;
     return (
-      `the file mixes local and network addresses, and other computers cannot reach ${local}. ` +
-      'Replace that address with one that all the computers can reach'
+      `some replicas have network addresses, but ${local} cannot be reached over the network. ` +
+      "Replace it with the network address of that replica's computer"
     );
   }
   if (!/^\d{1,5}$/.test(port) || Number(port) < 1 || Number(port) > 65_535) {

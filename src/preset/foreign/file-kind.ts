@@ -132,7 +132,7 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
   }
   if (!/(?:^|[\s/])(?:acceptor|learner)\.sh\s+\S/m.test(text)) return null;
   return [
-    `${file}: run this script with bash, not with paxos-tui. The script needs a folder with the programs to start`,
+    `${file}: run this script with bash, not with paxos-tui. It needs a folder that holds the nodes' programs`,
     'to create that folder, run "paxos-tui course-kit paxos"',
     `then run "bash ${shellQuoted([file])} paxos 100", where 100 is the number of values for each client`,
     'to start the same nodes without the script, run "paxos-tui multicast"',

@@ -77,7 +77,7 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   const sum = `${roles} and ${formatQuantity(learners, 'learner')} make ${seats} nodes`;
   // Blame the first surplus line, or the last line if lines are missing.
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
-  return { lineNumber, reason: `${sum}, but ${nodes === 1 ? '1 line ends' : `${nodes} lines end`} in "con"` };
+  return { lineNumber, reason: `${sum}, but the file lists ${nodes} (a node's line ends in "con")` };
 }
 
 const parseRoleName = ([word = '']: readonly string[]): RoleName | null =>

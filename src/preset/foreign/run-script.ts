@@ -211,7 +211,7 @@ class ScriptInterpreter {
     if (this.#commandCount > commandsMax)
       this.#addMistake(
         heading.line.lineNumber,
-        `with this loop, the script runs more than the limit of ${commandsMax} commands`,
+        `this loop is too long: a script may run at most ${commandsMax} commands`,
       );
   }
 
