@@ -108,7 +108,7 @@ class ClusterClient implements Client {
 }
 
 const wrongMethodTexts: { readonly [Unit in DecisionUnit]: string } = {
-  decree: 'this cluster decides single values, so call propose() instead of submit()',
+  decree: 'this cluster runs single-decree Paxos, not a replicated log, so call propose() instead of submit()',
   slot: 'this cluster replicates a log, so call submit() instead of propose()',
 };
 
@@ -155,7 +155,10 @@ class PendingRequests {
     const answered = new Promise<string>((resolve, reject) => this.#pending.set(id, { text, resolve, reject }));
     if (this.#lostReason !== null) this.#reject(id, this.#lostReason, false);
     const late = (): void => {
-      const hint = this.#refusalHint === null ? '' : `; a datagram was refused: ${this.#refusalHint}`;
+      const hint =
+        this.#refusalHint === null
+          ? ''
+          : `; a network packet was rejected, which may be the cause: ${this.#refusalHint}`;
       this.#reject(id, `no answer within ${timeoutMs / 1_000} s${hint}`, true);
     };
     const timer = setTimeout(late, Math.min(timeoutMs, timeoutMaxMs));

@@ -115,8 +115,8 @@ async function attachToOnly(
   const { preset } = only;
   if (preset.trace !== undefined && preset.trace !== 'steps')
     throw new PaxosError(
-      `the cluster ${preset.name} was started with the setting "trace: ${preset.trace}", ` +
-        'but a client gets answers only with "trace: steps"',
+      `the cluster ${preset.name} was started with the setting "trace: ${preset.trace}", so this client cannot get ` +
+        'answers from it; start the cluster again with "--set trace=steps"',
       false,
     );
   const attached = await attachSession(only.url);
@@ -152,7 +152,9 @@ async function attachToOnly(
 
 const noDecrees = async (): Promise<SessionAnswer> => ({
   ok: false,
-  reason: 'cannot open a new decree: this cluster replicates a log, so each command gets the next slot automatically',
+  reason:
+    'cannot start the next decree (instance of Paxos) by hand: in a replicated log, each command gets its own ' +
+    'instance automatically',
 });
 
 async function openLogClient(

@@ -45,7 +45,7 @@ export class PlayPage {
       [
         [
           'Enter',
-          'play the next step of the scenario; if there is no next step, deliver the selected message',
+          'play the next step of the scenario. If no step is left, deliver the selected message',
           () => this.#continue(),
         ],
         [' ', 'play the next step of the scenario', () => this.#play(this.#state.scenarioProgress?.nextCommand)],

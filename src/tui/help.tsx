@@ -98,8 +98,8 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '○',
     text:
-      'in the last line of the diagram, the circle marks a node that waits for a timer. The text beside the circle ' +
-      'says how long the wait can last at most',
+      'in the last line of the diagram, the circle marks a node that waits for a timer. The time beside the circle ' +
+      'is the longest that the node will wait',
   },
   {
     keys: '░ ┊',
@@ -113,9 +113,8 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'E',
     text:
-      'marks the winner of the "ring election". Before Paxos starts, the nodes elect one node, which tells each node ' +
-      'its role: proposer, acceptor or learner. This election is not part of Paxos, and its winner is not a Paxos ' +
-      'leader',
+      'marks the node that tells each node its role: proposer, acceptor or learner. The nodes elect this node in a ' +
+      '"ring election" before Paxos starts. It is not a Paxos leader',
   },
   {
     keys: 'START',
@@ -148,8 +147,8 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'sent token 10',
     text:
-      'the node has passed on a message (a token) that names node 10 as a candidate in the ring election. For that ' +
-      'election, see the entry "E"',
+      'before Paxos starts, the nodes elect the node that assigns the roles (see "E"). In this ring election, the ' +
+      'node has passed on a message that says "node 10 is a candidate"',
   },
   { keys: 'asks 55', text: 'the client wants the value 55 to be chosen' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
@@ -165,9 +164,8 @@ const logWordHelp: readonly HelpLine[] = [
   {
     keys: 'decided, executed',
     text:
-      'in a replicated log, these columns show the number of the last slot that the replica knows to be decided, and ' +
-      'of the last slot that it has executed. Slots start at 0, so a column shows 3 when the header says "4 slots ' +
-      'decided"',
+      'in a replicated log, "decided" is the last slot that the replica knows to be decided. "executed" is the last ' +
+      'slot that it has executed. Slots are numbered from 0, so after 4 slots these columns show 3',
   },
   {
     keys: 'history',
@@ -227,15 +225,15 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'acked',
     text:
-      'short for "acknowledged". In an atomic broadcast, this column counts the client\'s values for which the ' +
-      'leader has told the client "this value is decided"',
+      'short for "acknowledged". In an atomic broadcast, the leader tells a client when one of the client\'s values ' +
+      'is decided. This column counts those values',
   },
   {
     keys: 'known',
     text:
       'in an atomic broadcast, "40" in this column means that the acceptor knows the decisions of the first 40 slots ' +
-      '(0 to 39). The header may count many more decided slots, for two reasons: an acceptor learns of decisions ' +
-      'later than the leader, and the column is updated only when the acceptor sends a status message',
+      '(0 to 39). This number can be far behind the count at the top of the screen. Acceptors learn of decisions ' +
+      'later than the leader, and report them only in their status messages',
   },
   {
     keys: 'top',
@@ -254,8 +252,8 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'only proposed',
     text:
-      'a check of an atomic broadcast: a learner may print only values that clients proposed, and no value more ' +
-      'often than it was proposed',
+      'a check of an atomic broadcast: a learner may print only values that clients proposed. A value that was ' +
+      'proposed once may be printed only once',
   },
   {
     keys: 'all learned',
@@ -275,15 +273,15 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'burst',
     text:
-      'a burst is a period in which a link loses every message. With "burst 5% leave 25%", each message has a 5% ' +
-      'chance to start a burst, and during a burst a 25% chance to end the burst. Add "lose 80%" to lose only 80% of ' +
-      'the messages in a burst',
+      'a burst is a period in which a link loses every message. Example: "burst 5% leave 25%". At each message, a ' +
+      'burst starts with a chance of 5%, or the current burst ends with a chance of 25%. Add "lose 80%" to lose only ' +
+      '80% of the messages in a burst',
   },
   {
     keys: 'load 100 64b 20%',
     text:
-      'each client keeps 100 operations going at once. Each operation has 64 bytes, and 20% of the operations ' +
-      'are reads',
+      'each client sends 100 operations at once, and a new one whenever one is answered. Each operation has 64 ' +
+      'bytes, and 20% of the operations are reads',
   },
   { keys: 'mend, heal', text: '"mend" repairs one cut link; "heal" ends all network faults' },
   {
@@ -293,8 +291,8 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'crash, spare',
     text:
-      '"crash" plans a crash: the node will crash when it reaches a given step of Paxos. "spare a3" cancels the ' +
-      'crash that is planned for node a3',
+      '"crash" makes a node crash later, at a step that you name (such as "before-send"). "spare a3" cancels the ' +
+      'planned crash of node a3',
   },
   {
     keys: 'lie, honest',
@@ -322,8 +320,8 @@ const playWordHelp: readonly HelpLine[] = [
   {
     keys: '1.Amy',
     text:
-      "Amy's ballot in round 1. A later round makes a higher ballot. If the rounds are equal, the node that is " +
-      'listed later in the Friends table has the higher ballot',
+      "Amy's ballot in round 1. Ballots are compared by round first, so 2.Amy is higher than 1.Ben. Within one " +
+      'round, the node further down in the Friends table has the higher ballot',
   },
   {
     keys: 'promised',
@@ -335,7 +333,9 @@ const playWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'knows',
-    text: 'the value that the node knows to be chosen. The node has seen a quorum of votes, or another node told it',
+    text:
+      'the value that the node knows to be chosen. A node finds out by receiving votes from a quorum, or by being ' +
+      'told the result',
   },
   {
     keys: 'x z !',

@@ -98,7 +98,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (violation !== undefined) {
     const unit = protocolScreenOf(facts).decisionUnit;
     return decreeOfViolation(violation, facts) === null
-      ? `This key explains how one ${unit} was decided, but this violation is not about a single ${unit}.`
+      ? `There is no decision to explain: this violation is not about one particular ${unit}.`
       : null;
   }
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;

@@ -30,7 +30,7 @@ const mayRemoveFault: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   return chosenFaultItem(state, facts)?.type === 'in-force'
     ? null
-    : 'The selected fault is not in force, so there is nothing to remove. Select a fault in the upper list.';
+    : 'You can remove only a fault that is in force. Select one in the upper list.';
 };
 
 const mayReleaseMessages: Permission = (state, facts) => {
@@ -103,7 +103,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' The usual key to duplicate is now "2".'),
+        effect: releaseChosenMessage('duplicate', ' Next time, press 2 to duplicate a message.'),
         whyUnavailable: mayReleaseMessages,
       },
       {
@@ -168,7 +168,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = 'There is nothing to undo. Instead, here are the details of the run, which the key i also shows.';
+  const text = 'There is nothing to undo. This page shows the details of the run; its usual key is i.';
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 

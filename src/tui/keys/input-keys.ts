@@ -228,7 +228,7 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   },
   'home-filter': {
     prompt: () => 'Search:',
-    hint: () => 'Up and Down select a match, Enter opens it. Tab leaves this line and keeps the matches. Esc cancels.',
+    hint: () => 'Up and Down select a match, Enter opens it. Tab moves to the list of matches. Esc cancels.',
     parse(text, { home }) {
       if (text.trim() === '') return parsedCommands();
       return chosenEntry(home) === undefined

@@ -101,5 +101,7 @@ export const mayControl: Permission = (state, facts) => {
     );
   }
   if (facts.endReason !== null) return 'The run is over.';
-  return facts.mayControl ? null : 'You can only watch this run: the address that you attached to is read-only.';
+  return facts.mayControl
+    ? null
+    : 'You can watch this run but not change it, because you connected to it with read-only access.';
 };

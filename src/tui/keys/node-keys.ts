@@ -17,7 +17,7 @@ import { ask, type KeySection, mayControl, type Permission } from './key-row.js'
 // Requests about the selected node. The footer shows `doneText` after the request is accepted.
 
 const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): UndoableChange => {
-  const undoneText = `The ${how} is undone: ${label} restarts with the data on its disk.`;
+  const undoneText = `Undone: ${label} restarts with the data on its disk.`;
   return { type: 'end', text: `the ${how} of ${label}`, undoneText, node };
 };
 
@@ -48,7 +48,7 @@ export const pauseNode = (node: NodeView): ScreenCommand => ({
   undoableChange: {
     type: 'pause',
     text: `the pause of ${node.label}`,
-    undoneText: `The pause is undone: ${node.label} runs again.`,
+    undoneText: `Undone: ${node.label} runs again.`,
     node: node.node,
   },
 });
@@ -153,8 +153,8 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (!wipe && !isRisky) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const warning = isRisky
-    ? 'This is unsafe: too many acceptors would then have lost their data, so a decided slot could be decided ' +
-      'again with a different value.'
+    ? 'This is unsafe: a whole quorum of acceptors would then have no data. They could decide a different value for ' +
+      'a slot that is already decided.'
     : protocolScreenOf(facts).wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

@@ -44,7 +44,7 @@ export function parsePlayInput(
   if (inputLine.purpose === 'propose') {
     if (/ \w+=/.test(text))
       return requestRejected(
-        'The "=" in this film title would be mistaken for an option. Type the title without the "=".',
+        'This film title cannot be used, because it contains "=". Type the title without the "=".',
       );
     return parsedCommands({
       type: 'play',

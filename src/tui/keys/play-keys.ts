@@ -70,8 +70,8 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
   if (scenarioProgress === null) {
     return title === 'play' || title === ''
       ? 'No scenario is loaded. Press Enter to deliver a message.'
-      : 'Your moves differ from the scenario, so it has no next step. Press u to undo your moves, or Enter to ' +
-          'deliver a message.';
+      : 'The scenario cannot continue, because you made moves of your own. Press u to undo them, or Enter to deliver ' +
+          'a message.';
   }
   return scenarioProgress.nextCommand === null
     ? 'The scenario has no more steps. You can go on with moves of your own.'
@@ -80,7 +80,7 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
 
 const mayPlayFreely = playPermission(({ playState: { scenarioProgress } }) =>
   scenarioProgress === null || scenarioProgress.nextCommand === null
-    ? 'There is no scenario step to follow, so you already choose every move. Press u to undo a move.'
+    ? 'You are already choosing the moves yourself: there is no scenario step to play. Press u to undo a move.'
     : null,
 );
 
@@ -153,9 +153,9 @@ export const playKeys: readonly KeySection[] = [
         hint: 'continue',
         currentHint: enterKeyHint,
         label:
-          'play the next step of the scenario. When you choose the moves yourself, Enter delivers the selected ' +
-          'message, fires the selected timer, or makes the selected node propose. In the diagram, Enter rewinds to ' +
-          'the selected row',
+          'play the next step of the scenario. If you are choosing the moves yourself, Enter acts on what is ' +
+          'selected: it delivers a message, fires a timer, or makes a node propose. In the diagram, Enter undoes all ' +
+          'moves after the selected row',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },
@@ -498,7 +498,7 @@ function returnToEvent(state: State, { playView, playState }: PlayContext, event
   const there = followNewestEvent(state, playView);
   return commandCount === 0
     ? transitionTo(
-        withFooterNotice(there, 'There is nothing to rewind: you have made no move since this step.', 'info'),
+        withFooterNotice(there, 'There is nothing to rewind: the selected row belongs to your last move.', 'info'),
       )
     : transitionTo(
         withFooterNotice(there, 'Rewound to the selected step. Press ctrl-r to redo the later moves.', 'info'),

@@ -25,7 +25,7 @@ const maySimulateChosenEntry: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   return chosenEntry(state.home)?.target.type === 'preset'
     ? null
-    : 'This entry cannot be simulated: only a preset (a ready-made cluster) can. Press Enter to open the entry.';
+    : 'Only presets (ready-made clusters) can be simulated. This entry is not a preset; press Enter to open it.';
 };
 
 export const homeKeys: KeySection = {
@@ -122,7 +122,7 @@ export const programKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'ctrl-c',
-        label: 'quit; press it twice to quit at once, without confirming or waiting',
+        label: 'quit; press it twice to quit immediately',
         effect: interruptDashboard,
       },
       { keys: 'ctrl-l', label: 'draw the screen again', effect: perform({ type: 'redraw' }) },

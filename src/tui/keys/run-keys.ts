@@ -66,7 +66,7 @@ const mayKillAll: Permission = (state, facts) => {
 /** Checks whether the run can be started again. That is possible only if the dashboard itself opened the run. */
 export const mayRestartRun: Permission = (state) =>
   state.openedTarget === null
-    ? 'This run was not opened from the home screen, so you cannot restart it. Press P to open a run from there.'
+    ? 'You can restart only a run that you opened from the home screen. Press P to go to the home screen.'
     : null;
 
 export const openNextDecree: ScreenCommand = {
@@ -91,7 +91,7 @@ const controlKeys: KeySection = {
     {
       keys: 'b',
       hint: 'load',
-      label: 'make all clients send operations nonstop (load); press again to stop. Works only in a replicated log',
+      label: 'generate load in a replicated log: all clients keep sending operations until you press this key again',
       effect: (state, facts) => transitionTo(state, toggleLoad(facts)),
       whyUnavailable: mayToggleLoad,
     },

@@ -62,7 +62,8 @@ const mayBranch: Permission = (state, facts) => {
       'a preset on the home screen and press s.'
     );
   return state.atEvent === null
-    ? 'The key A lets you try something else from a past event. First go back with the Left arrow or the "{" key.'
+    ? 'First go back to a past event, with the Left arrow or the "{" key. Then press A to start a second simulation ' +
+        'from there.'
     : null;
 };
 
@@ -84,7 +85,7 @@ export const timeKeys: KeySection = {
     {
       keys: '. right',
       hint: 'step',
-      label: 'go one event forward; at the newest event of a stopped simulation, simulate one more event',
+      label: 'go one event forward. If a simulation is stopped, this key runs it one event at a time',
       effect: stepEvents(1),
       whyUnavailable: mayStep(1),
     },
@@ -103,7 +104,8 @@ export const timeKeys: KeySection = {
         return viewedEvent === null ? 'freeze' : ''; // No hint while frozen: the E key unfreezes.
       },
       label:
-        'stop or continue a simulation. In a run of real processes, freeze only the screen: the nodes keep running',
+        'stop or continue a simulation. If the nodes are real processes, they keep running and only the screen ' +
+        'freezes',
       effect: toggleClock,
       whyUnavailable: mayToggleClock,
     },
@@ -117,7 +119,9 @@ export const timeKeys: KeySection = {
     {
       keys: 'A',
       hint: 'continue here',
-      label: 'try something else from this past event, in a second simulation (a branch). The original run is kept',
+      label:
+        'start a second simulation (a branch) from the past event that you are viewing, to try other faults. The ' +
+        'original run is kept',
       effect: branch,
       whyUnavailable: mayBranch,
     },
@@ -328,8 +332,8 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
     const event = findMomentOfLongRun(events, text, atEvent ?? 0, searchedEventsMax);
     if (event !== null) return parsedEffect((state, facts) => goToEvent(state, facts, event));
     return requestRejected(
-      `No match for "${text}" was found, but this run is too long to search in full. Try a time such as "2.0s", or a ` +
-        'slot, ballot, leader, crash or fault.',
+      `"${text}" was not found. This run is long, so only part of it was searched. Try a time such as "2.0s", or ` +
+        'search for a slot, ballot, leader, crash or fault.',
     );
   }
   const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);

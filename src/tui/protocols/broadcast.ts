@@ -136,7 +136,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   return {
     roleRows: [pageRow('role', node.roles[0] ?? ''), pageRow('group', multicastGroupText(node, facts))],
     stateRows: roleRows(node, facts),
-    messageCountNote: ' (a message to a group counts once per receiver)',
+    messageCountNote: ' (a multicast to 3 nodes counts as 3 messages)',
   };
 }
 
@@ -165,7 +165,7 @@ function clientRows({
 }: NonNullable<NodeView['client']>): readonly PageRow[] {
   return [
     pageRow('submitted', formatCount(invokedOperations, 'value')),
-    pageRow('acknowledged', `${formatCount(answeredOperations, 'value')}, which the client knows to be decided`),
+    pageRow('acknowledged', `${formatCount(answeredOperations, 'value')} (the client was told that they are decided)`),
     ...(invokedOperations === 0 ? [] : [pageRow('last one', lastOperation)]),
   ];
 }
@@ -194,7 +194,7 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
   const parts: { readonly [part in ReplicaView['state']]: string } = {
     idle: 'no, and this node does not know who leads',
     scouting: 'not yet: this node is asking for promises (phase 1)',
-    leading: node.isLeader ? 'yes' : 'this node thinks that it leads, but another node has a higher ballot',
+    leading: node.isLeader ? 'yes' : 'no: this node still thinks that it leads, but another node has a higher ballot',
     following: 'no: the acceptors follow another proposer',
   };
   return [
@@ -225,8 +225,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
     pageRow(
       'voting',
       configuration === null
-        ? 'not yet: votes count only after a quorum of acceptors has stored the list of members (the acceptors ' +
-            'that may vote)'
+        ? 'not yet: first a quorum of acceptors must store the list that says which acceptors may vote'
         : membershipText,
     ),
     ...(configuration === null

@@ -32,7 +32,7 @@ export const courseScreen: ProtocolScreen = {
   messageColumnWidths: { label: 4, ballot: 0 },
   routineMessagesText: null,
   inputPrompt: 'Submit:',
-  inputHint: () => 'Type any line of text. A new client will start, and get this line as its input.',
+  inputHint: () => 'Type any line of text. A new client will start and submit this line.',
   parseProposalInput: parseSubmittedValue,
   parseProposeCommand: parseSubmittedValue,
   extraCommandVerbs: () => [],

@@ -51,7 +51,7 @@ export const hostedColumns = ([figure, [title, lastWords]]: typeof hostedProgram
 const programColumns = hostedColumns(hostedProgramCells);
 
 export const noHostedDecisionsReason =
-  'This does not work with external programs, because the dashboard cannot see what they decide.';
+  'The nodes of this run are external programs, so the dashboard cannot see what they decide.';
 
 export const hostedScreen: ProtocolScreen = {
   ...logScreen,

@@ -111,7 +111,7 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? 'It will forget its promises, so it may not vote until you add it as a new member with ":members remove ' +
+      ? 'It will forget its promises, so it may no longer vote. To let it vote again, type ":members remove ' +
         `r${node.node} add r${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
@@ -191,7 +191,7 @@ function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterVie
   const parts: { readonly [part in ReplicaView['state']]: string } = {
     idle: 'no, and this node does not know who leads',
     scouting: 'not yet: this node is asking for promises (phase 1)',
-    leading: node.isLeader ? 'yes' : 'this node thinks that it leads, but another node has a higher ballot',
+    leading: node.isLeader ? 'yes' : 'no: this node still thinks that it leads, but another node has a higher ballot',
     following: 'no: this node follows another replica',
   };
   return [

@@ -104,8 +104,8 @@ export function proposeValue(facts: RunFacts, value: string, proposer: NodeId | 
     doneText:
       winner === null
         ? `${proposed}.`
-        : `${proposed} too late: the value ${winner.value} is already chosen. To choose another value, press d ` +
-          'for the next decree.',
+        : `${proposed} too late: the value ${winner.value} is already chosen. To choose another value, press d, ` +
+          'which starts a new instance of Paxos.',
   };
 }
 

@@ -104,8 +104,7 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
     level !== 'steps'
       ? '. This run does not record enough for these checks. To check more, start it with --set trace=steps.'
       : notChecked.some((name) => name !== 'bank-total')
-        ? '. Checking needs the code of the application that the replicas run, and the checker does not have ' +
-          'that code.'
+        ? '. These checks need the code of the application that the replicas run, which is not available here.'
         : '';
   return [
     pageRow(
@@ -351,12 +350,12 @@ function slotStateText(view: SlotView, facts: RunFacts): string {
   if (word === 'proposed') return 'a value is proposed, but no node has accepted it yet';
   if (word === 'accepted') return 'a value is accepted, but not yet by a quorum';
   if (word === 'decided' && decision === null)
-    return 'decided before this dashboard connected. No details are known, only that a snapshot includes this slot';
+    return 'decided before this dashboard connected. The slot is now part of a snapshot, so its details are unknown';
   if (decision === null) return 'a gap: nothing was proposed here yet';
   const ballot = decision.ballot === null ? '' : ` in ballot ${formatBallotIn(facts, decision.ballot)}`;
   const took = (decision.atMs - firstSeenAtMs).toFixed(1);
   const at = formatSeconds(decision.atMs);
-  return `decided${ballot} at time ${at} s, which is ${took} ms after the first event about this slot`;
+  return `decided${ballot} at time ${at} s (${took} ms after this slot was first seen)`;
 }
 
 function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string[] {
@@ -373,8 +372,8 @@ function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string
       : [
           slotPageRow(
             '',
-            `takes over the value of ballot ${formatBallotIn(facts, adoptedFrom)}, because that value may be chosen ` +
-              'already',
+            `proposes the same value as ballot ${formatBallotIn(facts, adoptedFrom)}, because that value may already ` +
+              'be chosen',
           ),
         ]),
     ...valueLines(value, digest, facts),
@@ -517,5 +516,5 @@ function branchOutcomeText(way: BranchOutcome, facts: RunFacts): string {
  */
 function limitText(limitMs: number, { cluster: { pace } }: RunFacts): string {
   const stretched = `${(limitMs * paces[pace].timeScale) / 1_000} s`;
-  return pace === 'full' ? stretched : `${stretched} (${limitMs / 1_000} s at full pace)`;
+  return pace === 'full' ? stretched : `${stretched} (${limitMs / 1_000} s without slow motion)`;
 }

@@ -138,8 +138,8 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
       const lost = lossRatio === 1 ? what : `${percentText(lossRatio)} of ${what}`;
       return (
-        `${lost} are lost during bursts (periods of loss). A burst starts with a chance of ` +
-        `${percentText(enterRatio)} per message, and ends with a chance of ${percentText(leaveRatio)} per message`
+        `${lost} are lost during bursts (periods of loss). At each message, a burst starts with a chance of ` +
+        `${percentText(enterRatio)}, or the current burst ends with a chance of ${percentText(leaveRatio)}`
       );
     }
     case 'delay': {

@@ -92,7 +92,7 @@ export const tourSteps: readonly TourStep[] = [
       'the 3 friends). What do the friends promise?',
     explanation:
       'The friends promise to reject every ballot below 1.Amy, and report what they have accepted: nothing yet. Any ' +
-      'two majorities have a member in common, so a later majority learns what an earlier one accepted.',
+      'two majorities share a friend, so a later proposer always hears of a film that a majority accepted.',
     isDone: (seen) => proposedValue(seen, 'Amy') !== '',
     offTrackReason: noMessagesHint,
   },
@@ -117,9 +117,8 @@ export const tourSteps: readonly TourStep[] = [
       'The film Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds ' +
       'out. How many votes does a friend need, and must they be from the same ballot?',
     explanation:
-      'To learn the result, a friend needs two votes (a majority) from the same ballot. Votes from different ' +
-      "ballots do not add up. Even Amy's own vote travels to her as a message, and she counts it only when it " +
-      'arrives.',
+      'To learn the result, a friend needs two votes (a majority) from the same ballot. Votes from different ballots ' +
+      'do not add up. Amy even sends her own vote to herself, and counts it only when that message arrives.',
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -144,17 +143,17 @@ export const tourSteps: readonly TourStep[] = [
       'propose: press 1, select him with Down, and press p, then Enter. Deliver messages until he has the promises ' +
       'of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, the film with the higher ballot: for all Cal knows, Barbie is already chosen. Alien ' +
-      'cannot have been chosen, or else Ben would have heard of Alien in his phase 1, and proposed Alien instead of ' +
-      'Barbie.',
+      'Cal must propose Barbie, which has the higher ballot. Cal cannot tell whether Barbie is already chosen, but ' +
+      'he can rule out Alien. If Alien had been chosen, Ben would have found it in phase 1, and would not have ' +
+      'proposed Barbie.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
     offTrackReason: (seen) =>
       proposedValue(seen, 'Cal') === ''
         ? noMessagesHintForCal(seen)
-        : 'Cal has a majority of promises, but they report only one film, so he has no two films to compare. ' +
-          "Press u to go back. Then deliver the promises of Amy and Ben before Cal's promise to himself.",
+        : 'Cal has heard of only one film, but this step needs him to hear of both. Press u to go back. Then deliver ' +
+          "the promises of Amy and Ben to Cal, before you deliver Cal's promise to himself.",
   },
   {
     name: 'without-phase-1',
@@ -268,8 +267,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'no-op',
     setup: { type: 'preset', name: 'skip-slot', isSimulated: true },
     task:
-      'To agree on many commands, nodes keep a log of numbered slots, with one instance of Paxos per slot. A leader ' +
-      'proposes the commands. Here the leader skips slot 0 and dies. Press 4 to list the slots, and g to select slot ' +
+      'To agree on many commands, nodes keep a log of numbered slots, and run Paxos once per slot. A leader proposes ' +
+      'the commands. Here the leader leaves slot 0 empty and dies. Press 4 to list the slots, and g to select slot ' +
       '0. What will the next leader put there?',
     explanation:
       'The new leader fills slot 0 with a no-op, a command that does nothing. Replicas execute slots in order, so ' +
@@ -426,8 +425,8 @@ export const logTourSteps: readonly TourStep[] = [
       'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
     explanation:
       'Another replica leads now, with a higher ballot. It ran phase 1 once for all slots, and so found every chosen ' +
-      'command. No command is lost. To try another failure, press the { key until the old leader is back, then A to ' +
-      'continue from there.',
+      'command. No command is lost. To try another failure, rewind with the { key until the old leader is alive. ' +
+      'Then press A.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -452,13 +451,12 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-seat',
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
-      'Select replica r2. Press X to kill it, and R, then y, to restart it with an empty disk. r2 copies the log, ' +
-      'but may not vote: it forgot its promises. To let r2 vote again, add it as a new member: type ":members remove ' +
-      'r2 add r2", and press Enter.',
+      'Select replica r2 and press X to kill it. Press R to restart it with an empty disk (y confirms). r2 copies ' +
+      'the log, but may not vote: it forgot its promises. To let r2 vote as a new member, type ":members remove r2 ' +
+      'add r2" and press Enter.',
     explanation:
-      'Now r2 votes again, but only in new slots. The promises that r2 forgot were for the old slots, where r2 no ' +
-      'longer votes. Your change of members is itself a command in the log, so all replicas agree where the new ' +
-      'slots begin.',
+      'Your change of members is a command in the log, so all replicas agree on the slot where it takes effect. From ' +
+      'that slot on, r2 votes again. This is safe, because the promises that r2 forgot apply only to earlier slots.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {
