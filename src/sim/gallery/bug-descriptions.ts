@@ -44,8 +44,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'accept-keeps-promise': describeBug(
     'accept-respects-promise',
-    'Accepting a proposal must also count as a promise for its ballot. Bug: here it does not, so a proposal with ' +
-      'a lower ballot can still overwrite the accepted value.',
+    'An acceptor that accepts a ballot must reject lower ballots from then on. Bug: it still accepts a lower ' +
+      'ballot, and so overwrites the newer value.',
     'The database ScyllaDB had this bug in its Paxos-based transactions. A node could accept a lower ballot after ' +
       'accepting a higher one (issue 6139, 2020).',
   ),
@@ -61,8 +61,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'reports-promised-ballot': describeBug(
     'safe-at',
-    'Bug: in a promise, an acceptor reports its accepted value with the ballot that it last promised, not the ' +
-      'ballot in which it accepted the value. So an old value may look like the newest.',
+    'An acceptor accepts x in ballot 1, and later promises ballot 3. Bug: it then reports that it accepted x in ' +
+      'ballot 3. So the old value x may look like the newest.',
   ),
   'votes-while-refusing': describeBug(
     'accept-respects-promise',
@@ -82,8 +82,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'wiped-disk-votes': describeBug(
     'promise-monotone',
     'Bug: a node that lost its disk continues to vote, as if it had never promised anything.',
-    'Paxos Made Live (2007), section 5.1, describes this problem: a replica that has lost its disk must not vote ' +
-      'until it has watched a new instance of Paxos from start to finish.',
+    'Paxos Made Live (2007), section 5.1, describes this problem. A replica that has lost its disk may vote again ' +
+      'only after it has watched a new instance of Paxos from start to finish.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
@@ -92,13 +92,13 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'small-phase-1-quorum': describeBug(
     'safe-at',
-    'Bug: a proposer proposes while it still needs one more promise for a quorum. So it may miss the acceptor ' +
-      'that would have reported the chosen value.',
+    'Bug: a proposer starts phase 2 with one promise too few. So it may miss the acceptor that would have ' +
+      'reported the chosen value.',
   ),
   'small-phase-2-quorum': describeBug(
     'chosen-means-quorum',
-    'Bug: a value counts as chosen while it still needs one more vote for a quorum. So the next proposer may ' +
-      'hear from none of the acceptors that voted.',
+    'Bug: a value counts as chosen with one vote too few. So the next proposer may hear only from acceptors that ' +
+      'never accepted this value.',
   ),
   'skips-prepare': describeBug(
     'safe-at',
@@ -163,8 +163,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
     'one-value-per-ballot',
     'Bug: a proposer does not save its ballot to disk. After a restart, it uses the same ballot again for another ' +
       'value.',
-    'Paxos Made Simple (2001), section 2.5, warns of this bug: a proposer must save the highest ballot that ' +
-      'it has used to disk.',
+    'Paxos Made Simple (2001), section 2.5, warns of this bug: a proposer must keep its highest ballot on disk.',
   ),
   'believes-one-vote': describeBug(
     'learned-means-chosen',
@@ -179,8 +178,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
     'learned-means-chosen',
     'Bug: a learner adds up votes from different ballots. So it may treat a value as chosen although no ballot ' +
       'has a quorum of votes.',
-    'The Raft paper (2014), section 5.4.2 and figure 8, warns of a similar bug: a leader treats an entry of an ' +
-      'earlier leader as decided, just because a majority has a copy of it.',
+    'The Raft paper (2014), section 5.4.2 and figure 8, warns of a similar bug. A leader finds a log entry from ' +
+      'an earlier leader on a majority of the nodes, and wrongly concludes that the entry is decided.',
   ),
   'answers-with-a-vote': describeBug(
     'learned-means-chosen',
@@ -204,18 +203,18 @@ const describeLogBug = (breaks: PropertyName, sentence: string, known: string | 
 export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription } = {
   'omits-slots-from-promise': describeLogBug(
     'safe-at',
-    'A promise must report the votes for a range of slots. Bug: it leaves out the first slot. So the new leader ' +
-      'believes that this slot is empty.',
+    'A new leader asks the acceptors what they accepted in a range of slots. Bug: their promises leave out the ' +
+      'first slot of the range. So the leader believes that this slot is empty.',
   ),
   'forgets-mark': describeLogBug(
     'safe-at',
-    'An acceptor replaces old slots with a snapshot (a copy of the state). Bug: its promise does not mention ' +
-      'this. So a new leader believes that these slots are empty.',
+    'An acceptor deletes old slots after taking a snapshot (a copy of the state). Bug: its promise does not say ' +
+      'that they were deleted. So a new leader believes that these slots are empty.',
   ),
   'one-part-is-a-promise': describeLogBug(
     'safe-at',
     'A long promise is split into several messages. Bug: the leader reads only the first message, and misses the ' +
-      'votes that the others report.',
+      'accepted values in the remaining messages.',
   ),
   'joiner-votes': describeLogBug(
     'membership',
@@ -232,8 +231,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Bug: a restarted replica falsely reports that it has replaced some votes with a snapshot (a copy of the ' +
-      'state). A new leader waits for that snapshot, and may wait forever if the replica goes down.',
+    'Bug: a restarted replica tells a new leader that it has deleted some old slots, although it still has them. ' +
+      'The leader then waits for a snapshot (a copy of the state) instead. If the replica goes down, the leader may ' +
+      'wait forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -264,14 +264,14 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'An old leader proposes x for a slot, then learns that y was chosen there. Bug: it keeps leading, and ' +
-      'announces "this slot is decided". A replica that accepted x concludes that x was chosen.',
+    'An old leader proposes x for a slot, then learns that y was chosen. Bug: it keeps leading, and announces ' +
+      '"this slot is decided" without naming the value. So a replica that accepted x believes that x was chosen.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
     'An old leader proposes x for a slot, then loads a snapshot (a copy of the state) in which y was chosen. Bug: ' +
-      'it keeps leading, and announces "this slot is decided". A replica that accepted x concludes that x was ' +
-      'chosen.',
+      'it keeps leading, and announces "this slot is decided" without naming the value. So a replica that accepted ' +
+      'x believes that x was chosen.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -280,8 +280,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
-    'Bug: when a slot is decided, a replica executes the value that it accepted for that slot, even if another ' +
-      'value was chosen in another ballot.',
+    'A replica accepts x for a slot, but y is chosen in another ballot. Bug: when the replica hears that the slot ' +
+      'is decided, it executes x.',
   ),
   'applies-over-holes': describeLogBug(
     'total-order',
@@ -299,8 +299,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'reads-below-decided': describeLogBug(
     'linearizability',
-    "Bug: a new leader answers a read before it has executed the previous leader's slots. So the read may miss a " +
-      'write that was already completed.',
+    'Bug: a new leader answers a read before it has executed all commands decided under the previous leader. So ' +
+      'the read may miss a completed write.',
   ),
   'reads-unconfirmed': describeLogBug(
     'linearizability',
@@ -323,8 +323,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    "Bug: a change of the cluster's members takes effect in the very next slot. That is too early: the old " +
-      'members may already be voting on that slot.',
+    'A leader proposes several slots at once, so a membership change must take effect several slots later. Bug: ' +
+      'it takes effect in the very next slot, on which the old members may already be voting.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -364,8 +364,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'A proposer tries to change the list of acceptors, but fails. Bug: after a restart, one acceptor believes ' +
-      'that the change succeeded, and refuses valid prepare messages. So there may never be a leader.',
+      'A proposer tries to change the list of acceptors, but fails. Bug: after a restart, one acceptor uses the ' +
+      'changed list anyway, and refuses proposers that use the correct list. So there may never be a leader.',
     known: null,
   },
   'heeds-unseated-proposers': {
@@ -378,8 +378,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Bug: acceptors report a slot as decided before they save the decision to disk. So a new leader skips that ' +
-      'slot. If the acceptors then restart, they forget the decision, and the learners may never get the value.',
+      'Bug: acceptors tell a new leader that a slot is decided before they save this fact to disk. So the leader ' +
+      'skips that slot. If the acceptors then restart, nobody knows of the decision, and the learners may never get ' +
+      'the value.',
     known: null,
   },
   'counts-twins-promises': {

@@ -94,7 +94,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^lead (\S+) with (.+)$/, (node, voters) => `${node} becomes the leader, with promises from ${voters}.`],
   [
     /^campaign (\S+) with (.+)$/,
-    (node, voters) => `${node} tries to become the leader: after hearing from ${voters}, it sends prepare messages.`,
+    (node, voters) => `${node} tries to become the leader, supported by ${voters}. It sends prepare messages.`,
   ],
   [
     /^propose (\S+) value=(.+?) to=(\S+)$/,
@@ -131,7 +131,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^duplicate (\S+)->(\S+)(.*)$/, (from, to, message) => `${messageWords(from, to, message)} is duplicated.`],
   [
     /^inject (\S+)->(\S+) (.+)$/,
-    (from, to, message) => `The message "${message}" to ${to} is forged: ${from} did not send it.`,
+    (from, to, message) => `A forged message to ${to} pretends to come from ${from}: "${message}".`,
   ],
   [/^submit (\S+) value=(.+)$/, (client, value) => `${client} submits "${value}".`],
   [/^campaign (\S+)$/, (node) => `${node} tries to become the leader.`],

@@ -22,12 +22,13 @@ type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
 const clusterUsage =
   'expected proposers=N, acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N, storage=memory|disk, ' +
-  'late=NODE, quirk=NAME or crash=PLAN. Other kinds of cluster are "cluster replicas=3" and "cluster broadcast"';
+  'late=NODE, quirk=NAME or crash=PLAN. For a replicated log, write "cluster replicas=3". ' +
+  'For an atomic broadcast, write "cluster broadcast"';
 const broadcastClusterUsage =
   'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N, window=N or batch=N';
 const crashUsage =
   'expected crash=NODE:POINT:MESSAGE-TYPE:COUNT. For example, "crash=a2:before-send:promise:1" crashes a2 ' +
-  'just before a2 sends its first promise';
+  `just before it sends its first promise. POINT is one of ${crashPoints.join(', ')}`;
 const invalidSettingReason = (text: string, usage: string): string => `"${text}" is not valid; ${usage}`;
 const namedNodesMax = 20;
 /** The allowed node names. The pattern keeps a name from being confused with other words of a scenario command. */
@@ -98,7 +99,10 @@ function parseClusterLayout(words: readonly string[]): ParseResult<ClusterLayout
   if (!seated.ok || quorum === null) return seated;
   const { acceptors } = seated.value;
   if (quorum <= acceptors.length) return { ok: true, value: { ...seated.value, quorum } };
-  return { ok: false, reason: `quorum=${quorum}, but there are ${formatQuantity(acceptors.length, 'acceptor')}` };
+  return {
+    ok: false,
+    reason: `quorum=${quorum} is too large: the cluster has only ${formatQuantity(acceptors.length, 'acceptor')}`,
+  };
 }
 
 /** Whether the word is an option that the `cluster` command accepts for every protocol. */
@@ -163,7 +167,10 @@ export function layoutWithSeparateRoles({
 function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): ParseResult<ClusterLayout> {
   const odd = names.find((name) => !nodeNamePattern.test(name));
   if (odd !== undefined) {
-    return { ok: false, reason: `expected names of up to 12 letters after "friends=", found "${odd}"` };
+    return {
+      ok: false,
+      reason: `"${odd}" in "friends=" is not valid; expected a letter, then up to 11 letters, digits, "-" or "_"`,
+    };
   }
   const twice = names.find((name, place) => names.findIndex((other) => isSameName(other, name)) < place);
   if (twice !== undefined) return { ok: false, reason: `the name "${twice}" appears twice in "friends="` };
@@ -172,7 +179,11 @@ function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): Par
   }
   for (const seat of roleNames) {
     const count = counts[seat] ?? 0;
-    if (count > names.length) return { ok: false, reason: `${seat}=${count}, but friends= names only ${names.length}` };
+    if (count > names.length)
+      return {
+        ok: false,
+        reason: `${seat}=${count} needs ${count} names after "friends=", found only ${names.length}`,
+      };
   }
   const first = (seat: keyof RoleCounts): readonly NodeId[] =>
     names.slice(0, counts[seat] ?? names.length).map((_, id) => nodeId(id));
@@ -332,7 +343,7 @@ function parseBroadcastLayout(words: readonly string[]): ParseResult<ClusterLayo
     const [name = '', value = ''] = word.split('=');
     if (!isBroadcastOptionName(name)) return invalid(word, broadcastClusterUsage);
     if (!/^[1-9]\d{0,4}$/.test(value))
-      return invalid(word, `expected a small whole number, at least 1, as in "${name}=3"`);
+      return invalid(word, `expected a positive whole number of at most 5 digits, as in "${name}=3"`);
     draft[name] = Number(value);
   }
   const acceptorsMax = draft['acceptors-max'] === 0 ? draft.acceptors : draft['acceptors-max'];

@@ -145,7 +145,7 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
     runWithNode(cluster, name, (node) =>
       completeHeldSync(cluster.world, node)
         ? describeNewRecords(scenario, cluster)
-        : requestRejected(`${name} is not waiting for a write to its disk, so there is nothing to sync`),
+        : requestRejected(`there is nothing to sync: ${name} has no pending disk write`),
     ),
   state: (_stage, cluster, [name]) =>
     runWithNode(cluster, name, (node) => commandSucceeded([describeDiskState(cluster, node)])),

@@ -115,7 +115,7 @@ function campaign(election: ScenarioElection): string | null {
   for (const voter of voters) {
     const before = new Set(inFlight);
     if (!expireElectionTimer(cluster, voter, () => hasNoLeader(cluster, voter)))
-      return `${cluster.label(voter)} still hears from a leader, so it will not help to elect a new one`;
+      return `${cluster.label(voter)} will not help to elect a new leader, because it still hears from the current one`;
     // The timeout made the voter send pre-vote requests of its own. Drop them, so that the voter cannot become a rival
     // candidate.
     dropMessages(cluster, (datagram) => !before.has(datagram));
@@ -127,13 +127,12 @@ function campaign(election: ScenarioElection): string | null {
   if (!expireElectionTimer(cluster, candidate, isAsking))
     return (
       `${cluster.label(candidate)} did not start an election; ` +
-      'only a running member that is not already leader or candidate can start one'
+      'it must be a running member of the cluster, and not yet a leader or candidate'
     );
   deliverElectionMessages(election, ['pre-vote', 'pre-vote-reply']);
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} could not start phase 1: it first asked the members ` +
-        'whether a new leader is needed, and fewer than a quorum said yes';
+    : `${cluster.label(candidate)} could not start phase 1: too few members agreed that a new leader is needed`;
 }
 
 function becomeLeader(election: ScenarioElection): string | null {
@@ -224,7 +223,7 @@ function campaignInBroadcast(election: ScenarioElection): string | null {
     for (let words = 0; words < acceptorStatusesMax && !hasNoLeader(cluster, voter); words++)
       expireTimerOfType(cluster, voter, 'acceptor-status');
     if (!hasNoLeader(cluster, voter))
-      return `${cluster.label(voter)} still hears from a leader, so it will not help to elect a new one`;
+      return `${cluster.label(voter)} will not help to elect a new leader, because it still hears from the current one`;
   }
   dropNewMessages(election, inFlight, discoveryMessageTypes);
   for (let rolls = 0; rolls < acceptorProbesMax && !hasEffect(election, 'scout'); rolls++) {

@@ -137,7 +137,7 @@ function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   if (unfinishedWork === null)
     return { state: 'held', text: `${finishedWork}; the cluster finished its work ${whenText}` };
   const text =
-    'no decision was required in this run, since too few nodes were still running or no client had a value to propose';
+    'this run did not have to reach a decision: either too few nodes were still running, or no client had a value';
   return { state: 'held', text };
 }
 

@@ -67,7 +67,7 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
     }
     const cutOff = far.length === 0 ? '' : `${processNamesOf(far)} ${far.length === 1 ? 'is' : 'are'} cut off. `;
     const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
-    const reached = isToFew ? `, but ${receivers} can receive the list` : '';
+    const reached = isToFew ? `, but its messages with the list reach ${receivers}` : '';
     const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
     const start = isStarted ? `${each.name} ${how}. Then ` : '';
     walk.stepDescriptions.push(`${cutOff}${start}${node.name} tries to set up a list of acceptors${reached}`);

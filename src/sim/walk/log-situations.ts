@@ -103,8 +103,8 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
-    `${behind.name} is cut off from the other members and tries to catch up on the new log. It can reach only ` +
-      `${processNamesOf(strangers)}, whose decisions belong to the old log and must not be copied`,
+    `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. ` +
+      `${behind.name} must not copy decisions from the old log`,
   );
   return true;
 }
@@ -150,7 +150,7 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   walk.stepDescriptions.push(
     `the leader ${node.name} is cut off, and ${next.name} takes over. ` +
       `The client ${reader.name} sends a read to ${node.name}. ` +
-      `Replies to an old heartbeat arrive late, and must not convince ${node.name} that it still leads`,
+      `Then ${node.name} gets delayed replies to an old heartbeat. It must not conclude that it is still the leader`,
   );
   return true;
 }

@@ -121,7 +121,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
   const isFar = walk.chanceOneIn(2);
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
   walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: (inFlight) => isFar && isOfPast(inFlight) });
-  const note = isFar ? '; for this step only, cut links work again' : '';
+  const note = isFar ? '; these requests and their replies get through even on cut links' : '';
   return `${node.name} asks for any decisions that it missed${note}`;
 };
 

@@ -112,8 +112,8 @@ export class QuickChecker {
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
-        `a replica reported all slots up to slot ${claimed - 1} as executed, but forgot slot ${applied} in a ` +
-        'restart. Other replicas trust such a report when they delete old slots';
+        `a replica told the others that it had executed all slots up to slot ${claimed - 1}, so they may delete ` +
+        `those slots. But it then restarted and forgot slot ${applied}`;
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {
@@ -172,8 +172,8 @@ export class QuickChecker {
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
         const text =
-          `a read missed the command in slot ${floor - 1}, although that command was answered before the read began. ` +
-          `The read saw nothing from slot ${effect.index} on`;
+          `the command in slot ${floor - 1} completed before a read began, ` +
+          `but the read saw only the slots below ${effect.index}`;
         return effect.index < floor ? { text, slot: null } : null;
       }
       case 'send': {
@@ -330,8 +330,7 @@ export class QuickChecker {
       if (number > 0) this.#voters = null;
       const disks = members.map(({ disk }) => disk).join(' ');
       const known = this.#configurations.get(number) ?? disks;
-      if (known !== disks)
-        return { text: `nodes disagree about who the members are in version ${number} of the member list`, slot: null };
+      if (known !== disks) return { text: `nodes disagree about version ${number} of the member list`, slot: null };
       this.#configurations.set(number, disks);
     }
     for (const { disk } of members) this.#voters?.add(disk);

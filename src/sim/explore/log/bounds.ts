@@ -85,8 +85,8 @@ export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, 
     `Ballots go up to round ${rounds}`,
     `Each run has ${atMost(crashes, 'crash', 'crashes')} and ${atMost(slots, 'slot')}`,
     catchUps === 0
-      ? 'A replica that misses a decision never asks for it'
-      : `Replicas may ask each other for missed decisions ${catchUps === 1 ? 'once' : `${catchUps} times`} per run`,
+      ? 'Replicas never ask each other for missed decisions'
+      : `In each run, the replicas send ${atMost(catchUps, 'request')} for missed decisions`,
     'A message may be lost, or arrive any number of times',
   ].join('. ');
 }

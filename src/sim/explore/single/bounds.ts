@@ -64,7 +64,7 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
   const { proposers, acceptors, learners, rounds, duplicates, crashes, timers, loss } = bounds;
   const some = (count: number, noun: string): string => (count === 0 ? `no ${noun}s` : formatQuantity(count, noun));
   const times = timers === 1 ? 'once' : `${timers} times`;
-  const repetitions = timers === 0 ? 'no message is resent' : `each timer for resending fires at most ${times}`;
+  const repetitions = timers === 0 ? 'no message is resent' : `each resend timer fires at most ${times}`;
   return [
     some(proposers, 'proposer'),
     some(acceptors, 'acceptor'),

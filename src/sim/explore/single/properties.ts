@@ -130,7 +130,7 @@ function historyAfterSend(
       const { value, ballot } = message.proposal;
       const text =
         `says that it accepted ${value} in ballot ${ballotText(ballot)}, but has not stored this vote. ` +
-        'So its later promises may fail to report the vote';
+        'So a later proposer may never learn of the vote';
       findings.push({ property: 'accept-respects-promise', text });
     }
     return facts;
