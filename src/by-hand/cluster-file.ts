@@ -60,7 +60,7 @@ export async function loadStandaloneCluster(
 
 const keyRequiredText =
   'replicas on other hosts need a shared secret key: create one with "paxos-tui key FILE" and add --key FILE. ' +
-  'Without a key, the host must be localhost or 127.0.0.1';
+  'Or run all replicas on this host: write localhost or 127.0.0.1 in the config file';
 
 /**
  * Returns the preset of a cluster whose nodes are started by hand. Every dashboard of the cluster uses the same preset.

@@ -331,7 +331,7 @@ export class DashboardLink {
     if (frame !== null) this.options.onFrame(frame);
     else if (!this.#hasComplained) {
       this.#hasComplained = true;
-      this.options.note("ignoring a dashboard request that this node's version of paxos-tui does not support");
+      this.options.note('ignoring an unknown request from the dashboard; it may run another version of paxos-tui');
     }
   }
 

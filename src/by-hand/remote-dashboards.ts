@@ -51,7 +51,7 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
       const other = decodeNotice(bytes, notice.cluster);
       if (other === null || hasRival || other.startedAtMs >= notice.startedAtMs) return;
       hasRival = true;
-      note(`the nodes do not report to this dashboard, because another one (on ${other.address}) was started first`);
+      note(`the nodes send their events to another dashboard (on ${other.address}), which was started first`);
     },
   });
   const bytes = encodeNotice(notice);

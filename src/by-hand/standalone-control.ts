@@ -42,7 +42,7 @@ export class StandaloneControl {
 
   handleRequest(request: SessionRequest): SessionAnswer {
     if (isNodeFault(request))
-      return this.#rejectUnowned(request.node, 'the dashboard cannot give it process or disk faults');
+      return this.#rejectUnowned(request.node, 'the dashboard cannot inject this kind of fault');
     switch (request.type) {
       case 'kill':
       case 'stop':
@@ -54,7 +54,7 @@ export class StandaloneControl {
       case 'resume':
         return this.#rejectUnowned(request.node, 'pause and resume it in its own terminal');
       case 'next-decree':
-        return requestRejected('no need to open a decree: in a log, each new command gets the next slot');
+        return requestRejected('a log has slots instead of decrees: to fill the next slot, send a command');
       default:
         return this.#sharedRequests.handleRequest(request);
     }

@@ -215,7 +215,7 @@ async function openHostSocket(
     const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
-  const whose = isStray ? `; the config file puts it on ${hosts[ownIndex]}, but running it here is fine` : '';
+  const whose = isStray ? `; the config file lists this replica on ${hosts[ownIndex]}, but it can run here too` : '';
   const all = `port ${socket.port} on every network interface of this host (${localAddresses().join(', ')})${whose}`;
   return { socket, listenAddress: socket.address === '0.0.0.0' ? all : `${socket.address}:${socket.port}` };
 }
@@ -229,7 +229,7 @@ function replicaIdHint(own: number, hosts: readonly string[], { addresses }: Hos
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
   return fitting < 0
     ? null
-    : `you are on ${hosts[fitting]}, where the config file expects replica ${fitting}. ` +
+    : `the config file assigns this host (${hosts[fitting]}) to replica ${fitting}. ` +
         `Use --id ${fitting} instead of --id ${own}`;
 }
 

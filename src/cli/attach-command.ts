@@ -64,7 +64,7 @@ export function addAttachCommand(
     )
     .option(
       '--f <number>',
-      'how many replicas may fail; give the same number as when you started the replicas',
+      'how many replicas may fail; use the same --f as for the replicas',
       wholeNumberParser(0, 999_999),
     )
     .option(

@@ -38,8 +38,8 @@ Examples:
   paxos-tui run2 --set loss=20%        lose a fifth of all messages
   paxos-tui run2 --sim --seed 6        simulate it: pause, step, go back
   paxos-tui ./mine.yaml                run your own preset
-  paxos-tui ./run.sh                   start the nodes that this script lists,
-                                       without executing the script
+  paxos-tui ./run.sh                   start the nodes listed in this script
+                                       (the script is only read, not executed)
   paxos-tui run3 --headless            print the log and a verdict
   paxos-tui run3 --json > run3.ndjson  save a recording, one event per line
 
@@ -173,7 +173,9 @@ function createProgram(version: string): Command {
     .option('--json', 'no dashboard: print each event as a line of JSON, and the verdict on stderr')
     .option('--set <key=value>', 'change a setting of the preset for this run; may be repeated', collect)
     .setOptionValueWithSource('set', [], 'default') // Set here, so that --help does not print this default.
-    .addOption(new Option('--pace <pace>', 'speed of the run (default with --headless: full)').choices(paceNames))
+    .addOption(
+      new Option('--pace <pace>', 'speed of the run; with --headless, the default is "full"').choices(paceNames),
+    )
     .option('--sim', 'simulate the cluster instead of starting real processes')
     .option(
       '--app <app>',
@@ -185,7 +187,7 @@ function createProgram(version: string): Command {
     .addOption(
       new Option(
         '--netem <where>',
-        'multicast only: the kernel, not paxos-tui, causes the message loss that is set for all links (needs root)',
+        'multicast only: drop messages in the firewall, not in paxos-tui; only for loss set on all links (needs root)',
       ).choices(['kernel']),
     )
     .addOption(

@@ -25,7 +25,7 @@ export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
   });
 
 const needsTypingReason = (input: string): string =>
-  `needs you to type ${input} in the dashboard, but this run has no dashboard`;
+  `waits for ${input} from the keyboard, but this run has no dashboard to type in`;
 
 function missingProposedValue({ clients, expect }: Preset): MissingWorkload | null {
   if (expect.outcome !== 'decided' || clients.some(({ value }) => value !== null)) return null;

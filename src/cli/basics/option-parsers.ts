@@ -28,5 +28,7 @@ export function parseAcceptors(text: string): { readonly running: number; readon
   const [, running, max = '3'] = /^(\d{1,2})(?:\/(\d{1,2}))?$/.exec(text) ?? [];
   const acceptors = { running: Number(running ?? Number.NaN), max: Number(max) };
   if (acceptors.running <= acceptors.max && acceptors.max > 0) return acceptors;
-  throw new InvalidArgumentError('expected how many of the 3 acceptors run (0 to 3), or RUNNING/TOTAL such as 2/5');
+  throw new InvalidArgumentError(
+    'expected the number of running acceptors, such as 2 (two of three) or 2/5 (two of five)',
+  );
 }

@@ -60,7 +60,7 @@ export function addClientCommand(
     )
     .option(
       '--id <number>',
-      'in a chat: your client number; --id 3 puts "client 3: " before your messages',
+      'in a chat: with --id 3, your messages begin with "client 3: "',
       wholeNumberParser(0, 999_999),
     )
     .option('--name <name>', 'in a chat: your messages begin with this name (default: your login name)', parseChatName)

@@ -120,7 +120,7 @@ function executeLine(line: string, client: StandaloneClient, names: Set<string>)
   } else if (word === '/help' || (word === 'help' && client.app !== 'chat')) {
     const members = {
       syntax: 'members ...',
-      description: 'changes which replicas vote: "members remove 2" removes replica 2',
+      description: 'adds or removes replicas, as in "members remove 2"',
     };
     const usage = client.app === 'chat' ? chatCommands : [...usageByApp[client.app], members];
     const width = Math.max(...usage.map(({ syntax }) => syntax.length));

@@ -116,7 +116,7 @@ async function waitForOutcome(
     const waited = `${(client.timeoutMs ?? 0) / 1_000} s`;
     printNotice(
       `line ${lineNumber}: no answer within ${waited} from ${replicaAddressesText(client)}; ` +
-        `check that a majority of the replicas are running and were started with --app ${client.app}`,
+        `check that a majority of the replicas are running, and that they use --app ${client.app}`,
     );
     return clientExitCodes.notInTime;
   }

@@ -54,8 +54,8 @@ const deploymentProblems: { readonly [tool in DeploymentTool]: (hosts: Deploymen
     const odd = hosts.find((host) => isIpAddress(host) || host.includes('.'));
     if (odd === undefined && new Set(hosts).size === hosts.length) return null;
     return (
-      'every replica needs its own host name without dots, such as r0, because Docker Compose names its ' +
-      `services after the hosts. The config file has "${odd ?? hosts[0]}"`
+      'for Docker Compose, give each replica a different host name without dots, such as r0, r1 and r2; ' +
+      `found "${odd ?? hosts.find((host, place) => hosts.indexOf(host) < place)}"${odd === undefined ? ' twice' : ''}`
     );
   },
   kubernetes({ hosts }) {
@@ -229,7 +229,9 @@ function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }
   ];
   const image = dockerfile(version).trimEnd().replaceAll(/^/gm, '#   ');
   const hint = clientHint(`kubectl exec -it ${name}-0 -- paxos-tui`, mounted.configFile, mounted.keyFile);
-  const opening = `# Run "npm pack" in paxos-tui's source. Build the image paxos-tui:${version} from this Dockerfile:`;
+  const opening =
+    '# Run "npm pack" in the source folder of paxos-tui.\n' +
+    `# Then build the image paxos-tui:${version} from this Dockerfile:`;
   return `${opening}\n${image}\n${hint}\n${documents
     .map((document) => `---\n${stringify(document, { aliasDuplicateObjects: false, lineWidth: 0 })}`)
     .join('')}`;

@@ -53,7 +53,11 @@ export function addReplicaCommand(program: Command, setExitCode: (code: number) 
     .option('--f <n>', 'how many replicas may fail; the config file must list 2f+1 replicas', parseCount)
     .option('--log-dir <folder>', 'folder where the default app, a chat, saves its messages (default: logs)')
     .option('--loss <ratio>', 'fraction of received messages to drop, such as 5%', parseRatio)
-    .option('--skip-slot <n>', 'leave a gap in the log, for testing: the first leader skips this slot', parseCount)
+    .option(
+      '--skip-slot <n>',
+      'for testing: the first leader proposes nothing for this slot, which leaves a gap in the log',
+      parseCount,
+    )
     .option(
       '--storage <folder>',
       'folder where the replica saves its promises and votes, or "memory" for no disk (default: disks/replicaN)',

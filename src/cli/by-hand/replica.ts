@@ -166,8 +166,8 @@ function createDelayedPrinter() {
 
 /** Explains how a member that has a new disk gets its vote back. */
 const rejoinAdvice = (id: number): string =>
-  'To let the replica vote again, remove it from the cluster and add it back. ' +
-  `One command does both: type "members add ${id} remove ${id}" in a client`;
+  `To let the replica vote again, type "members add ${id} remove ${id}" in a client. ` +
+  'This replaces its old membership with a new one';
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
@@ -178,13 +178,13 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
       const move = shellQuoted(['mv', log, `${log}.damaged`]);
       return (
         `${message}. The disk is damaged, so the replica may have forgotten its promises. ` +
-        `Run "${move}" and restart the replica. It then has an empty disk and cannot vote. ${rejoinAdvice(id)}`
+        `Run "${move}" and restart the replica. With an empty disk, it cannot vote yet. ${rejoinAdvice(id)}`
       );
     }
     case 'other version':
       return `${message}; use the version of paxos-tui that wrote this data, or a later version`;
     case 'other cluster':
-      return `${message}, which was started with a different config file or app; ${elsewhere}`;
+      return `${message}. That cluster used a different config file or app; ${elsewhere}`;
     case 'other node':
       return `${message}, but you are starting replica ${id}; ${elsewhere}`;
     case 'no disk':
@@ -351,8 +351,10 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
   if (last === undefined || disk === null || memberOf(last.configuration, self, disk) !== null) return [];
   const isKnown = last.configuration.members.some(({ node }) => node === self);
   const advice = isKnown ? rejoinAdvice(self) : `To let the replica vote, type "members add ${self}" in a client`;
-  const why = isKnown ? 'its disk is new' : 'it is not a member of the cluster';
-  return [`this replica cannot vote, because ${why}; it only learns decisions. ${advice}`];
+  const why = isKnown
+    ? 'its disk is new, so it may have forgotten earlier promises'
+    : 'it is not a member of the cluster';
+  return [`this replica cannot vote, because ${why}. It only learns decisions. ${advice}`];
 }
 
 /**
@@ -397,8 +399,8 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
  * docs/your-files.md).
  */
 const historyLineLegend =
-  'each EXECUTION HISTORY line below shows how many slots were executed (SEQ NUM) and a hash of their commands; ' +
-  'replicas that agree print the same hash for the same number of slots';
+  'in the EXECUTION HISTORY lines below, SEQ NUM counts the executed slots, and the hash summarizes their commands. ' +
+  'All replicas should print the same hash for the same SEQ NUM';
 
 const historyLine = (slot: Slot, history: number): string =>
   `EXECUTION HISTORY SEQ NUM ${slot + 1} HASH ${history.toString(16).padStart(8, '0')}`;

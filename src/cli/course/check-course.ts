@@ -27,12 +27,10 @@ export type CheckCourseOptions = {
 export async function checkCourse(options: CheckCourseOptions, isJson: boolean): Promise<number> {
   const { course, proposed, acceptors = { running: 3, max: 3 } } = options;
   if (course === undefined)
-    return exitWithUsageError(
-      '--proposed and --acceptors also need the files that the learners printed, as in --course learn1 learn2',
-    );
+    return exitWithUsageError('missing --course: give the files that the learners wrote, as in --course learn1 learn2');
   if (proposed === undefined)
     return exitWithUsageError(
-      '--course also needs the files of values that the clients proposed, as in --proposed prop1 prop2',
+      'missing --proposed: give the files with the proposed values, as in --proposed prop1 prop2',
     );
   const duplicate = findDuplicate(course) ?? findDuplicate(proposed);
   if (duplicate !== null)

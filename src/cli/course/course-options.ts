@@ -80,7 +80,7 @@ const courseFlags = {
   ttl: {
     environmentVariable: 'PAXOS_TTL',
     placeholder: 'N',
-    about: '0 keeps messages on this machine, 1 lets them reach the local network (default: 0 on loopback, else 1)',
+    about: 'how far messages travel: 0 is this machine, 1 the local network (default: 0 on loopback, else 1)',
     expected: 'a whole number from 0 to 255',
     isValid: isWholeNumber(0, 255),
   },
@@ -219,6 +219,6 @@ const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {
   all: `Runs one process of an atomic broadcast. ROLE is one of: ${courseRoles.join(', ')}.`,
   client: 'Submits each line of standard input as a value. Runs until you stop it, even after the input ends.',
   proposer: 'One proposer leads. The others wait, and take over if the leader fails. Runs until you stop it.',
-  acceptor: 'Accepts or rejects proposals. Keeps nothing on disk, so once it restarts, its votes no longer count.',
+  acceptor: 'Accepts or rejects proposals. A restart erases its promises, so its later votes do not count.',
   learner: 'Prints the learned values, one per line. All learners print them in the same order.',
 };

@@ -103,7 +103,7 @@ export function openLearnedValuesFile(path: string, fail: (reason: string) => vo
     const other = findDifference(file, bytes, known, bytesLearned);
     if (other !== null) {
       stopWithReason(
-        `${path}:${linesLearned + other.line}: ${other.description}, so the file belongs to another run: ` +
+        `${path}:${linesLearned + other.line}: ${other.description}. The file comes from another run; ` +
           'choose another file with --out',
       );
       return;

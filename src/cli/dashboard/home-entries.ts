@@ -25,7 +25,7 @@ const tutorialScenarios = [
   {
     scenario: 'case-2',
     title: 'Case 2: one of five nodes accepted a value',
-    who: 'A promise reports that value to the next proposer. The value might be chosen, so it must be proposed again.',
+    who: 'The next proposer sees the value in a promise. It cannot tell if the value was chosen, so it proposes it.',
   },
   {
     scenario: 'case-3',
@@ -193,7 +193,7 @@ export async function loadAllEntries(
         group,
         name,
         title: '',
-        teaches: [sentence, `In the example run, the check "${breaks}" fails.`, ...(known ?? '').split('\n')],
+        teaches: [sentence, `The example run violates "${breaks}".`, ...(known ?? '').split('\n')],
         target: { type: 'exhibit', name } as const,
       })),
     ),

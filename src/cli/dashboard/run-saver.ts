@@ -145,7 +145,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   const { configuration, quirks = [] } = preset;
   if (decisionUnitOf(configuration) === 'slot') {
     return {
-      problem: 'A log or broadcast run cannot be saved as a scenario. Type :record to save it.',
+      problem: 'Only basic Paxos can be saved as a scenario. Type :record to save this run.',
     };
   }
   const commands = commandsFromTrace(records, configuration, wholeTrace);
@@ -156,7 +156,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   } catch {
     // Real processes may fire their timers in an order that a scenario cannot repeat.
     return {
-      problem: 'A scenario (a script of steps) cannot repeat this run. Type :record to save it.',
+      problem: 'This run cannot be saved as a scenario. Type :record to save a recording.',
     };
   }
 }

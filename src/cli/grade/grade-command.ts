@@ -14,11 +14,11 @@ on an isolated network. Tests:
 
   run            each of two clients submits 100 values
   run-1000       each of two clients submits 1,000 values
-  loss           10% of messages are lost, the same ones for all receivers
+  loss           10% of messages are lost; a lost message reaches no receiver
   catch-up       one learner starts late and must learn the earlier values
   2-acceptors    only two of the three acceptors are started
   1-acceptor     only one of three acceptors is started: nothing may be learned
-  own-loss       10% of messages are lost, different ones for each receiver
+  own-loss       each receiver independently loses 10% of its messages
   acceptor-dies  one acceptor is killed while clients submit values
   leader-dies    the leading proposer is killed while clients submit values
 
@@ -32,8 +32,9 @@ In the table of results:
 
 A submission can also be a single program, which is started once per node (see
 "paxos-tui host --help"). Use -w to choose the workload: the kind of requests
-that clients send. If you list folders, give the program's file name with --bin.
-The test "calm" has no faults. Each other test injects one kind of fault:
+that clients send. List the programs themselves, or list their folders and give
+the file name with --bin. Such a program gets different tests: "calm", which has
+no faults, and one test for each of these faults:
 
   delay, loss, partition, pause, kill
 

@@ -43,8 +43,8 @@ Testing a project from the university course on atomic broadcast:
   Give --course a folder that contains one of the following:
   - the four scripts acceptor.sh, proposer.sh, learner.sh and client.sh
   - src/main.py, for the 2025 edition of the course
-  The programs are started as in the course's own tests. Latency, loss and cut
-  links affect all programs, including the clients.
+  The programs are started as in the course's own tests. With --course, network
+  faults affect the clients too.
 
 Examples:
   paxos-tui host --course ./MyPaxos
@@ -195,7 +195,10 @@ export function addHostCommand(
       100,
     )
     .addOption(
-      new Option('--acceptors <n>', 'with --course: how many acceptors to start; 2/5 starts 2 of 5, and 2 means 2/3')
+      new Option(
+        '--acceptors <n>',
+        'with --course: how many acceptors to start, such as 2 (two of three) or 2/5 (two of five)',
+      )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
     )

@@ -250,8 +250,8 @@ function writeStartScript(file: string, disk: string | undefined): number {
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(
-      `every test will reuse ${disk}, so values left by an earlier test can make a correct node fail. ` +
-        'Use a relative path for --disk, so that "paxos-tui host" can give each test empty disks',
+      `--disk ${disk} is an absolute path, so all tests share this folder. Old data in it can make a test fail. ` +
+        'With a relative path, "paxos-tui host" can start each test with empty disks',
     );
   }
   return exitCodes.success;

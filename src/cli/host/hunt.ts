@@ -91,7 +91,7 @@ async function search(
   if (!habits.isRepeatable) {
     printNotice(
       'your program is not deterministic (it may use timers or random numbers). ' +
-        'Any violation found is still real, but may take several attempts to reproduce',
+        'If a violation is found, you may need several attempts to reproduce it',
     );
   }
   const progress = createProgressLine(process.stderr, () => performance.now(), plainProgressIntervalMs);
@@ -153,7 +153,7 @@ function reportFailure(
   const about = [
     `${shortest.failure.property} is violated: ${shortest.failure.text}.`,
     `With seed ${seed}, hunt tried ${formatQuantity(scheduleCount, 'schedule')} (orders of messages and faults). ` +
-      `The shortest failing one that it found delivers ${formatQuantity(deliveries, 'message')}.`,
+      `The shortest failing schedule found delivers ${formatQuantity(deliveries, 'message')}.`,
     `Repeat it: ${command}`,
   ];
   const text = scheduleText(about, own, shortest);

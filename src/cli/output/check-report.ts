@@ -151,7 +151,7 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   return [
     `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}. ` +
       `The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s. ` +
-      `Its line in the file contains "incarnation":${incarnation} and "sequence":${sequence}`,
+      `To find this step in the file, search for the line with "incarnation":${incarnation} and "sequence":${sequence}`,
     ...recorded.map((line) => `  - ${line}`),
     ...(now ?? [`(in the replay, ${node} fails with an error at this step)`]).map((line) => `  + ${line}`),
   ];

@@ -60,7 +60,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
 
 /** Returns the seed of a run of real processes. Unlike in a simulation, the seed does not fix the whole run. */
 export const liveSeedText = (seed: number): string =>
-  `${seed} (--seed ${seed} repeats the random choices, but the run may still differ, since timing varies)`;
+  `${seed} (--seed ${seed} repeats the random choices, but not the timing, so the run may differ)`;
 
 export const nothingCheckedText = 'safety was not checked: only statistics were recorded, not the events themselves';
 

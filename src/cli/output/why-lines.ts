@@ -52,7 +52,7 @@ function undecidedDecreeLines(
   configuration: ClusterLayout,
   columns: number,
 ) {
-  const reason = obstacle ?? 'nothing was blocking a decision, but the recording ends before one was reached';
+  const reason = obstacle ?? 'the recording ends too early; nothing was blocking a decision';
   return [
     `${{ decree: 'Decree', slot: 'Slot' }[decisionUnitOf(configuration)]} ${decree} is not decided.`,
     ...indentText(`Why: ${reason}.`, columns),

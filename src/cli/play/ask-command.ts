@@ -6,15 +6,15 @@ import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 
 const helpText = `
-Each question comes with an answer and an example run. You can also watch that
-run fail when the nodes break a rule of Paxos.
+Each question comes with an answer and an example run. With --without-rule, the
+nodes break a rule of Paxos, and you see what goes wrong.
 
 Examples:
   paxos-tui ask                        list all questions
   paxos-tui ask partition              search for the word "partition"
   paxos-tui ask 45                     show question 45 and its example run
   paxos-tui ask 45 --without-rule      the same run with a rule broken
-  paxos-tui ask 45 --without-rule 3    the same run with its third rule broken
+  paxos-tui ask 45 --without-rule 3    the same run with rule 3 broken
 
 Some answers depend on several rules of Paxos; --without-rule 1 breaks the
 first of them. With --headless, the answers are printed as plain text.
@@ -27,8 +27,7 @@ export function addAskCommand(program: Command, installation: Installation, setE
     .argument('[words...]', 'keywords of the question, or its number')
     .option(
       '--without-rule [which]',
-      'show what goes wrong if the nodes break a rule of Paxos, as in "ask 45 --without-rule"; ' +
-        'if the answer depends on several rules, a number says which rule to break (default: 1)',
+      'show what goes wrong if the nodes break a rule of Paxos; add a number to choose the rule (default: 1)',
     )
     .addHelpText('after', helpText)
     .action(async (words: readonly string[], { withoutRule }: { readonly withoutRule?: true | string }) => {

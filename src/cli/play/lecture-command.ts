@@ -9,8 +9,7 @@ import { exitWithUsageError, printNotice } from '../basics/say.js';
 const helpText = `
 A lecture is a text file that lists steps. Each step plays a simulated run up to
 a certain moment, and shows a text to the class. Press Space to continue,
-Backspace to go back, and q to end the lecture. A lecture always shows the same
-run, however fast you play it.
+Backspace to go back, and q to end the lecture. The run is the same every time.
 
 Examples:
   paxos-tui lecture duel              two proposers in a duel

@@ -63,7 +63,7 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (ofLog !== undefined) return `--quirk ${ofLog} is a bug of replicated logs; add --log to explore it`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
   if (outside !== undefined) {
-    const reason = 'the search assumes that nodes save their state to disk before they answer, and never lose a disk';
+    const reason = 'this bug needs a late disk write or a lost disk, and the search simulates neither';
     return `--quirk ${outside} cannot be explored: ${reason}; see paxos-tui gallery ${outside}`;
   }
   const counts = { proposers, acceptors, learners, rounds, timers };
@@ -93,7 +93,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   const outside = quirks.find((name) => !explorableLogBugs.includes(name));
   if (outside !== undefined) {
     const reason = isLogBug(outside)
-      ? 'cannot be explored: the search covers only ballots, votes and decisions, and this bug is elsewhere'
+      ? 'cannot be explored: the search can find only bugs in ballots, votes and decisions'
       : 'does not affect replicated logs: leave out --log';
     return `--quirk ${outside} ${reason}; see paxos-tui gallery ${outside}`;
   }

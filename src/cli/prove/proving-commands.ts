@@ -154,10 +154,7 @@ export function addSimCommand(program: Command, installation: Installation, setE
       '--strokes',
       'test a replicated log or an atomic broadcast by taking random steps (see "Random walks" below)',
     )
-    .option(
-      '--small',
-      'make a replicated log small (few replicas, commands and slots), so that rare cases happen sooner',
-    )
+    .option('--small', 'for a replicated log: use few replicas, commands and slots, so that rare cases happen sooner')
     .option(
       '--shrink',
       'if the run violates a property, shorten the run to a scenario with as few commands as possible',
@@ -167,7 +164,7 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
-      'with --seeds: run every n-th seed twice and compare the runs; 0 turns this off (default: 1)',
+      'with --seeds: run every n-th seed twice, to check that both runs are identical; 0 means never (default: 1)',
       wholeNumberParser(0, 999_999),
     )
     .option('--cores <n>', 'with --seeds: number of cores to use (default: all)', wholeNumberParser(1, 999_999))
@@ -273,7 +270,7 @@ General options that also apply:
 This command is a model checker: it runs the nodes' real code, and tries every
 order of events within the bounds that the options set. If it finds a violation,
 it prints the shortest run that leads there. While the search runs, "depth"
-shows how many steps from the start the search has come.
+shows the number of steps in the runs that it is trying.
 
 Each proposer, round, learner, crash and duplicate multiplies the number of
 states, so you may want to set --states-max.
@@ -297,9 +294,8 @@ What is explored with --log:
       The promises or votes of a quorum arrive together.
       A rejection arrives immediately or never.
       A replica that asks for missed decisions (--catch-up) gets them at once.
-  - The search skips a leader's heartbeats unless they announce a decision.
-  - Reads, snapshots, membership changes and the forming of the cluster are not
-    explored.
+  - A leader's heartbeats are explored only if they announce a decision.
+  - Reads, snapshots, membership changes and cluster startup are not explored.
 
 Examples:
   paxos-tui explore --acceptors 3 --proposers 2 --rounds 1
@@ -349,7 +345,10 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
       'how many times each timer may fire to resend a message (default: 0)',
       wholeNumberParser(0, timers),
     )
-    .option('--loss', 'count the loss of a message as a separate step; this adds states, but never changes the verdict')
+    .option(
+      '--loss',
+      'make each lost message a step of its own. The search covers lost messages anyway, so the verdict is the same',
+    )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(
       '--catch-up <n>',

@@ -226,7 +226,7 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
 }
 
 function repeatedSeedsText(seeds: number, repeated: number): string {
-  if (repeated === 0) return 'no seed was repeated to check that it gives the same run';
+  if (repeated === 0) return 'each seed ran only once, so reproducibility was not checked';
   const which = repeated === seeds ? 'each seed' : `${formatThousands(repeated)} of the seeds`;
   return `${which} ran twice, to check that a seed always gives the same run`;
 }

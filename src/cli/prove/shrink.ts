@@ -32,7 +32,7 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'not-by-hand') {
     printNotice(
       `seed ${seed} violates "${outcome.property}", but --shrink cannot shorten this run. ` +
-        'When --shrink replayed the run as a scenario, the violation did not occur again',
+        'It first converts the run to a scenario, and that scenario did not show the violation',
     );
     return exitCodes.propertyViolated;
   }
@@ -93,8 +93,8 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
     notes.push(
-      'a single decree (instance of Paxos) was not enough to reproduce the violation, ' +
-        'so the scenario may contain several decrees',
+      'the scenario may contain several decrees (instances of Paxos), ' +
+        'because the violation did not occur with only one',
     );
   if (keptPart === 'election')
     notes.push('the scenario includes the leader election, because the violation did not occur without it');
@@ -110,7 +110,7 @@ function scenarioComment(
   const { property, violation, before, after } = shrunk;
   const bugs = quirks.map((quirk) => `"${quirk}"`).join(' and ');
   const wrong = quirks.length === 0 ? '' : ` with the ${quirks.length === 1 ? 'bug' : 'bugs'} ${bugs}`;
-  const faults = { plain: '', swarm: ' under random faults', strokes: ' on a random walk' }[mode];
+  const faults = { plain: '', swarm: ' under random faults', strokes: ' with random steps' }[mode];
   return [
     `${property} is violated: ${violation.text}.`,
     `This is a shortened run of the preset "${name}"${wrong}${faults} (seed ${seed}). ` +

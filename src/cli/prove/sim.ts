@@ -165,7 +165,7 @@ function optionsProblem(options: SimCommandOptions): string | null {
   if (seed !== undefined) return 'give --seed or --seeds, not both';
   if (record !== undefined) return '--record needs one seed: use --seed instead of --seeds';
   if (shard !== undefined && shard.parts > seeds.last - seeds.first + 1) {
-    return `--shard ${shard.part}/${shard.parts}: cannot split the seeds into more parts than there are seeds`;
+    return `--shard ${shard.part}/${shard.parts}: too few seeds for ${shard.parts} parts; use fewer parts`;
   }
   return whyNotWritable('--report', report);
 }

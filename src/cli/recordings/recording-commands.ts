@@ -102,7 +102,7 @@ export function addRecordingCommands(
     .command('replay')
     .description('open a recording in the dashboard')
     .argument('<file>', recordingArgument)
-    .option('--evidence', 'first show the events that prove that a property was violated')
+    .option('--evidence', 'if a property was violated, first show the events that prove it')
     .addHelpText('after', replayHelpText)
     .action(async (file: string, own: { readonly evidence?: true }) => {
       const { replayRecording } = await import('./replay.js');
@@ -117,7 +117,7 @@ export function addRecordingCommands(
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many acceptors were running, such as 2/5 for 2 of 5. ' + 'A plain 2 means 2/3 (default: 3/3)',
+      'with --course: how many acceptors were running, such as 2 (two of three) or 2/5 (two of five) (default: 3)',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

@@ -64,7 +64,7 @@ function explanationProblem({ preset }: RunStartRecord): string | null {
   const { trace = 'steps' } = preset;
   return trace === 'steps'
     ? null
-    : `: this recording leaves out steps (trace=${trace}), but an explanation needs every step; ` +
+    : `: this recording has too little detail for an explanation (trace=${trace}); ` +
         'record again with --set trace=steps';
 }
 
