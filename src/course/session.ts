@@ -199,7 +199,7 @@ class CourseSession {
       onUnexpectedExit: () =>
         this.#run.note(
           'warning',
-          'the programs can no longer reach each other: the process that passes on their messages has exited',
+          "paxos-tui's message relay has exited, so your programs can no longer reach each other",
         ),
     });
     if (this.#run.isClosed) return null;
@@ -315,8 +315,8 @@ class CourseSession {
     if (first === undefined) return;
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
     const why =
-      "The course's test scripts stop only processes that have the config file's path as an argument. " +
-      'Pass that path to every process';
+      "The course's test scripts find the processes to stop by the config file's path in their command line. " +
+      'Pass that path as an argument to every process that you start';
     this.#run.note(
       'warning',
       `${name} was stopped, but left processes running: ${truncateText(first, 80)}${more}. ${why}`,
@@ -437,7 +437,7 @@ class CourseSession {
     if (learner === undefined) return;
     const messages = formatQuantity(receivedBy(learner), 'message');
     const received = `${learner.name} received ${messages} but has printed nothing yet`;
-    const why = 'perhaps it waits for a value that it missed, or does not flush its output after each line';
+    const why = 'perhaps it is waiting for a lost message, or does not flush its output after each line';
     const warning = `${received}: ${why}${learner.program?.bufferedOutputHint() ?? ''}`;
     this.#silence = { learner, warning };
     this.#run.note('warning', warning);
@@ -514,7 +514,7 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `paxos-tui cannot pass on messages from ${node.name} to other ${node.role}, so they are lost. ` +
+        `messages from ${node.name} to other ${node.role} are lost, because paxos-tui cannot forward them. ` +
           'To fix this, install Perl, or upgrade Node.js to at least version 22.12',
       );
     }
@@ -553,7 +553,7 @@ class CourseSession {
   #noteOwnTraffic({ name, role }: CourseNode): void {
     if (this.#rolesWithOwnTraffic.has(role)) return;
     this.#rolesWithOwnTraffic.add(role);
-    const limit = 'its messages to itself do not pass through paxos-tui, so they are never lost or delayed';
+    const limit = 'paxos-tui cannot drop or delay the copy that the sender itself receives';
     this.#run.note('info', `${name} multicasts to all ${role}, including itself: ${limit}`);
   }
 
@@ -577,9 +577,9 @@ const valueBatchMax = 500;
 
 const externalTrafficText =
   "the programs' multicast messages could reach other computers. " +
-  'paxos-tui normally prevents this with an isolated network, but cannot create one here\n' +
+  'paxos-tui could not create an isolated network to prevent this\n' +
   'to keep the messages on this machine, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1". ' +
-  'Or add --may-leave to allow the messages to leave this machine';
+  'To let them reach other computers, add --may-leave';
 
 /**
  * Returns a multicast address and ports for this program alone. A unique address would not be enough: some programs

@@ -179,7 +179,8 @@ export class ClientLoad {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(
           'info',
-          `the nodes answer the final read differently: retrying until they agree, or nothing changes for ${seconds} s`,
+          'the nodes give different answers to the final read. ' +
+            `Reading again until the answers agree or stay unchanged for ${seconds} s`,
         );
       }
       before = texts;

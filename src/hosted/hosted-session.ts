@@ -280,7 +280,7 @@ class HostedSession {
 
   #restart(node: HostedNode, wipe: boolean): Promise<SessionAnswer> | SessionAnswer {
     if (wipe && this.#plan.folder !== null)
-      return requestRejected('cannot wipe the disk of one program: all programs share the --cwd folder');
+      return requestRejected('cannot wipe the files of just one program: with --cwd, all programs share one folder');
     return this.#programs.restart(node, () => {
       if (wipe) wipeDisk(this.#folderOf(node));
       return this.#start(node);
@@ -412,8 +412,8 @@ class HostedSession {
 
   #warnOfDelayedAnswers({ name }: HostedNode): void {
     this.#warnOnce(
-      `${name} answers each request only when the next one arrives. Perhaps it reads several lines into a buffer, ` +
-        'handles only one, and then waits for new input, for example in select()',
+      `${name} answers each request only when the next one arrives. Perhaps it waits for new input, for example ` +
+        'in select(), while lines are still in its own read buffer. Handle all buffered lines before waiting',
     );
   }
 

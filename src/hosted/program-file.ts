@@ -26,7 +26,8 @@ export function isExecutable(file: string): boolean {
  * these files anyway, but the user should know.
  */
 export const notExecutableWarning = (names: readonly string[], files = names): string =>
-  `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} not executable. paxos-tui can go on anyway. ` +
+  `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} not executable, ` +
+  `but paxos-tui can still run ${names.length === 1 ? 'it' : 'them'}. ` +
   `To get rid of this warning, run: ${chmodCommand(files)}`;
 
 const chmodCommand = (files: readonly string[]): string => `chmod +x ${shellQuoted(files)}`;

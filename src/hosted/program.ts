@@ -205,7 +205,7 @@ export class Program {
     if ((process.env[flushVariable] ?? '') === '' || !this.#runsPython()) return '';
     return (
       '. In Python, use print(..., flush=True). ' +
-      `You have set ${flushVariable}, but paxos-tui does not pass this variable to the program`
+      `Your ${flushVariable} setting has no effect, because paxos-tui does not pass it to the program`
     );
   }
 

@@ -46,7 +46,7 @@ function arrowLine(
     delivered: isDuplicate ? ' (again)' : '',
     lost: ' (lost)',
     refused: ' (refused)',
-    unseen: ' (not seen to arrive)',
+    unseen: ' (arrival not recorded)',
   };
   return (
     `  ${label(from)}${shape}${label(to)}: ` +

@@ -139,7 +139,7 @@ export function notLearnedReason(view: ClusterView): string | null {
     );
     return isAnswered
       ? null
-      : `${acknowledgedCount} of ${formatQuantity(submittedCount, 'submitted value')} are known to be decided`;
+      : `clients know the decision for ${acknowledgedCount} of ${formatQuantity(submittedCount, 'submitted value')}`;
   }
   const counts = learners.map(({ node }) => learnedValues.linesLearnedBy(node));
   const least = Math.min(...counts);

@@ -234,7 +234,7 @@ function messageAction(
     case 'pre-vote-reply':
       return `replies that it has ${message.hearsLeader ? 'a' : 'no'} leader`;
     case 'bootstrap-probe':
-      return 'asks whether a cluster exists already';
+      return 'asks if the cluster has formed yet';
     case 'bootstrap-empty':
       return 'replies that it knows of no cluster';
     case 'json':

@@ -109,7 +109,7 @@ function explainStep(step: StepToExplain): string[] {
   if (refusal !== undefined) {
     const self = step.label(record.node);
     return step.statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true
-      ? [`${self}'s disk was lost, along with all earlier promises, so ${self} no longer votes.`]
+      ? [`${self} lost its disk and may have forgotten promises, so ${self} no longer votes.`]
       : [`${self} ignores the message: ${ignoredReasonWords(refusal.reason, step.ballotText)}.`];
   }
   const wrongStep = explainWrongStep(step, input);
@@ -138,9 +138,9 @@ function explainStep(step: StepToExplain): string[] {
 
 function refusalText({ reason }: RefusedDatagramRecord, from: string, self: string): string {
   if (reason === 'not the disk of that seat')
-    return `${from}'s disk was lost, along with all earlier promises, so ${from} may no longer vote or propose`;
+    return `${from} lost its disk and may have forgotten promises, so ${from} must not vote or propose`;
   if (reason !== 'not for this disk') return reason;
-  return `${self} has a new, empty disk, and the message was meant for ${self} with the old disk`;
+  return `the message is addressed to ${self}'s old disk, which was lost`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {
@@ -150,7 +150,7 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
   const { record, statusBefore } = step;
   const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;
   if (isVote && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${self}'s disk was lost, along with all earlier promises. So ${self} must not vote, but votes anyway.`];
+    return [`${self} lost its disk and may have forgotten promises. ${self} must not vote, but votes anyway.`];
   }
   switch (message.type) {
     case 'request':
@@ -168,10 +168,7 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
     case 'decision':
       return explainDecision(step, from, message);
     case 'decision-ack':
-      return [
-        `${step.label(step.record.node)} hears that ${step.label(from)} knows the decision, ` +
-          `and stops resending the decision to ${step.label(from)}.`,
-      ];
+      return [`${step.label(from)} has confirmed the decision, so ${self} stops resending it to ${step.label(from)}.`];
     case 'query':
       return explainQuery(step, from);
     default:

@@ -36,15 +36,15 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
     return from === record.node
       ? [`${self} already ${knownDecisionText(step, record.node)}: there is nothing left to propose.`]
       : [
-          `${self} ${knownDecisionText(step, record.node)}, and sends that decision to ${step.label(from)} ` +
-            `instead of proposing ${value}.`,
+          `${self} ${knownDecisionText(step, record.node)}. So ${self} does not propose ${value}, ` +
+            `and tells ${step.label(from)} the decision.`,
         ];
   }
   if (statusBefore.hasLearned(record.node)) {
     return [`${self} ${knownDecisionText(step, record.node)}; there is nothing left to propose.`];
   }
   if (statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${self}'s disk was lost, so ${self} might use a ballot twice. Therefore ${self} must not propose.`];
+    return [`${self} must not propose: with its disk lost, ${self} could reuse a ballot by mistake.`];
   }
   if (!persistsRecord(step.record, 'round')) {
     const own = statusBefore.requestedValues.get(record.node);
@@ -153,8 +153,8 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
-      `${who} asks ${self} what was decided, but ${self} does not know. ` +
-        `${self} has voted, though, and tells ${who} about that vote. A vote is not yet a decision.`,
+      `${who} asks ${self} what was decided. ${self} does not know, and sends its own vote instead. ` +
+        'A vote is not yet a decision.',
       ...inquiry,
     ];
   }
@@ -183,10 +183,10 @@ export function explainRestart(step: StepToExplain): string[] {
     const left = kept.length === 0 ? 'The disk holds no promise or vote' : `The disk holds only ${formatList(kept)}`;
     return [
       `${self} restarts, and has forgotten ${formatList(gone)}. ${left}.`,
-      `The other nodes do not know what ${self} forgot, and still rely on what ${self} had sent them.`,
+      `The other nodes do not know this, and still rely on ${self}'s earlier messages.`,
     ];
   }
-  const why = `${self} wrote to disk before answering, so the other nodes can still rely on those answers`;
+  const why = `So the other nodes can still rely on ${self}'s earlier answers`;
   const what = kept.length === 0 ? 'no promise and no vote on disk' : `${formatList(kept)} on disk. ${why}`;
   return [`${self} restarts, and finds ${what}.`, ...explainUsedRound(step, self)];
 }
@@ -255,9 +255,9 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'accept':
       return `So ${to} cannot answer`;
     case 'promise':
-      return `${from} must keep the promise, although the promise never reached ${to}`;
+      return `Even so, ${from} must keep the promise and reject lower ballots`;
     case 'accepted':
-      return 'A vote counts towards choosing a value even if nobody hears of the vote';
+      return 'The vote still counts towards a quorum, even if nobody hears of it';
     case 'rejected':
       return `${to} does not learn of the higher ballot, and will try again later`;
     case 'decision':

@@ -95,7 +95,7 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
     if (statusBefore.isPaxosIntact) {
       const none = `These acceptors have not voted yet, and now reject ballots below ${step.ballotText(ballot)}.`;
       const picks = own === null ? '' : `, and picks ${own}`;
-      return [quorum, `${none} So no lower ballot can choose a value. ${self} may propose any value${picks}.`];
+      return [quorum, `${none} Without them, no lower ballot gets a quorum. So ${self} may propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
     const wanted = own === null ? 'any value' : `the value ${own}`;
@@ -119,7 +119,7 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   const verb = who.includes(' and ') ? 'report' : 'reports';
   const vote = `a vote for ${proposal.value} in ballot ${step.ballotText(proposal.ballot)}`;
   const reported = `${several}${who} ${verb} ${vote}.`;
-  const may = `For all ${self} knows, this value may already be chosen`;
+  const may = `This value may already be chosen`;
   const value = valueWithSubmitter(step, proposal.value, record.node);
   const notOwn = own === null || own === proposal.value ? '' : ` instead of ${own}`;
   return [quorum, reported, `${may}, so ${self} must propose ${value}${notOwn}.`];
@@ -204,7 +204,7 @@ function higherBallotText(step: StepToExplain, higher: Ballot, lower: Ballot): s
 /** Says in brackets why a ballot is higher than another one of the same round. */
 function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
   if (higher.round !== lower.round || higher.node === lower.node) return '';
-  return ` (the round numbers are equal, and ${step.label(higher.node)} ranks above ${step.label(lower.node)})`;
+  return ` (same round, but ${step.label(higher.node)} has a higher node id than ${step.label(lower.node)})`;
 }
 
 function explainPreemption(step: StepToExplain, { ballot, proposal }: BallotProgress): string {
@@ -309,7 +309,7 @@ export function explainAccept(
   const isPromised = promised !== null && compareBallots(promised, proposal.ballot) === 0;
   const how = isPromised
     ? `, the ballot that ${self} promised`
-    : ' without having promised that ballot. Only a promise for a higher ballot would forbid that. ' +
+    : ` without a promise for that ballot. This is allowed: ${self} has promised no higher ballot. ` +
       'The vote also counts as a promise';
   return [`${self} accepts ${proposal.value} in ballot ${ballot}${how}.`, ...explainVoteCount(step, proposal)];
 }
@@ -344,9 +344,9 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
   }
   const who = nodeNames(step, voters);
   if (chosen !== null) {
-    const again = `${value}, already chosen in ballot ${step.ballotText(chosen.ballot)}, is chosen again`;
+    const again = `${value} was already chosen in ballot ${step.ballotText(chosen.ballot)}`;
     return [
-      `Ballot ${ballot} now has a quorum of votes, too (${who}): ` +
+      `A quorum (${who}) has accepted ${value} in ballot ${ballot}. This changes nothing: ` +
         `${again}${isPaxosIntact ? ', and no other value can ever be chosen' : ''}.`,
     ];
   }
@@ -354,9 +354,8 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
     const earlier = formatList(
       others.map((other) => `${other.value} was chosen in ballot ${step.ballotText(other.ballot)}`),
     );
-    const are = voters.length === 1 ? 'is' : 'are';
     return [
-      `${who} ${are} a quorum of voters in ballot ${ballot}: ${value} is CHOSEN, too, although ${earlier}. ` +
+      `A quorum (${who}) has accepted ${value} in ballot ${ballot}, so ${value} is CHOSEN. But ${earlier}. ` +
         'Agreement is broken: Paxos must choose only one value.',
     ];
   }

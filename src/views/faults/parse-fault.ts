@@ -44,7 +44,7 @@ export const faultUsage: readonly string[] = [
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
   usage.startsWith('burst ')
-    ? 'each message has a 5% chance to start a burst; "leave" is the chance to end it, "lose" its loss rate'
+    ? 'chances per message: 5% to start a burst of losses, 25% to end it, 100% to be lost during it'
     : '';
 
 /**

@@ -177,8 +177,7 @@ const clientRequestRules: { readonly [Name in PaxosProtocol]: ClientRequestRules
   decrees: {
     findProblem: problemOfValue,
     toInput: unchangedText,
-    workloadProblem:
-      'only clients of a replicated log can send a stream of requests, but this cluster decides single values',
+    workloadProblem: 'a stream of requests needs a replicated log, but this cluster runs basic Paxos',
   },
   log: { findProblem: problemOfOperation, toInput: unchangedText, workloadProblem: null },
   broadcast: {

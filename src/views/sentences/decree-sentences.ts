@@ -125,7 +125,7 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'send':
       return sendSentence(effect, record, context);
     case 'elected':
-      return info(`wins election ${effect.election}: it has the highest id of all nodes that answer`);
+      return info(`wins election ${effect.election}: it has the highest id of all reachable nodes`);
     case 'started':
       // The election winner tells every node to start Paxos. To avoid one identical line per node, only the winner's
       // line is at level info.
@@ -229,7 +229,7 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
     // proposer may have ignored the report.
     const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
     const own = `proposes its own value, ${value}`;
-    if (reporter === undefined || !report) return `${quorum}: none reports a value, so it ${own}`;
+    if (reporter === undefined || !report) return `${quorum}: no promise reports a value, so it ${own}`;
     return `${quorum}: ${own}, although ${context.label(reporter)} had accepted ${report.value}`;
   }
   const reporter = promises === undefined ? null : findProposalReporter(promises, adoptedFrom);
@@ -345,8 +345,8 @@ function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: str
   const token = tokenWords(candidate, label);
   if (isRepeat) return `repeats ${token} to ${next}`;
   return candidate === self
-    ? `nominates itself as the node that assigns the roles, and sends this nomination (a "token") to ${next}`
-    : `tells ${next} that ${label(candidate)} is nominated to assign the roles; the node with the highest id will win`;
+    ? `nominates itself in the election and sends this nomination (a "token") to ${next}; the winner assigns the roles`
+    : `tells ${next} that ${label(candidate)} is nominated in the election; the highest id wins and assigns the roles`;
 }
 
 const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>

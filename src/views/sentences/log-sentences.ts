@@ -132,7 +132,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
         return once(
           'asks',
           `${receivers} ${sender}`,
-          `asks ${receivers}, because ${sender} says that ${receivers} is the leader`,
+          `sends its request to ${receivers}, because ${sender} says that ${receivers} is the leader`,
         );
       }
       if (input.message.type !== message.type) return resent;
@@ -159,7 +159,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const isBootstrap = to.every((each) => logTracker.settings.members.includes(each));
       const text = isBootstrap
         ? `tells ${receivers} which replicas are members of the cluster`
-        : `lets ${receivers} join: ${receivers} gets the log now, but may vote only once it is added as a member`;
+        : `lets ${receivers} join and copy the log; ${receivers} cannot vote until it is added as a member`;
       return once('welcomes', receivers, text);
     }
     case 'acceptor-probe': {
@@ -295,7 +295,7 @@ function slotValueText(
     const text = operationText(operation);
     if (earlier === null) return client === null ? text : `${text} (from ${label(client)})`;
     const once = logTracker.lacksRule ? '' : ', not executed again';
-    return `${text} (a repeat from slot ${earlier}${once})`;
+    return `${text} (a duplicate of the command in slot ${earlier}${once})`;
   });
 }
 
@@ -364,7 +364,7 @@ const snapshotText = ({
   readonly installed: boolean;
 }): string =>
   `${installed ? 'installs' : 'takes'} a snapshot of all slots below ${slot} ` +
-  `(checksum of their commands: ${formatDigest(history)})`;
+  `(log checksum: ${formatDigest(history)})`;
 
 // Sentences for less detailed traces, in which nodes report only protocol events and counters instead of every step.
 

@@ -86,7 +86,7 @@ function bootSentence(
   const { members, joiners } = logTracker.settings;
   if (![...members, ...joiners].includes(record.node)) {
     if (isStateDump(record)) return info(wasRunning);
-    return info(incarnation === 1 ? 'starts' : `${restarts} with a new session`);
+    return info(incarnation === 1 ? 'starts' : `${restarts} with a new client session`);
   }
   if (!canVote) {
     return warning(
@@ -206,7 +206,7 @@ function clientReplySentence(
 
 /** Describes the answer to a read. For a leader's first read, the sentence also says why answering is safe. */
 function readServedSentence(index: Slot, { record, label, logTracker }: LogSentenceContext): Sentence {
-  const state = index === 0 ? 'from its initial data' : `from its data as of slot ${index - 1}`;
+  const state = index === 0 ? 'from its initial data' : `from its data after executing slot ${index - 1}`;
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
   const why = logTracker.lacksRule ? '' : `: a quorum has confirmed that ${label(record.node)} still leads`;
   return info(`answers a read ${state}${why}`);

@@ -10,7 +10,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
     { syntax: 'put KEY VALUE', description: 'sets the value of KEY' },
     { syntax: 'get KEY', description: 'reads the value of KEY' },
     { syntax: 'delete KEY', description: 'removes KEY' },
-    { syntax: 'cas KEY OLD NEW', description: 'sets KEY to NEW if its value is OLD; for a new key, OLD is (none)' },
+    { syntax: 'cas KEY OLD NEW', description: 'sets KEY to NEW if it holds OLD; for a new key, use (none) as OLD' },
     { syntax: 'append KEY TEXT', description: 'adds TEXT to the end of the value' },
   ],
   chat: [
@@ -28,7 +28,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
   register: [
     { syntax: 'read', description: 'reads the value' },
     { syntax: 'write VALUE', description: 'sets the value' },
-    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; with no value yet, OLD is (none)' },
+    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; if unset, use (none) as OLD' },
   ],
   custom: [],
 };

@@ -48,9 +48,9 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'ballot',
     text:
-      'A numbered attempt to get a value accepted (many books say "proposal number"): 2.p1 is round 2 of ' +
-      'proposer p1, so no two proposers share a ballot. The higher round wins, and the node number breaks ' +
-      'a tie: 2.p1 beats 2.p0.',
+      'A numbered attempt to get a value accepted (many books say "proposal number"). Ballot 2.p1 is round 2 of ' +
+      'proposer p1, and only p1 may use it. The higher round wins. In the same round, the higher node number ' +
+      'wins: 2.p1 beats 2.p0.',
     screenLocation: 'node table, column ballot',
     searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number, round or term',
   },
@@ -83,14 +83,13 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'promise',
     text:
       "An acceptor's answer to a prepare (phase 1): the acceptor will reject every lower ballot, even after a crash. " +
-      'The promise also reports the last proposal that the acceptor accepted, so that a value that may already be ' +
-      'chosen is not overwritten.',
+      'The promise also reports the last proposal that the acceptor accepted, because its value may already be chosen.',
     screenLocation: 'node table, column promised',
   },
   {
     word: 'accept',
     text:
-      'In phase 2, a proposer asks the acceptors to accept (vote for) a value, which they do unless they have ' +
+      'In phase 2, a proposer asks the acceptors to accept (vote for) a value. They do so unless they have ' +
       'promised a higher ballot. If the promises reported accepted values, the proposer must use the one from the ' +
       'highest ballot; otherwise any value will do.',
     screenLocation: 'node table, column accepted',
@@ -98,16 +97,16 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'quorum, majority',
     text:
-      'Enough acceptors to choose a value: usually a majority, which is more than half, such as 2 of 3 or 3 ' +
-      'of 5. Any two quorums share a member, so a later proposer always finds a value that was chosen earlier.',
+      'Enough acceptors to choose a value: usually a majority (more than half), such as 2 of 3 or 3 of 5. ' +
+      'Any two quorums share an acceptor. If a value is chosen, that acceptor reports it to the next proposer.',
     screenLocation: 'certificate of a decision (press y)',
     searchWords: 'how many votes are needed with five servers',
   },
   {
     word: 'pre-empted',
     text:
-      'A ballot is pre-empted when an acceptor rejects it, having promised a higher ballot. The proposer ' +
-      'gives the ballot up, waits for a moment, and tries again with a higher number.',
+      'A ballot is pre-empted when an acceptor rejects it because of a promise for a higher ballot. The proposer ' +
+      'then waits for a moment, and tries again with a higher number.',
     screenLocation: 'event log of the preset "duel"',
   },
   {
@@ -146,8 +145,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'p0 a3 l7 r0 c5',
     text:
-      'Names of nodes: proposer 0, acceptor 3, learner 7, replica 0 and client 5. Most clusters number their ' +
-      'nodes like this: p0, p1, a2, a3. An atomic broadcast starts each role at 1: p1, p2, a1, a2.',
+      'Names of nodes: proposer 0, acceptor 3, learner 7, replica 0 and client 5. Usually the numbers continue ' +
+      'across roles: p0, p1, a2, a3. In an atomic broadcast, each role starts at 1: p1, p2, a1, a2.',
     screenLocation: 'node table',
     searchWords: 'what does p0 mean, what is r0',
     runWords: 'how does Paxos work, step by step',
@@ -193,7 +192,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'slot',
     text:
       'A numbered place for one command in a replicated log. Each slot has its own instance of Paxos, which may need ' +
-      'several ballots to choose the command, and replicas execute the slots in order.',
+      'several ballots to choose the command. Replicas execute the slots in order.',
     screenLocation: 'list of slots (press 4) of a replicated log',
     searchWords: 'difference between a ballot and a slot',
   },
@@ -218,8 +217,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'snapshot',
     text:
-      'A copy of the data after a certain slot, so that a replica can delete its log up to that slot. A replica that ' +
-      'was down for a long time starts from a snapshot.',
+      'A copy of the data after executing the log up to some slot. That part of the log can then be deleted. ' +
+      'A replica that was down for a long time catches up from a snapshot.',
     screenLocation: 'event log of a cluster of replicas',
   },
   {
@@ -257,7 +256,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'safe',
     text:
       'No property of Paxos was violated so far: for example, no two nodes have decided different values. If ' +
-      'records of the run are missing, the checker cannot tell, and the header says "unknown" instead.',
+      'some events of the run were not recorded, the header says "unknown" instead.',
     screenLocation: 'header',
     searchWords: 'what does unknown mean',
   },
@@ -272,8 +271,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'incarnation',
     text:
-      'How often a node has started: 1 at its first start, and one more after each restart. Each message carries ' +
-      "its sender's incarnation, which shows whether the message was sent before or after a restart.",
+      'The number of times that a node has started: 1 at first, 2 after a restart, and so on. Each message ' +
+      "carries its sender's incarnation, so the receiver can recognize messages from before a restart.",
     screenLocation: 'page of a node (press Enter)',
     runWords: 'an acceptor crashes and restarts',
   },

@@ -22,7 +22,7 @@ function reword(text: string, rewordings: readonly Rewording[]): string {
 const membershipProblems: readonly Rewording[] = [
   [
     /^node (\d+) has not asked to join; start it, then ask again$/,
-    'node $1 has not asked to join yet. Start node $1, which then asks automatically, and repeat this command',
+    'node $1 has not asked to join yet. A node asks when it starts, so start node $1 and repeat this command',
   ],
   [
     /^node (\d+) is a member with another disk; remove it in the same command$/,
