@@ -96,7 +96,7 @@ export function undecidedReason(
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;
-  return { state: 'unknown', text: `the recording stops too early. At its end, ${inTime.text}` };
+  return { state: 'unknown', text: `the recording stops before the outcome is known. At that point, ${inTime.text}` };
 }
 
 /**
@@ -110,12 +110,11 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
       state: 'held',
       text:
         `${chosenProposal.value} is decided, ` +
-        `and all ${decidedNodesCount} learners and clients that are up have learned it`,
+        `and all ${decidedNodesCount} running learners and clients have learned it`,
     };
   }
   const known =
-    `${decidedNodesCount} of the ${decisionReceiversCount} learners and clients that are up have learned a ` +
-    'decided value';
+    `${decidedNodesCount} of the ${decisionReceiversCount} running learners and clients ` + 'have learned the decision';
   if (elapsedMs < withinMs) return { state: 'open', text: known };
   return { state: 'failed', text: `after ${secondsText(withinMs)}, ${known}` };
 }
@@ -167,8 +166,8 @@ function unproposedValueText({ learnedValues }: ClusterView): string | null {
   const count = learnedValues?.unproposedValues.count ?? 0;
   if (count === 0) return null;
   return (
-    `${formatQuantity(count, 'value')} ${count === 1 ? 'was' : 'were'} learned that no client is known to ` +
-    'have submitted'
+    `${formatQuantity(count, 'value')} ${count === 1 ? 'was' : 'were'} learned, but no client has reported ` +
+    `submitting ${count === 1 ? 'it' : 'them'}`
   );
 }
 
@@ -179,7 +178,7 @@ function allLearnedText(view: ClusterView): string {
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;
   if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
-  const excuse = 'That is fine: the clients that submitted the other values exited before getting an answer';
+  const excuse = 'The other values need not be learned, since their clients exited before getting an answer';
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 
@@ -278,7 +277,7 @@ class LogAnswerTracker {
     const silent = live.filter(({ node }) => this.#isLate(node));
     if (silent.length > 0) {
       const who = formatList(silent.map((node) => node.label));
-      return `every operation is answered, but ${who} must still report how much of the log is applied`;
+      return `every operation is answered, but ${who} must still report the last applied slot`;
     }
     const top = Math.max(0, ...this.#applied.values());
     const behind = live.filter(({ node }) => (this.#applied.get(node) ?? 0) < top);

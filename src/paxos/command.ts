@@ -200,7 +200,7 @@ export function parseCommands(text: string): CommandArrays | null {
   }
   latestCachedBatchIndex = (latestCachedBatchIndex + 1) % cachedBatchesMax;
   const next = cachedBatches[latestCachedBatchIndex];
-  if (next === undefined) throw new Error(`no place ${latestCachedBatchIndex} for a row`);
+  if (next === undefined) throw new Error(`the cache of parsed batches has no entry ${latestCachedBatchIndex}`);
   next.text = '';
   if (!parseIntoArrays(text, next.commandArrays)) return null;
   next.text = text;

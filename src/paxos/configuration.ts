@@ -95,7 +95,8 @@ export function selectByProtocol<Result>(configuration: ClusterLayout, entries: 
  */
 export function selectByPaxosProtocol<Result>(configuration: ClusterLayout, entries: ByPaxosProtocol<Result>): Result {
   const { log, multicast } = configuration;
-  if (isHosted(configuration)) throw new RangeError('hosted programs have no machine of ours');
+  if (isHosted(configuration))
+    throw new RangeError('expected a cluster that runs the built-in Paxos, but it runs hosted programs');
   if (log === undefined) return entries.decrees();
   return multicast === undefined ? entries.log(log) : entries.broadcast(log, multicast);
 }
@@ -147,7 +148,7 @@ export const hasVoters = (configuration: ClusterLayout): boolean =>
 
 /** Returns the settings of the log. Throws a RangeError in a single-decree cluster. */
 export function logSettingsOf({ log }: ClusterLayout): LogSettings {
-  if (log === undefined) throw new RangeError('a cluster of single decrees keeps no log');
+  if (log === undefined) throw new RangeError('expected a cluster with a log, but it runs basic Paxos');
   return log;
 }
 

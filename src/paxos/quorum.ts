@@ -18,7 +18,8 @@ export const quorumsIntersect = ({ phase1, phase2 }: QuorumSizes, acceptors: num
 
 /** Returns majorities for both phases. Throws a RangeError for less than one acceptor. */
 export function majorityQuorums(acceptors: number): QuorumSizes {
-  if (!Number.isInteger(acceptors) || acceptors < 1) throw new RangeError(`a quorum of ${acceptors} acceptors`);
+  if (!Number.isInteger(acceptors) || acceptors < 1)
+    throw new RangeError(`the number of acceptors must be a whole number of at least 1, but is ${acceptors}`);
   const size = Math.floor(acceptors / 2) + 1;
   return { phase1: size, phase2: size };
 }

@@ -149,7 +149,8 @@ export class DiskRecords implements PastRecords {
     const stretch = this.store.read(first, 1 + places.reduce((most, place) => Math.max(most, place)));
     return Array.from(places, (place) => {
       const record = stretch[place - first];
-      if (record === undefined) throw new Error(`record ${place} is not where it was read before`);
+      if (record === undefined)
+        throw new Error(`record ${place} of the recording was read earlier, but is missing now`);
       return record;
     });
   }

@@ -92,10 +92,10 @@ export class ConfigurationChecker {
       (isInForce && configuration.number === before.configuration.number);
     if (left.length === 0 && isLater) return;
     const label = this.violations.label(acceptor.node);
-    const why = left.length === 0 ? 'that is not newer' : `that leaves out ${this.#names(left)}`;
+    const why = left.length === 0 ? 'which is not newer' : `which leaves out ${this.#names(left)}`;
     const text =
       `${label} replaces its list of acceptors (configuration ${before.configuration.number}) ` +
-      `with a list (configuration ${configuration.number}) ${why}`;
+      `with configuration ${configuration.number}, ${why}`;
     const first = configurationEvidence(this.violations, before.origin, `${label} had stored`, before.configuration);
     this.violations.addViolation(
       'membership',
@@ -173,7 +173,7 @@ export class ConfigurationChecker {
       return `${sizes}. ${rule}, or else two quorums might have no acceptor in common`;
     }
     if (from !== 0)
-      return `it lets its acceptors vote only from slot ${from} on. In a broadcast, they must vote in all slots`;
+      return `it takes effect only at slot ${from}, but in an atomic broadcast the list must be valid for all slots`;
     return null;
   }
 

@@ -95,7 +95,7 @@ export class SubmittedValues {
       const text = `${found}, which no client submitted`;
       const first = evidence(
         origin,
-        `the value claims to be request ${sequence} of the client with session id ${session}, ` +
+        `the value is marked as request ${sequence} of the client with session id ${session}, ` +
           'but no client sent that request',
       );
       this.violations.addMissingEvent('validity', text, first, told);

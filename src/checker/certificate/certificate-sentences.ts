@@ -83,7 +83,7 @@ export function progressSentence(progress: DecreeProgress | null, configuration:
   const of = `of ${formatQuantity(acceptors.length, 'acceptor')}`;
   if (proposal === null) return `${highest}: its proposer has received promises from ${promises} ${of}`;
   const isChosen = votes >= quorum.phase2;
-  const unknown = isChosen ? '; so the value is chosen, but nobody knows this yet' : '';
+  const unknown = isChosen ? '. That is a quorum, so the value is chosen, but no node knows this yet' : '';
   const value = wordingByProtocol[protocolOf(configuration)].value(proposal.value);
   return `${highest}, and ${votes} ${of} accepted ${value} in that ballot${unknown}`;
 }
@@ -137,7 +137,8 @@ function earlierPromiseText(
   ballot: Ballot,
   certificateNames: CertificateNames,
 ): string {
-  if (heardBy !== null) return `this vote is recorded only because ${certificateNames.nodeLabel(heardBy)} received it`;
+  if (heardBy !== null)
+    return `the recording shows only that ${certificateNames.nodeLabel(heardBy)} received this vote`;
   const who = certificateNames.nodeLabel(acceptor);
   if (promised === null) return `${who} had made no promise before, and so was free to accept`;
   const name = certificateNames.ballotText(promised);
@@ -245,7 +246,7 @@ function proposalSentence(
   }
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
   const because = `because ${reports(forced)}`;
-  const over = lower.length === 0 ? '' : `; ${reports(lower)}, but only the highest reported ballot matters`;
+  const over = lower.length === 0 ? '' : `; ${reports(lower)}, but the vote with the highest ballot wins`;
   return `${opening} ${who} ${because}${over}. The promises came from ${heard}.`;
 }
 

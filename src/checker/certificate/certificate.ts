@@ -182,7 +182,8 @@ export class DecisionCertifier {
   #votersOf(decree: Decree): VoterSet {
     if (this.#events instanceof SlotEventsFold) return this.#events.votersOf(decree);
     const configuration = this.#configuration;
-    if (configuration === null) throw new Error('a decree appears in the recording before the description of the run');
+    if (configuration === null)
+      throw new Error('the recording mentions a decree before the line that describes the run');
     return { acceptors: configuration.acceptors, quorum: singleDecreeQuorums(configuration) };
   }
 

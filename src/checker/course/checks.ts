@@ -357,7 +357,7 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
     return createSkippedCheck(
       'as-often',
       null,
-      `no need to count values: none can be learned with only ${tooFewAcceptorsText}`,
+      `the values are not counted, since nothing can be learned with only ${tooFewAcceptorsText}`,
     );
   const findings = new Findings();
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);

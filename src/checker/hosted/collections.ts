@@ -242,10 +242,10 @@ export class CounterChecker extends FinalReadChecker {
       const open =
         this.#open.size === 0
           ? ''
-          : `. The ${formatQuantity(this.#open.size, 'addition')} that may or may not have taken effect cannot ` +
+          : `. The outcome of ${formatQuantity(this.#open.size, 'other addition')} is unknown, but that cannot ` +
             'explain the difference';
       const who = this.violations.label(read.node);
-      const sum = `the additions that the nodes confirmed add up to ${this.#acknowledged}`;
+      const sum = `the sum of all confirmed additions is ${this.#acknowledged}`;
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;
       return [{ read, text, acknowledgedOperation: this.#last }];
     });

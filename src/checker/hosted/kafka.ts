@@ -75,7 +75,7 @@ export class KafkaChecker implements WorkloadChecker {
         ? []
         : [
             `${what} ${unread.length === 1 ? 'was' : 'were'} never read by a client, ` +
-              'so a loss there would go unnoticed',
+              `so the checker cannot tell whether ${unread.length === 1 ? 'it was' : 'they were'} lost`,
           ]),
       ...(this.#rewindCount === 0 ? [] : [`${rewound}, so some messages might be read twice`]),
     ];

@@ -219,14 +219,14 @@ export class TransactionChecker implements WorkloadChecker {
       const step = { isWrite: false, key, value: values.at(-1) ?? null };
       if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each))) {
         const contradiction = this.hasLists
-          ? 'but the list has an element that T1 itself appends only after this read'
-          : 'but T1 itself writes that value only after this read, or had already overwritten it';
+          ? 'but the list has an element that T1 appends only later'
+          : 'but that value comes from a write that T1 had not made yet, or had already overwritten';
         return { ...step, contradiction };
       }
       if (isExpected) return step;
       const list = `${before.isWhole ? 'the list' : 'a list ending in'} ${listText(expected)}`;
       const known = this.hasLists ? list : (expected[0] ?? 'nothing');
-      return { ...step, contradiction: `but after its own earlier reads and writes, T1 should have got ${known}` };
+      return { ...step, contradiction: `but T1's own earlier reads and writes show that the result must be ${known}` };
     });
   }
 
@@ -489,7 +489,7 @@ export class TransactionChecker implements WorkloadChecker {
         const last = writer.steps.findLast((step) => step.isWrite && step.key === key);
         const what =
           `transaction T1 wrote ${shown} and later ${last?.value} to key ${key.name}, ` +
-          `but T2 saw the half-finished state, with only the value ${shown} ` +
+          `but T2 saw ${shown} as the latest value, so T2 saw T1 half-finished ` +
           anomalyReference('an intermediate read', 'G1b');
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
       }

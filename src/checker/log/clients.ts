@@ -186,8 +186,7 @@ export class ClientChecker {
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
     const text =
-      `slot ${slot} contains "${now}", ` +
-      `but the same client request appeared earlier as a different command, "${then}"`;
+      `slot ${slot} contains "${now}", ` + `but an earlier copy of the same client request contained "${then}"`;
     const request = requestText(session, sequence);
     const first = evidence(origin, `${request} was "${then}"`);
     this.violations.addViolation(
@@ -363,7 +362,7 @@ export class ClientChecker {
     }
     const text = `slot ${slot} contains "${command.operation}", which no client sent`;
     const request = requestText(command.session, command.sequence);
-    const first = evidence(executed.origin, `the command claims to be ${request}, but no client sent that request`);
+    const first = evidence(executed.origin, `the command is marked as ${request}, but no client sent that request`);
     this.violations.addMissingEvent('validity', text, first, this.#appliedEvidence(executed));
   }
 

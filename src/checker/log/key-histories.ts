@@ -150,7 +150,7 @@ export class KeyHistories {
     const text =
       `a client got the answer "${result}", ` +
       `but no possible order of the operations on key "${key}" gives that answer`;
-    const first = evidence(origin, `before this moment, the answers for key "${key}" did not contradict each other`);
+    const first = evidence(origin, `until this moment, all answers for key "${key}" were consistent`);
     if (!this.isLogTold() || !this.clocks.clockOf(origin.node, origin.incarnation).isMonotonic) return;
     this.violations.addNeverReportedEvent(
       'linearizability',

@@ -339,7 +339,7 @@ export class LogProperties {
     const who = formatList(wanted.map((each) => this.violations.label(each)));
     const first = evidence(
       origin,
-      `the preset asks for the members ${who}, and for ${quorumAnswersText(sizes)} per decision`,
+      `according to the preset, the members are ${who}, and a decision needs ${quorumAnswersText(sizes)}`,
       { nodes: wanted },
     );
     this.violations.addViolation(

@@ -312,7 +312,7 @@ export class PendingQuorums {
     const who = formatList(strangers.map((voter) => this.violations.label(voter.node)));
     const notMembers = strangers.length === 1 ? 'is not a member' : 'are not members';
     const which = `configuration ${configuration.number}`;
-    const seats = `${who} voted, but ${notMembers} of the cluster for that slot (${which})`;
+    const seats = `${who} voted, but ${notMembers} of ${which}, which is in charge of that slot`;
     this.violations.addNeverReportedEvent(
       'membership',
       `slot ${slot} was applied with too few valid votes: ${seats}`,

@@ -218,8 +218,8 @@ export class SlotRunChecker {
     if (incarnation === 1) return;
     const label = this.violations.label(node);
     const text =
-      `the dashboard connected late, when ${label} had already been started ${incarnation} times. ` +
-      `What ${label} did earlier was not recorded`;
+      `${label} had already been started ${incarnation} times when the dashboard connected, ` +
+      'so its earlier steps were not recorded';
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }
 }

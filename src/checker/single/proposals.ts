@@ -174,7 +174,7 @@ function judgeHigherBallot(
   const what = violations.proposalText(other.proposal);
   const lowerBallot = violations.ballotText(chosen.proposal.ballot);
   const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
-  const text = `a proposer proposes ${what}, although ${lower} of the same Paxos instance (decree ${decree})`;
+  const text = `a proposer proposes ${what}, although ${lower} (both in decree ${decree})`;
   const second = evidence(other.origin, `ballot ${violations.ballotText(ballot)} was used for the value ${value}`);
   violations.addViolation('safe-at', text, quorumEvidence(violations, decree, chosen), second);
 }

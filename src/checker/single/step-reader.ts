@@ -183,8 +183,8 @@ export class DecreeStepReader {
       if (decided !== null) judgeRetiredDecree(this.violations, { decree, decided }, node, proposal.value, record);
       else
         this.violations.addUnknownReason(
-          'a late decision cannot be checked: ' +
-            `the checker no longer has the votes of that Paxos instance (decree ${decree})`,
+          `a decision in decree ${decree} came too late to be checked: ` +
+            'the checker had already discarded the votes of that decree',
         );
       return;
     }

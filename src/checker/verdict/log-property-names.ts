@@ -42,20 +42,19 @@ const properties = {
     broadcastSentence: 'each learner learned all slots in order, without a gap (a restarted learner starts over)',
   },
   'applied-is-prefix': {
-    sentence: 'each replica applied exactly the decided log, or a first part of it',
+    sentence: 'what each replica applied was a prefix of the decided log',
     paperLabel: 'R3',
     needsOnlyDecisions: true,
-    broadcastSentence: 'each learner learned exactly the decided log, or a first part of it',
+    broadcastSentence: 'what each learner learned was a prefix of the decided log',
   },
   membership: {
     sentence: 'each slot was decided by a quorum of the nodes that were allowed to vote on that slot',
     paperLabel: 'R5',
     needsOnlyDecisions: true,
-    broadcastSentence:
-      'every quorum consisted of acceptors that belonged to this run of the cluster and had not lost their disks',
+    broadcastSentence: 'only acceptors of this run that still had their original disks counted towards a quorum',
   },
   'promise-monotone': {
-    sentence: 'no acceptor went back to a lower ballot than it had promised, even after a restart',
+    sentence: 'no acceptor lowered or forgot its promised ballot, even after a restart',
     paperLabel: 'A1',
     needsOnlyDecisions: true,
   },
@@ -78,7 +77,7 @@ const properties = {
   'safe-at': {
     sentence:
       'each proposer waited for a quorum of promises; ' +
-      'if they reported accepted values, it proposed the value with the highest ballot',
+      'if any promise reported a vote, it proposed the value of the highest-ballot vote',
     paperLabel: 'C2, A5',
     needsOnlyDecisions: true,
   },

@@ -110,12 +110,12 @@ const decreePropertySentences = {
   agreement: 'no two nodes decided different values in the same instance of Paxos (decree)',
   validity: 'every proposed or decided value was submitted by a client',
   integrity: 'no node changed its decision, even after a restart',
-  'promise-monotone': 'no acceptor went back to a lower ballot than it had promised, even after a restart',
+  'promise-monotone': 'no acceptor lowered or forgot its promised ballot, even after a restart',
   'accept-respects-promise': 'no acceptor accepted a value in a lower ballot than it had promised',
   'one-value-per-ballot': 'no ballot was used for two different values',
   'safe-at':
     'each proposer waited for a quorum of promises; ' +
-    'if they reported accepted values, it proposed the value with the highest ballot',
+    'if any promise reported a vote, it proposed the value of the highest-ballot vote',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
   progress: 'if the cluster ran long enough without faults, everybody learned the decision',
@@ -151,7 +151,7 @@ export const propertyTerms: readonly GlossaryTerm[] = Object.entries({
   ...decreePropertySentences,
 }).map(([word, sentence]) => ({
   word,
-  text: `A rule that every run is checked against. It holds if this is true: ${sentence}.${paperLabelText(word)}`,
+  text: `A rule that is checked in every run. It says: ${sentence}.${paperLabelText(word)}`,
   screenLocation: 'header, after VIOLATED',
 }));
 
@@ -163,7 +163,8 @@ const coursePropertySentences = {
   'one-order': 'no two learners printed different values at the same line number',
   'only-submitted': 'learners printed only what a client had submitted',
   'once-each': 'no learner printed a value more often than it was submitted',
-  'needs-quorum': 'a value was learned only if a quorum of acceptors was running at some time after it was submitted',
+  'needs-quorum':
+    'for each learned value, a quorum of acceptors was running at some time after the value was submitted',
 } as const;
 
 export type CoursePropertyName = keyof typeof coursePropertySentences;
@@ -185,10 +186,9 @@ const hostedPropertySentences = {
     'the operations behaved as if they ran one at a time, each at some moment between its request and its answer',
   'unique-offsets': 'no two messages got the same position (offset) in the same log',
   'nothing-skipped': 'reading a log never skipped a message that a node had confirmed as stored',
-  'growing-offsets':
-    'nodes returned the messages of a log in order, and none from before the position that the client asked for',
-  'committed-offsets': 'no node overstated how far the clients had read in a log',
-  'read-uncommitted': 'the transactions can be put in one order, such that every key received its writes in that order',
+  'growing-offsets': 'each read of a log returned its messages in order, starting at or after the requested position',
+  'committed-offsets': 'no node reported a higher reading position (committed offset) than the clients had saved',
+  'read-uncommitted': 'the writes to all keys followed one common order of the transactions',
   'read-committed':
     'transactions saw only the committed results of earlier transactions, never half-finished or rolled-back work',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',

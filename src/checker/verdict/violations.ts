@@ -212,8 +212,8 @@ export const slotProposalText = (value: string, slot: number, ballot: string): s
 /** Explains why the proposer `who` may not propose `what`. `hasQuorum` is true if it has received enough promises. */
 export const forbiddenProposalText = (who: string, what: string, hasQuorum: boolean): string =>
   hasQuorum
-    ? `${who} proposes ${what}, but a promise reported another accepted value. ` +
-      `${who} must propose the reported value with the highest ballot`
+    ? `${who} proposes ${what}, but a promise reported a vote for a different value. ` +
+      `${who} must propose the value of the reported vote with the highest ballot`
     : `${who} proposes ${what}, but has too few promises for this proposal`;
 
 /** Example: "2 promises and 3 votes". */

@@ -101,7 +101,7 @@ export function createBroadcastNode(options: MachineOptions, multicast: Multicas
     case 'learners':
       return { role: 'learner', state: createLearner(its) };
     case null:
-      throw new Error(`node ${self} of an atomic broadcast is in no group`);
+      throw new Error(`node ${self} of an atomic broadcast is not a client, proposer, acceptor or learner`);
   }
 }
 

@@ -338,7 +338,8 @@ export function sendPrepare(
   from: Slot,
   effects: Effect[],
 ): void {
-  if (configuration === null) throw new Error(`a candidate without a configuration, at round ${ballot.round}`);
+  if (configuration === null)
+    throw new Error(`cannot send a prepare in round ${ballot.round}: the proposer has no list of acceptors`);
   effects.push(sendToGroup(groupMembers, 'acceptors', { type: 'slot-prepare', ballot, from, configuration }));
 }
 

@@ -152,7 +152,8 @@ function skipMissingSlots(learner: Replica['learner']): void {
 /** Executes the commands of a slot. If the slot's value is malformed, every replica skips it. */
 function applySlot(replica: Replica, slot: Slot, value: string, answers: AnswersBySession, effects: Effect[]): void {
   const { learner, membership, leader } = replica;
-  if (membership === null) throw new Error(`slot ${slot} is applied without members`);
+  if (membership === null)
+    throw new Error(`cannot apply slot ${slot}: the replica does not know the cluster's members`);
   const change = (operation: string): string => {
     const { result, configuration } = changeMembers(membership, slot, operation);
     if (configuration !== null && replica.bugs.has('changes-at-once')) {

@@ -101,7 +101,8 @@ function handleAccept(acceptor: Acceptor, from: NodeId, decree: Decree, proposal
 
 /** Sends a rejection to the proposer. A rejection has its own message type, so it can never be counted as a vote. */
 function sendRejection(from: NodeId, decree: Decree, ballot: Ballot, memory: AcceptorMemory): Effect[] {
-  if (memory.promised === null) throw new Error(`rejects ${formatBallot(ballot)} without a promise`);
+  if (memory.promised === null)
+    throw new Error(`cannot reject ballot ${formatBallot(ballot)}: the acceptor has promised no ballot`);
   return [send([from], { type: 'rejected', decree, ballot, promised: memory.promised })];
 }
 

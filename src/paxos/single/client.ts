@@ -56,7 +56,7 @@ export function setClientQueryTimer(client: Client, decree: Decree): Effect[] {
  */
 export function submitValue(client: Client, decree: Decree, value: string, proposer: NodeId | null): Effect[] {
   const planned = client.proposers[client.task.proposerIndex % client.proposers.length];
-  if (planned === undefined) throw new Error('a client without proposers');
+  if (planned === undefined) throw new Error('a client needs at least one proposer to send its value to');
   const request = { sequence: ++client.sequence, decree, value, proposer: proposer ?? planned };
   client.requests.set(decree, request);
   return [{ type: 'submit', decree, value, proposer: request.proposer }, ...sendRequest(client, request, 0)];
@@ -122,6 +122,6 @@ function sendRequest(client: Client, request: Request, attempt: number): Effect[
 function nextProposer(client: Client, silent: NodeId): NodeId {
   const place = client.proposers.indexOf(silent);
   const next = client.proposers[(place + 1) % client.proposers.length];
-  if (next === undefined) throw new Error('a client without proposers');
+  if (next === undefined) throw new Error('a client needs at least one proposer to send its value to');
   return next;
 }

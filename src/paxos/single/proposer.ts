@@ -335,7 +335,8 @@ function handleAccepted(
 }
 
 function recordChosenProposal(decree: Decree, proposing: ProposerState, proposal: Proposal): Effect[] {
-  if (proposing.ballot === null) throw new Error(`decree ${decree}: chosen without a ballot`);
+  if (proposing.ballot === null)
+    throw new Error(`decree ${decree}: a value is chosen, but the proposer has not started a ballot`);
   proposing.phase = 'decided';
   proposing.decided = proposal;
   return [{ type: 'chosen', decree, proposal }, resendTimer(decree, proposing.ballot, 'decision')];
@@ -363,7 +364,7 @@ function handleRejected(
 /** Waits for a random time, twice as long after each preemption, so that one of two rivals can finish its ballot. */
 function startBackOff(decree: Decree, proposing: ProposerState, by: Ballot): Effect[] {
   const { ballot } = proposing;
-  if (ballot === null) throw new Error(`decree ${decree}: pre-empted without a ballot`);
+  if (ballot === null) throw new Error(`decree ${decree}: the proposer is pre-empted, but has not started a ballot`);
   proposing.phase = 'backing-off';
   proposing.highestRound = Math.max(proposing.highestRound, by.round);
   const backOff = setTimer(

@@ -287,7 +287,7 @@ function handleStartMessage(announcement: RoleAnnouncement, from: NodeId, electi
 
 function sendStartMessage(announcement: RoleAnnouncement): Effect[] {
   const { currentAnnouncement, self } = announcement;
-  if (currentAnnouncement === null) throw new Error('START without an office');
+  if (currentAnnouncement === null) throw new Error('cannot send START: this node has not won the election');
   announcement.currentAnnouncement = {
     election: currentAnnouncement.election,
     phase: 'start',
@@ -301,7 +301,7 @@ function sendStartMessage(announcement: RoleAnnouncement): Effect[] {
 
 function sendAnnouncement(announcement: RoleAnnouncement, attempt: number): Effect[] {
   const { currentAnnouncement, self, roles } = announcement;
-  if (currentAnnouncement === null) throw new Error('an announcement without an office');
+  if (currentAnnouncement === null) throw new Error('cannot announce the roles: this node has not won the election');
   const { election, phase } = currentAnnouncement;
   const timer: Timer = { type: 'announce-resend', election, saying: phase, attempt };
   return [

@@ -78,7 +78,8 @@ const plainDataText = (state: unknown): string =>
     const isPlain = !isObject || Array.isArray(value) || Object.getPrototypeOf(value)?.constructor?.name === 'Object';
     if (isPlain && typeof value !== 'function') return value;
     throw new Error(
-      `${key === '' ? 'the state' : `"${key}" in the state`} is not plain data: define snapshot() and restore()`,
+      `${key === '' ? 'the state' : `"${key}" in the state`} is not plain data, so it cannot be saved as JSON. ` +
+        'Add the functions snapshot(state) and restore(text) to your state machine',
     );
   }) ?? '';
 

@@ -43,7 +43,7 @@ export type Connection = {
 
 export function createConnection(replicas: readonly NodeId[], batchMax: number): Connection {
   const [leader] = replicas;
-  if (leader === undefined) throw new Error('a client of a log without replicas');
+  if (leader === undefined) throw new Error('a client needs at least one replica to connect to');
   return {
     replicas,
     batchMax,

@@ -217,7 +217,7 @@ function bootstrapCluster(
   const members = logSettings.members.map((node) => {
     const memberDisk = node === self ? ownDiskId : diskByMember.get(node);
     if (memberDisk === undefined || memberDisk === null)
-      throw new Error(`founds a cluster without the disk of ${node}`);
+      throw new Error(`cannot form the cluster: the disk id of node ${node} is unknown`);
     return { node, seat: node, disk: memberDisk };
   });
   const configurations = [{ number: 0, from: 0 as Slot, members, quorums: logSettings.quorums }];

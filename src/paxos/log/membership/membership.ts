@@ -71,7 +71,8 @@ export function changeMembers(membership: Membership, slot: Slot, operation: str
   if (!parsed.ok) return { result: `not done: ${parsed.reason}`, configuration: null };
   const base = newestConfiguration(membership);
   // `base` is never null here, because a replica needs a configuration to apply slots.
-  if (base === null) throw new Error(`slot ${slot} changes the members, and none are known`);
+  if (base === null)
+    throw new Error(`cannot apply the membership change in slot ${slot}: the current members are unknown`);
   const reason = invalidChangeReason(base, parsed.change);
   if (reason !== null) return { result: `not done: ${reason}`, configuration: null };
   const configuration = nextConfiguration(membership, base, slot, parsed.change);
