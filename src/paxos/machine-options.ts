@@ -17,8 +17,8 @@ export type ClientTask = {
   /** Selects the proposer that the client asks first: an index into the list of proposers, modulo its length. */
   readonly proposerIndex: number;
   /**
-   * Delay before the client begins, in milliseconds before any slow motion is applied. In single-decree Paxos, the
-   * delay counts from the arrival of the `start` message, which ends the election at start-up.
+   * The client's initial delay in milliseconds, not counting slow motion. In single-decree Paxos, the delay begins when
+   * the client receives the result of the ring election (the `start` message).
    */
   readonly afterMs: number;
   /** The workload, for a client of a replicated log. `value` is then null. */
@@ -46,7 +46,7 @@ export type MachineOptions = {
 export type StateDump = {
   /** The records that the node would read from its disk if it restarted in this state. */
   readonly recovered: readonly PersistRecord[];
-  /** The effects that the node would emit on restarting in this state, such as which leader it follows. */
+  /** The effects that the node would emit on restarting in this state, such as `leader-changed`. */
   readonly effects: readonly Effect[];
 };
 
@@ -54,7 +54,7 @@ export type StateDump = {
 export type Machine = {
   /** Handles one input and returns the effects. The caller may keep or change the returned array. */
   step(input: Input): Effect[];
-  /** Dumps the current state. Clients and nodes of single-decree Paxos lack this method. */
+  /** Dumps the current state. All clients lack this method, and so do nodes of single-decree Paxos. */
   dumpState?(): StateDump;
   /**
    * Describes the node's unfinished work, one sentence per item. The list must become empty once all requests are

@@ -6,8 +6,8 @@ import type { Ballot, NodeId, Slot } from './ballot.js';
 import type { QuorumSizes } from './quorum.js';
 
 /**
- * A member is a node together with its disk. The field `seat` holds the member id. Node 3 gets the member id 3 when it
- * first becomes a member, 103 the second time, then 203, and so on.
+ * A member is a node together with its disk. Each time a node is added, it gets a new member id (the field `seat`):
+ * node 3 gets 3, then 103, then 203, and so on.
  *
  * Ballots carry member ids instead of node ids. A node that comes back with a new disk has forgotten which ballots it
  * used. Its new member id ensures that it never reuses a ballot.
@@ -33,7 +33,7 @@ export type MemberConfiguration = {
 export const configurationKey = ({ number, from, members, quorums }: MemberConfiguration): string =>
   [number, from, quorums.phase1, quorums.phase2, ...members.map(({ seat, disk }) => `${seat}:${disk}`)].join(' ');
 
-/** Difference between successive member ids of one node (3, 103, 203). All node ids are below this number. */
+/** A node's member id grows by this much each time the node is added again (3, 103, 203). Node ids are smaller. */
 export const memberIdStride = 100;
 
 export const nodeOfMemberId = (memberId: NodeId): NodeId => (memberId % memberIdStride) as NodeId;

@@ -34,10 +34,10 @@ export type LogMessage =
    * Phase 1b: lists the proposals that the acceptor has accepted in slots starting at `from`. Slots below
    * `compactedBelow` are not covered, because the acceptor has compacted them.
    *
-   * A long promise is split into parts. The promise counts once all parts have arrived with the same `stateVersion`.
+   * A long promise is split into parts. All parts must come from the same acceptor state (`stateVersion`).
    *
-   * In an atomic broadcast, the promise is multicast to all proposers. So `to` names the proposer that sent the
-   * prepare, by its disk id.
+   * In an atomic broadcast, the promise is multicast to all proposers. `to` is the disk id of the proposer that sent
+   * the prepare.
    */
   | {
       readonly type: 'slot-promise';
@@ -72,11 +72,11 @@ export type LogMessage =
    */
   | { readonly type: 'slot-rejected'; readonly ballot: Ballot; readonly promised: Ballot; readonly slot: Slot }
   /**
-   * Leader to all replicas. Each round of heartbeats has a new `nonce`. A replica that replies with this nonce proves
-   * that it had promised no higher ballot when the round began.
+   * The leader sends this to all replicas, with a new `nonce` each round. A reply with this nonce proves that, when the
+   * round began, the replica had not promised any ballot above `ballot`.
    */
   | { readonly type: 'heartbeat'; readonly ballot: Ballot; readonly nonce: number; readonly decided: Slot }
-  /** Reply to a heartbeat. A replica also sends this message with nonce 0 when it has taken a snapshot. */
+  /** Reply to a heartbeat. A replica also sends it unasked to announce a new snapshot; `nonce` is then 0. */
   | {
       readonly type: 'replica-status';
       readonly ballot: Ballot;
@@ -90,7 +90,7 @@ export type LogMessage =
       readonly durable: Slot;
       /** One above the highest slot that the sender accepted or learned. */
       readonly endSlot: Slot;
-      /** Hash of all values applied below `durable`. Present only when the message announces a new snapshot. */
+      /** Only when announcing a snapshot: the hash of all values that the snapshot covers, to detect divergence. */
       readonly history?: number;
     }
   /** Pre-vote: asks whether the receiver still hears from a leader. No node's ballot changes. */
@@ -104,8 +104,8 @@ export type LogMessage =
   /** Asks for decisions from this slot on. The reply is `decisions`, or the first part of a snapshot. */
   | { readonly type: 'catch-up'; readonly from: Slot }
   /**
-   * Decisions in consecutive slots from `first` on. `endSlot` is one above the highest slot that the sender accepted or
-   * learned.
+   * Carries the decisions of consecutive slots, starting at `first`. `endSlot` says how far the sender's whole log
+   * extends: one above the highest slot that it accepted or learned.
    */
   | {
       readonly type: 'decisions';
@@ -114,7 +114,8 @@ export type LogMessage =
       readonly endSlot: Slot;
     }
   /**
-   * Asks for a part of the snapshot with this slot and digest. With a null digest, asks for any snapshot beyond `slot`.
+   * Asks for one part of a snapshot. `slot` and `digest` identify the snapshot. A null digest asks for any snapshot
+   * beyond `slot`.
    */
   | { readonly type: 'snapshot-request'; readonly slot: Slot; readonly digest: number | null; readonly part: number }
   /** A part of a snapshot of all slots below `slot`. Parts of different snapshots are never combined. */
@@ -128,13 +129,13 @@ export type LogMessage =
     }
   /**
    * Asks who the members are. A joining node sends this message, but does not become a member by doing so. Other
-   * replicas send it to check, from the reply, that a peer has the same log.
+   * replicas send it to find out a peer's log identity (see bootstrap.ts).
    */
   | { readonly type: 'join' }
   /**
-   * Asks an initial member whether it already knows a configuration. The initial member with the lowest id sends rounds
-   * of these probes before it creates the cluster. `start` is chosen at random at each start of the sender, so that
-   * replies from before a restart can be ignored.
+   * Asks an initial member whether it already knows a configuration. The node that creates the cluster first asks all
+   * of them, at least twice; `round` counts these passes. `start` is a random number that the sender draws at boot, so
+   * that it can ignore replies from before a restart.
    */
   | { readonly type: 'bootstrap-probe'; readonly start: number; readonly round: number }
   /** Reply to `bootstrap-probe`: "I know no members". A replica that knows the members sends `join-reply` instead. */
@@ -146,18 +147,16 @@ export type LogMessage =
   | { readonly type: 'join-reply'; readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
 /**
- * At a restart, an acceptor's version number jumps to a new multiple of this constant.
- *
- * A long promise is sent in parts. Each part carries the version number of the acceptor's state, and only parts with
- * the same number are combined. The jump keeps parts from before and after a restart apart. The numbers wrap around
- * after 2,048 restarts.
+ * A long promise is sent in parts, and only parts with the same `stateVersion` are combined. At a restart, an
+ * acceptor's `stateVersion` jumps to a new multiple of this constant, so that new parts are never combined with parts
+ * from before the restart. The versions wrap around after 2,048 restarts.
  */
 export const stateVersionsPerStart = 1 << 20;
 
 // Messages of the atomic broadcast. The broadcast also uses these messages of the replicated log: slot-prepare,
 // slot-promise, slot-accept, slot-rejected, heartbeat, catch-up and decisions. Each message goes to a whole multicast
-// group, since nodes do not know each other beforehand. An acceptor chooses a random disk id at its first start, and
-// configurations list acceptors by these ids.
+// group, since nodes do not know each other beforehand. For the same reason, configurations identify an acceptor by the
+// random disk id that it chooses at its first start.
 
 export type BroadcastMessage =
   /**
@@ -172,9 +171,9 @@ export type BroadcastMessage =
       readonly commands: string;
     }
   /**
-   * Leader to clients, and to proposers that forward for a client: says which of the session's values are decided.
-   * These are all numbers up to `acknowledgedUpTo`, plus the ranges in `above`. The ranges are ascending pairs: [5, 7,
-   * 9, 9] means 5 to 7, and 9.
+   * Leader to clients, and to proposers that forward for a client: lists the sequence numbers of the session's decided
+   * values. These are all numbers up to `acknowledgedUpTo`, plus the ranges in `above`. The ranges are ascending pairs:
+   * [5, 7, 9, 9] means 5 to 7, and 9.
    */
   | {
       readonly type: 'submit-ack';
@@ -195,7 +194,7 @@ export type BroadcastMessage =
       readonly isActive: boolean;
     }
   /**
-   * Acceptor to proposers or learners: reply to a probe. An acceptor also sends this message regularly, with nonce 0.
+   * Acceptor to proposers or learners: reply to `acceptor-probe`. Also sent unasked at intervals; `nonce` is then 0.
    */
   | {
       readonly type: 'acceptor-status';
@@ -208,10 +207,8 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * If the probe contained a configuration, this is the configuration that the acceptor persisted last.
-       *
-       * Otherwise this is the active configuration (persisted by a quorum). An acceptor that knows no active
-       * configuration falls back to the one that it persisted last.
+       * The active configuration (persisted by a quorum). If the acceptor knows none, or if the `acceptor-probe`
+       * contained a configuration, this is instead the configuration that the acceptor persisted last.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;

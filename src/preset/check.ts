@@ -76,8 +76,7 @@ function problemsOfIssues(issues: readonly v.BaseIssue<unknown>[]): readonly Pro
 
 /**
  * Returns the path of the setting that a validation issue is about. If the file has a list where a mapping belongs,
- * Valibot blames a missing key inside that list. We drop the key from the path, so that the error points to the list
- * itself.
+ * Valibot treats the list as a mapping and reports a missing key. We drop that key, so that the path ends at the list.
  */
 function issuePathOf(issue: v.BaseIssue<unknown>): DataPath {
   const path: readonly v.IssuePathItem[] = issue.path ?? [];
@@ -219,7 +218,7 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
   }
   const replicas = decisionUnitOf(configuration) === 'decree' ? count : count - configuration.clients.length;
   if (ports.length !== count && ports.length !== replicas) {
-    // It is enough to list the ports of the replicas. Clients may use any port, since they always send first.
+    // Client ports are optional: a client always sends first, so replicas learn its port from the datagram.
     const wish = replicas === count ? 'one for each node and each client' : 'one for each replica and each client';
     const shorter = replicas === count ? '' : ` or ${replicas} ports (one for each replica)`;
     return { path, text: `expected ${count} ports (${wish})${shorter}, found ${ports.length}` };
@@ -305,7 +304,7 @@ const valueAtPath = (data: unknown, path: DataPath): unknown =>
 
 type NodeReference = { readonly path: DataPath; readonly id: number | undefined };
 
-/** The keys of a planned fault whose numbers are not node ids. All other numbers are checked as node ids. */
+/** Every number in a planned fault is checked as a node id, except under these keys. */
 const nonNodeIdKeys: ReadonlySet<string> = new Set<keyof PlannedFault>(['at', 'loss']);
 
 const nodeReferencesIn = (path: DataPath, fault: PlannedFault): readonly NodeReference[] => [

@@ -1,13 +1,13 @@
 /**
  * Leader election. Two replicas may lead at once. Ballots (Raft: terms) keep the log consistent even then.
  *
- * 1. Election timeout: a replica that has not heard from a leader for this long starts a pre-vote.
+ * 1. Election timeout: a replica that hears from no leader until its election timer fires starts a pre-vote.
  * 2. Pre-vote: the replica asks the other members whether they still hear from a leader. No ballot changes.
  * 3. Campaign: if a phase-1 quorum says no, the replica sends a prepare with a new, higher ballot (Raft: RequestVote).
  * 4. Becoming leader: once a phase-1 quorum has promised that ballot, the replica leads and sends heartbeats.
  * 5. Check-quorum: a leader steps down if no phase-2 quorum replies within an election timeout.
- * 6. Stepping down: a leader or candidate that learns of a higher ballot becomes a follower of that ballot.
- * 7. Suspended leader (not in Raft): a leader that failed check-quorum keeps its ballot and its proposals. If nobody
+ * 6. Stepping down: a leader or candidate that learns of a higher ballot follows that ballot's owner.
+ * 7. Suspended leader (not in Raft): a leader that stepped down in step 5 remembers its ballot and proposals. If nobody
  *    else is elected, it may resume without a new phase 1 (see `resumeIfUnopposed`).
  *
  * Vocabulary: a scout runs phase 1 of a ballot, and a commander runs phase 2 of one slot (Paxos Made Moderately
@@ -48,8 +48,8 @@ import { update } from '../update.js';
 
 /** Handles a heartbeat, which restarts the election timeout. */
 export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effect[]): void {
-  // Go back to the normal election timeout. A longer one is needed only to wait for slow pre-vote replies. Heartbeats
-  // arrive at regular intervals even on a slow network.
+  // Resets the election timeout to normal. A slow network delays pre-vote replies, but it does not widen the gaps
+  // between heartbeats, so a follower needs no longer timeout.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
   resetElectionTimer(replica, effects);
@@ -99,23 +99,23 @@ export function handleElectionTimeout(replica: Replica, heard: number, effects: 
     forgetLeader(replica, effects);
     if (!resumeIfUnopposed(replica, effects)) startPreVote(replica, effects);
   } else {
-    resetElectionTimer(replica, effects); // A candidate keeps campaigning. Its `scout-resend` timer limits how long.
+    resetElectionTimer(replica, effects); // A candidate starts no new pre-vote until `scout-resend` gives up.
   }
 }
 
 // Steps 2 and 3: pre-vote and campaign.
 
 /**
- * Pre-vote: asks the other members whether they hear a leader. Asking first avoids disturbing a working leader with a
- * new ballot.
+ * Pre-vote: asks the other members whether they still hear from a leader. Asking first avoids disturbing a working
+ * leader with a new ballot.
  */
 export function startPreVote(replica: Replica, effects: Effect[]): void {
   const { leadership, self } = replica;
   const configuration = currentConfiguration(replica);
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
-  // Normally only members start a pre-vote. The exception is a leader that failed check-quorum (`suspendedLeader`):
-  // even if it is no longer a member, the replies may let it resume.
+  // Only members start a pre-vote, with one exception: a leader that was removed from the members and then suspended.
+  // It cannot campaign, but the replies may let it lead again with its old ballot (`resumeIfUnopposed`).
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -168,15 +168,13 @@ export function handlePreVoteReply(
   campaignIfPreVoteWon(replica, effects);
 }
 
-/**
- * A late reply to a pre-vote lengthens the election timeout, but only if it answers one of this many latest pre-votes.
- */
+/** A pre-vote reply that is this many pre-votes old, or older, is not taken as a sign of a slow network. */
 const preVoteReplyAgeMax = 100;
 
 /**
- * Starts a campaign if the pre-vote is won. Winning takes "I hear no leader" from a phase-1 quorum, and replies of any
- * kind from a phase-2 quorum. The second condition matters with flexible quorums: a candidate that cannot reach a
- * phase-2 quorum could decide nothing, so it must not replace a working leader.
+ * Starts a campaign once a phase-1 quorum has granted the pre-vote and a phase-2 quorum has replied at all. The second
+ * condition matters with flexible quorums: a candidate that cannot reach a phase-2 quorum could decide nothing, so it
+ * must not replace a working leader.
  */
 function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
   const { leadership } = replica;
@@ -197,10 +195,10 @@ function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
 
 // Phase 1. It runs once per ballot, for all slots together, and keeps its state in a `Scout`.
 //
-// - A long promise is split into several messages (parts). The promise counts once all parts have arrived and describe
-//   the same state of the acceptor.
+// - A long promise is split into several messages (parts). The promise counts once all parts have arrived with the same
+//   `stateVersion`, which shows that the acceptor's state did not change between them.
 // - A promise covers all slots from a given slot on, except those that the acceptor has compacted.
-// - A leader proposes in a slot only if a quorum of that slot's members has promised.
+// - The members can change from slot to slot. To propose in a slot, a leader needs promises from a quorum of them.
 
 /**
  * Starts phase 1. The caller must persist the ballot's round in the same step, so that the round is on disk before the
@@ -224,7 +222,7 @@ function startScout(replica: Replica, ballot: Ballot, effects: Effect[]): Scout 
   return scout;
 }
 
-/** Sends a prepare to each member whose promise is missing or incomplete. Returns false if no prepare was sent. */
+/** Sends a prepare to each member whose promise has not fully arrived. Returns false if no prepare was sent. */
 export function sendPrepare(replica: Replica, scout: Scout, attempt: number, effects: Effect[]): boolean {
   const asked = new Set<NodeId>();
   for (const configuration of currentAndLaterConfigurations(replica)) {
@@ -295,8 +293,8 @@ export function recordPromisePart(
 }
 
 /**
- * Returns the first slot in which the leader may still adopt a value from a promise. The leader has already proposed in
- * the earlier slots, and a proposal must not change within a ballot.
+ * Returns the first slot without a proposal from this leader. Values that a late promise reports for earlier slots are
+ * ignored, because a proposal must not change within a ballot.
  */
 const firstUnproposedSlot = ({ leader, learner }: Replica): Slot => leader?.nextSlot ?? learner.appliedBelow;
 
@@ -324,7 +322,7 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 
 /**
  * Whether a phase-1 quorum has promised. The promises may start at different slots, so we ask about a very high slot
- * that they all cover. `MAX_SAFE_INTEGER` itself would pass even without a quorum.
+ * that they all cover. We subtract 1 because `hasPromisesFor` uses `MAX_SAFE_INTEGER` to mean "no quorum".
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
@@ -353,7 +351,7 @@ export function sendHeartbeats(replica: Replica, leader: Leader, effects: Effect
   effects.push(send(replicas, { type: 'heartbeat', ballot, nonce, decided: learner.appliedBelow }));
 }
 
-/** Records a heartbeat reply. It proves that the sender had promised no higher ballot when the heartbeat arrived. */
+/** Records a heartbeat reply. A member replies only if it has not promised a ballot above the leader's. */
 export function recordHeartbeatReply(
   replica: Replica,
   leader: Leader,
@@ -371,9 +369,8 @@ export function recordHeartbeatReply(
  * Check-quorum: the leader steps down if no phase-2 quorum has replied since the last check. Its heartbeats then stop,
  * so better connected replicas can elect another leader.
  *
- * The leader also steps down in two cases where it cannot propose anything:
- * - The members have changed, and at two checks in a row the leader lacks promises from a phase-1 quorum of the new
- *   members.
+ * The leader also steps down if it cannot propose, for one of these reasons:
+ * - After a membership change, two checks in a row find that no phase-1 quorum of the new members has promised.
  * - The leader needs slots that other replicas have compacted, and nobody is sending it a snapshot.
  */
 function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void {
@@ -383,7 +380,7 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
   leader.unpromisedConfigurationNumber = null;
   const isStuck = isStuckWithoutSnapshot(replica, leader);
   if (configuration !== null) {
-    // A member is active if it has answered a further heartbeat since the previous check. The first check treats all
+    // A member is active if it has answered a new heartbeat since the previous check. The first check treats all
     // members as active, because replies to a new leader may still be on their way.
     const isActive = ({ seat }: Member): boolean =>
       ackedRoundAtLastCheck === null || (ackedRound.get(seat) ?? 0) > (ackedRoundAtLastCheck.get(seat) ?? 0);
@@ -459,8 +456,8 @@ export function stepDownIfDecisionsPreempt(
  * slots below `slot`.
  *
  * Safety depends on this. A snapshot contains no ballots, so the leader cannot tell whether its proposal was chosen. If
- * the leader went on, its next heartbeat would announce the proposal's slot as decided. Followers would then apply the
- * proposal even if a different value was chosen.
+ * the leader went on, its next heartbeat would announce the proposal's slot as decided. Followers that accepted the
+ * proposal would then apply it, even if a different value was chosen.
  */
 export function stepDownIfSnapshotOverlaps(replica: Replica, slot: Slot, effects: Effect[]): void {
   const { leader, bugs } = replica;
@@ -486,11 +483,11 @@ function forgetLeader({ leadership }: Replica, effects: Effect[]): void {
 // Step 7: suspended leader.
 
 /**
- * Steps down, but keeps the ballot and the proposals, so that this leader can resume without an election. Its ballot
- * stays valid until acceptors promise a higher one.
+ * Steps down after a failed check-quorum, but saves the ballot and the proposals. The replica can then lead again
+ * without an election, as long as acceptors have promised no higher ballot.
  *
  * This helps with flexible quorums. Example: of five members, an election needs four and a decision needs two. With two
- * members down, nobody can win an election, but the old leader can still decide.
+ * members down, nobody can win an election, but the old leader can resume and decide.
  */
 function suspendLeadership(replica: Replica, leader: Leader): void {
   const { scout, leadership } = replica;
@@ -507,13 +504,11 @@ export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: E
 }
 
 /**
- * Lets a leader that failed check-quorum resume with its old ballot, without a new phase 1.
+ * Lets a suspended leader (see `suspendLeadership`) resume with its old ballot, without a new phase 1.
  *
- * 1. The former leader sends a pre-vote.
- * 2. A phase-2 quorum replies: "I hear no leader, and I have promised no higher ballot".
- * 3. That quorum overlaps every phase-1 quorum, so nobody else was elected before the pre-vote.
- *
- * Another replica may be elected afterwards. That is harmless, because acceptors then reject the old ballot.
+ * A phase-2 quorum must have answered its pre-vote with "I hear no leader, and I have promised no higher ballot". That
+ * quorum overlaps every phase-1 quorum, so nobody else was elected before the pre-vote. A later election is harmless,
+ * because acceptors then reject the old ballot.
  */
 function resumeIfUnopposed(replica: Replica, effects: Effect[]): boolean {
   const { preVote, suspendedLeader } = replica.leadership;
@@ -534,14 +529,14 @@ function resumeLeadership(replica: Replica, { scout, leader }: SuspendedLeader, 
   leadership.preVote = null;
   leadership.suspendedLeader = null;
   update(replica, { scout, leader });
-  // Stops phase 2 for slots that were decided while this leader was suspended.
+  // Stops phase 2 for slots that were decided since this replica stepped down.
   for (const slot of commanders.keys()) {
     if (slot < learner.appliedBelow || learner.decided.has(slot)) commanders.delete(slot);
   }
   leader.ackedRoundAtLastCheck = null;
   leader.appliedAtLastCheck = null;
-  // Drops a pending membership change, because the heartbeat replies that showed the new members to be alive are stale
-  // now. The client resends the change.
+  // Drops a pending membership change, which its client will resend. The new members may have gone down since this
+  // replica stepped down, so the check that they are alive must start over.
   leader.pendingChange = null;
   effects.push({
     type: 'adopted',

@@ -72,8 +72,8 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
 export function proposeNext(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner, logSettings } = replica;
   if (leader === null || scout === null || membership === null) return;
-  // The leader lacks slots that other replicas have compacted, so it must install a snapshot before it proposes. The
-  // slots that it would use next may already be decided in that snapshot.
+  // An acceptor has compacted slots that this leader has not applied. Those slots are already decided, so the leader
+  // must install a snapshot of them before it proposes.
   if (learner.appliedBelow < scout.compactedBelow) {
     deferChange(leader);
     return;
@@ -120,8 +120,8 @@ function valueForSlot(
   const { bugs, learner } = replica;
   const reported = scout.highestAccepted.get(slot);
   scout.highestAccepted.delete(slot);
-  // The slot may be decided already, and only be waiting for an earlier slot before it is applied. The leader then
-  // proposes the decided value, whatever the promises reported.
+  // If the slot is already decided (but not yet applied), proposes the decided value, whatever the promises reported.
+  // Any other value would contradict the decision.
   const decided = learner.decided.get(slot);
   const isSettled = decided !== undefined && !(reported !== undefined && bugs.has('proposes-over-decision'));
   if (isSettled) return { value: decided.value, adoptedFrom: decided.ballot };
@@ -136,14 +136,14 @@ function valueForSlot(
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
   if (batch !== null) return { value: batch, adoptedFrom: null };
-  // A membership change takes effect `window` slots later. If no commands wait, no-ops fill the slots up to that point.
+  // No command is queued. Fills the slots with no-ops until the latest membership change takes effect.
   const last = replica.membership?.configurations.at(-1)?.from ?? 0;
   return slot < last ? { value: noOp, adoptedFrom: null } : null;
 }
 
 /**
- * Whether to skip this slot on purpose, for a demo of how a gap in the log is repaired (the setting `skipSlot`). A slot
- * is never skipped if a promise reported a value for it, because that value might have been chosen.
+ * Whether to leave this slot empty, as the setting `skipSlot` asks. The setting demonstrates how a gap is repaired. A
+ * slot is never skipped if a promise reported a value for it, because that value might have been chosen.
  */
 function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Scout, slot: Slot): boolean {
   const isMeant = slot === logSettings.skipSlot && slot >= scout.endSlot;
@@ -151,9 +151,9 @@ function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Sco
 }
 
 /**
- * Fills a slot that this leader has skipped, since the gap keeps later slots from being applied. The leader acts once
- * it has seen the same gap at two heartbeats in a row. It proposes the next batch there, or a no-op if no command is
- * waiting. That is safe, because the leader has proposed nothing else in that slot at this ballot.
+ * Fills a skipped slot, which keeps later slots from being applied. If the slot is still empty at two heartbeats in a
+ * row, the leader proposes the next batch in it, or a no-op if no command is queued. That is safe, because the leader
+ * has proposed nothing else in that slot at this ballot.
  */
 export function fillHole(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner } = replica;
@@ -178,7 +178,7 @@ type SlotProposal = {
   readonly configuration: MemberConfiguration;
 };
 
-/** Starts phase 2 (a commander) for each proposal. Accepts for consecutive slots share datagrams. */
+/** Starts phase 2 (a commander) for each proposal. Consecutive slots are sent together in one accept message. */
 function startCommanders(
   replica: Replica,
   leader: Leader,
@@ -225,7 +225,7 @@ export function countVotes(
   return decides;
 }
 
-/** Resends accepts to members that have not voted. Skips a slot if it was proposed only after the previous call. */
+/** On the resend timer, resends accepts to members that have not voted. New slots first wait one full interval. */
 export function resendAccepts(replica: Replica, leader: Leader, attempt: number, effects: Effect[]): void {
   const { commanders, ballot } = leader;
   if (commanders.size === 0) {

@@ -86,12 +86,10 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Records on disk that all applied slots are decided, so that this replica still knows the decisions after a crash. A
- * membership change is complete only once enough replicas have written this record. Until then, the removed members
- * must keep running.
+ * Writes to disk that all applied slots are decided, so that this replica still knows the decisions after a crash. The
+ * leader relies on this write when it tells a client that removed members may be switched off.
  *
- * Call this only in a step that writes to disk or sends a reply anyway, because an extra disk write would delay
- * clients.
+ * Call this only in a step that writes to disk or sends a reply anyway, because an extra write would delay clients.
  */
 export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Effect[]): void {
   const notRecoverable = new Map<Slot, Proposal>();
@@ -130,7 +128,7 @@ export function applyDecided(replica: Replica, effects: Effect[]): boolean {
     applySlot(replica, slot, proposal.value, answers, effects);
     learner.historyHash = history;
     learner.appliedBelow = slotPlus(slot, 1);
-    // Stops phase 2 for this slot. If another replica told us the decision, the missing votes may never arrive.
+    // Stops phase 2 for this slot. We may have learned the decision from a peer, and may never get a quorum of votes.
     replica.leader?.commanders.delete(slot);
     effects.push({ type: 'applied', decree: slot, digest, history: learner.historyHash });
     takeSnapshotIfDue(replica, effects);
@@ -193,8 +191,8 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
   if (learner.isCatchingUp || learner.peersDecidedBelow <= learner.appliedBelow || snapshots.snapshotFetch !== null)
     return;
   if (from === replica.self) return;
-  // We already have the decision for the next slot, so asking for decisions would not help. This happens when a replica
-  // cannot apply slots because it does not know the members yet.
+  // The next slot is decided but not applied, for example because this replica does not know the members yet. More
+  // decisions would not help.
   if (learner.decided.has(learner.appliedBelow)) return;
   learner.isCatchingUp = true;
   effects.push(send([from], { type: 'catch-up', from: learner.appliedBelow }));
@@ -223,8 +221,8 @@ export function handleCatchUpTimer(replica: Replica, attempt: number, effects: E
     const asked = isFollower && attempt % 2 === 0 ? known : others[turn % others.length];
     if (asked !== undefined) {
       effects.push(send([asked], { type: 'catch-up', from: learner.appliedBelow }));
-      // This replica cannot apply decisions until it knows the initial members, so ask for the members too. We cannot
-      // count on getting them from a snapshot: a peer that has compacted nothing sends no snapshot.
+      // To apply decisions, this replica also needs configuration 0, which `join` asks for. A snapshot would do as
+      // well, but a peer that has compacted nothing sends no snapshot.
       if (!hasMembers(replica)) effects.push(send([asked], { type: 'join' }));
     }
     next = attempt + 1;

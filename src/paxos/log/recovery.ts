@@ -20,8 +20,8 @@ export function recoverReplica(replica: Replica, records: readonly PersistRecord
   learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, learner.appliedBelow);
   for (let slot = learner.appliedBelow; slot < known; slot = slotPlus(slot, 1)) {
     const accepted = acceptor.accepted.get(slot);
-    // This slot is decided. We write a decision to disk separately if it differs from our vote. So if no decision was
-    // restored for this slot, our vote is the decision.
+    // This slot is decided. A decision that differs from our vote always has its own record on disk. So if there was no
+    // such record, our vote is the decision.
     if (!learner.decided.has(slot) && accepted !== undefined) learner.decided.set(slot, accepted);
   }
   learner.durableBelow = maxSlot(learner.durableBelow, known);
@@ -60,8 +60,8 @@ function replayRecord(replica: Replica, record: PersistRecord): void {
       learner.endSlot = maxSlot(learner.endSlot, slotPlus(record.first, record.proposals.length));
       break;
     case 'log-members':
-      // This record names the disks of the initial members, which identify the log. So we need the record even if a
-      // snapshot has already restored the membership.
+      // Even if a snapshot has already restored the membership, `recordInitialConfiguration` needs this record: the
+      // disk ids in configuration 0 identify the log.
       if (!hasMembers(replica))
         replica.membership = createMembership(replica.logSettings.window, record.configurations);
       recordInitialConfiguration(replica, record.configurations);
@@ -110,7 +110,7 @@ export function dumpReplicaState(replica: Replica, bootstrap: Bootstrap): StateD
   };
 }
 
-/** Returns effects that say whether the replica leads, campaigns, or follows a leader. */
+/** Returns the effect that announces the replica's current role: leader, candidate or follower. */
 function leadershipEffects({ leader, scout, leadership }: Replica): Effect[] {
   if (leader !== null) {
     const promises = [...(scout?.promiseStartByMember.keys() ?? [])];

@@ -1,6 +1,6 @@
 /**
- * Replica of a log. `step` takes one input (a start, a timer or a message), passes it to the right role, and returns
- * the effects. After new decisions, `applyAndPropose` applies them, proposes in further slots, and answers reads.
+ * Replica of a log. `step` takes one input (boot, a timer or a message), passes it to the right role, and returns the
+ * effects. After new decisions, `applyAndPropose` applies them, proposes waiting commands, and answers reads.
  */
 import { isSameBallot, type NodeId, type Ballot, compareBallots, decreeNumber, maxSlot, type Slot } from '../ballot.js';
 import { type Effect, type Input, isLogTimer, type LogTimer, setTimer, send, unreachable } from '../effect.js';
@@ -138,8 +138,8 @@ function step(node: LogNode, input: Input): Effect[] {
 }
 
 /**
- * Does the work that new decisions allow: applies slots, proposes in further slots, and answers reads. The catch-up
- * timer calls this function, too, because the work can become possible without a message arriving.
+ * Applies decided slots, proposes waiting commands, and answers reads. Called after new decisions, and also by the
+ * catch-up timer, in case some of this work became possible without a message arriving.
  */
 function applyAndPropose(replica: Replica, effects: Effect[]): void {
   if (applyDecided(replica, effects)) restartPhase1(replica, effects);
@@ -150,7 +150,7 @@ function applyAndPropose(replica: Replica, effects: Effect[]): void {
   serveReads(replica, effects);
 }
 
-/** Continues phase 1 after the members have changed: asks the new members to promise the same ballot. */
+/** After a membership change, sends the prepare for our current ballot to the new members. */
 function restartPhase1(replica: Replica, effects: Effect[]): void {
   const { scout, learner } = replica;
   if (scout === null) return;
@@ -235,12 +235,9 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
   }
 }
 
-// Messages. The table in src/paxos/README.md says which function handles which message.
+// Message handlers. The table in src/paxos/README.md says which function handles which message.
 
-/**
- * Handles a message. `disk` is the sender's disk id. Votes, promises and ballots count only from members, and a member
- * is identified by its node and disk.
- */
+/** Handles a message. `disk` is the sender's disk id, which together with `from` identifies a member. */
 function stepMessage(node: LogNode, from: NodeId, disk: string, message: LogMessage, effects: Effect[]): void {
   const { replica, bootstrap } = node;
   if (replica.replicas.includes(from)) {
@@ -452,8 +449,8 @@ function handleLeaderHeartbeat(
   const { acceptor, learner, snapshots } = replica;
   learner.peersDecidedBelow = maxSlot(learner.peersDecidedBelow, decided);
   if (!ownsBallot(replica, from, disk, ballot)) {
-    // The sender does not own this ballot, or we do not know the members yet, so we must not follow the sender as
-    // leader. Catching up is still safe: the slots below `decided` are decided, no matter which node says so.
+    // We cannot confirm that the ballot is the sender's, so we do not follow the sender as leader. We may still catch
+    // up: decisions are final, no matter which node reports them.
     requestCatchUpIfBehind(replica, from, effects);
     return;
   }
@@ -516,9 +513,11 @@ function learnDecisions(
   if (isNews) requestCatchUpIfBehind(replica, from, effects);
 }
 
-// Bootstrap: learning the members, and sending them to other replicas.
+// Bootstrap: finding out who the members are, and telling other replicas.
 
-/** Appends the effects of a bootstrap step. If the result has configurations, the replica adopts them and starts. */
+/**
+ * Adds the effects of a `BootstrapResult` to `effects`. If it has configurations, adopts them and starts the replica.
+ */
 function applyBootstrapResult(
   node: LogNode,
   { effects: bootstrapEffects, configurations }: BootstrapResult,
@@ -540,10 +539,8 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether this replica needs the member lists in a `join-reply`. There are two cases:
- * - The replica knows no members at all.
- * - The replica lacks the initial members (configuration 0), and the reply has them. The replica cannot apply slots
- *   without them.
+ * Whether this replica needs the configurations in a `join-reply`. It does if it knows no members at all. It also does
+ * if it cannot apply slots for lack of configuration 0, and the reply contains that configuration.
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

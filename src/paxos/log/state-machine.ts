@@ -160,7 +160,7 @@ function dropAcknowledgedResults(session: SessionState, acknowledgedUpTo: number
     for (let sequence = session.acknowledgedUpTo + 1; sequence <= acknowledgedUpTo; sequence++)
       results.delete(sequence);
   } else {
-    // `acknowledgedUpTo` has jumped far ahead, so visiting the stored results is faster than visiting each number.
+    // There are fewer stored results than newly acknowledged sequence numbers, so looping over the results is faster.
     for (const sequence of results.keys()) if (sequence <= acknowledgedUpTo) results.delete(sequence);
   }
   session.acknowledgedUpTo = acknowledgedUpTo;
@@ -175,9 +175,8 @@ export function resultOf(executor: Executor, session: number, sequence: number):
 }
 
 /**
- * Returns the result for a duplicate `end-session`, which a client sends if the first reply was lost, for example. The
- * result is a constant, so it need not be stored. Returns null for any other operation, or if the session is still
- * open.
+ * Returns the result for a resent `end-session`. The result is a constant, so it need not be stored. Returns null for
+ * any other operation, or if the session is still open.
  */
 export function resultOfEndedSession(
   { endedSessions, bugs }: Executor,
@@ -222,8 +221,8 @@ export function addAnswer(answers: AnswersBySession, session: number, sequence: 
 }
 
 /**
- * Sends results to the clients. Only the leader does this, because it knows which node each session belongs to. Results
- * for unknown sessions are skipped: the client will resend its command and get the result then.
+ * Sends results to the clients. Only the leader does this, because it knows the client node of each session. If that
+ * node is unknown, nothing is sent: the client will resend its command and get the result then.
  */
 export function sendAnswers(
   sessions: ReadonlyMap<number, { readonly clientNode: NodeId }>,
@@ -349,13 +348,13 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * Keeps the ring buffer from becoming huge but nearly empty. The buffer stops growing once it has more than this many
- * entries per stored result. If a new result then collides with a stored one, the new result goes into a separate map.
+ * `ResultRing` grows when two sequence numbers map to the same index. But if its length already exceeds this many times
+ * the number of results in it, the new result goes into `#outliers` instead. This keeps the ring from growing sparse.
  */
 const ringLengthPerResult = 4;
 
 export class ResultRing implements ResultsBySequence {
-  /** The ring, whose length is a power of two. Sequence number n is at index n % length. Empty entries hold 0. */
+  /** Ring buffer: sequence number n is at index n % length, and 0 marks a free index. The length is a power of two. */
   #sequences: number[] = [];
   #results: string[] = [];
   #count = 0;

@@ -100,7 +100,7 @@ export type Learner = {
   appliedBelow: Slot;
   /** All slots below this one are decided, and this replica can restore these decisions from disk. */
   durableBelow: Slot;
-  /** Slots at or above `durableBelow` whose decision came from another replica and is already on disk. */
+  /** Slots beyond the contiguous prefix (`durableBelow`) whose decision came from a peer and is already on disk. */
   readonly persistedDecisionSlots: Set<Slot>;
   /** Digest of all applied values in order. */
   historyHash: number;
@@ -148,13 +148,13 @@ type Leadership = {
   hasHeardLeader: boolean;
   preVote: PreVote | null;
   /**
-   * The state that this replica had as leader when it failed check-quorum, kept so that it can resume without an
-   * election (see `suspendLeadership`). Reset to null when a higher ballot is seen.
+   * The leader state that this replica saved when it stepped down for lack of heartbeat replies. It lets the replica
+   * resume without an election (see `suspendLeadership`). Reset to null when a higher ballot is seen.
    */
   suspendedLeader: SuspendedLeader | null;
   /**
-   * The nonce of the latest pre-vote. Nonces count up from a random number that is chosen at boot, so that replies to
-   * pre-votes from before a restart do not count.
+   * The nonce of the latest pre-vote. It starts at a random number at each boot, so that a reply from before a restart
+   * is unlikely to match.
    */
   preVoteNonce: number;
   /** Number of times that the election timeout was extended, because pre-vote replies arrived too late. */
@@ -169,16 +169,13 @@ type PreVote = {
   readonly nonce: number;
   /** The value of `electionBackoff` when the pre-vote started. */
   readonly electionBackoff: number;
-  /** True until the pre-vote times out. Later replies still count. */
+  /** True until the pre-vote times out. Used only to list unfinished work: replies count even after the timeout. */
   isAwaitingReplies: boolean;
   /** Members that replied. */
   readonly preVoteRepliers: Set<NodeId>;
   /** The members that granted the pre-vote, because they do not hear from a leader. */
   readonly preVoteGranters: Set<NodeId>;
-  /**
-   * Members whose reply lets this replica resume leading with its old ballot: they hear no leader and have promised no
-   * higher ballot.
-   */
+  /** The members that hear from no leader and have promised no ballot above that of `suspendedLeader`. */
   readonly resumeGranters: Set<NodeId>;
 };
 
@@ -198,13 +195,10 @@ export type Scout = {
   readonly ballot: Ballot;
   /** The prepare asks about all slots from this one on. */
   prepareFromSlot: Slot;
-  /** For each member id, the lowest slot that the member's promise covers. Only complete promises are listed. */
+  /** For each member id, the lowest slot that the member's promise covers. Set once all its parts have arrived. */
   readonly promiseStartByMember: Map<NodeId, Slot>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
-  /**
-   * For each slot, the highest-ballot proposal that the complete promises reported. The leader removes a slot's entry
-   * when it proposes in that slot.
-   */
+  /** For each slot, the highest-ballot proposal that any promise reported. Removed when the leader proposes there. */
   readonly highestAccepted: Map<Slot, Proposal>;
   /** One above the highest slot that a promise reported. */
   endSlot: Slot;
@@ -214,13 +208,12 @@ export type Scout = {
    */
   compactedBelow: Slot;
   /**
-   * Cache for `hasPromisesFor`, keyed by configuration number. The value is the first slot for which a phase-1 quorum
-   * has promised.
+   * Cache for `hasPromisesFor`, by configuration number: a phase-1 quorum has promised for all slots from this one on.
    */
   readonly promiseStartByConfiguration: Map<number, Slot>;
 };
 
-/** The messages received so far of a promise that is split into several messages (parts). */
+/** A long promise is split into several messages (parts). This type collects the parts until all have arrived. */
 type PartialPromise = {
   readonly stateVersion: number;
   readonly fromSlot: Slot;
@@ -250,28 +243,22 @@ export type Leader = {
    */
   readonly followers: Map<string, Follower>;
   pendingChange: PendingMembershipChange | null;
-  /**
-   * The last report that a membership change is blocked by members that do not reply. Kept so that the same `blocked`
-   * effect is not emitted twice in a row.
-   */
+  /** Identifies the last `blocked` effect about new members that do not reply, so that it is not repeated. */
   lastInactiveMembersReport: string;
   /** Number of periodic heartbeats sent. Extra heartbeats, such as those for reads, do not count. */
   heartbeatsSent: number;
   readonly incompleteChanges: IncompleteMembershipChange[];
-  /** What the leader last reported about new members that are still catching up. Used to avoid repeating the report. */
+  /** Identifies the last `blocked` effect about new members that lack part of the log, so that it is not repeated. */
   lastMissingLogReport: string;
-  /**
-   * The latest heartbeat round that each member had answered at the last check-quorum. A member that has answered a
-   * later round since then counts as active. Null before the first check.
-   */
+  /** A copy of `ackedRound` from the previous run of `checkQuorum`; null before the first run. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /**
-   * The leader needs promises from a quorum of the current members. If check-quorum finds too few promises, it stores
-   * the configuration's number here. If the next check finds too few for the same configuration, the leader steps down.
-   * Null if no promises were missing.
+   * After a membership change, the leader needs promises from a quorum of the new members. While they are missing,
+   * `checkQuorum` stores the configuration's number here. If they are still missing at its next run, the leader steps
+   * down. Null if no promises were missing.
    */
   unpromisedConfigurationNumber: number | null;
-  /** The value of `appliedBelow` at the last check-quorum; null before the first check. */
+  /** The learner's `appliedBelow` at the previous run of `checkQuorum`; null before the first run. */
   appliedAtLastCheck: Slot | null;
   /** The slot that this leader skipped on purpose, to demonstrate how a gap is repaired (`skipSlot`), or null. */
   skippedSlot: Slot | null;
@@ -373,8 +360,8 @@ export type ExecutedCommand = {
  */
 type RedirectedClients = {
   /**
-   * A coarse clock: the number of times that the catch-up timer has fired. Several redirects of one client within a
-   * tick count as one, since the client may have sent all those requests before our first redirect arrived.
+   * The number of times that the catch-up timer has fired. We count at most one redirect per client and tick, because a
+   * client may send many requests before our first redirect reaches it.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */
@@ -383,7 +370,7 @@ type RedirectedClients = {
 
 type RedirectedClient = {
   readonly client: NodeId;
-  /** The last timer tick in which this client was redirected. */
+  /** The ballot of the leader to which the client was redirected. A new ballot resets `redirectTickCount`. */
   readonly ballot: Ballot;
   /** The last timer tick in which this client was redirected, and the number of ticks with at least one redirect. */
   readonly lastRedirectTick: number;
@@ -396,10 +383,8 @@ type SnapshotState = {
   readonly durableSnapshots: DurableSnapshots;
   readonly stateHashes: StateHashes;
   /**
-   * Says which disks hold the same log as ours.
-   *
-   * If the user starts the nodes by hand, they may lose their disks and create a second log with the same cluster id.
-   * That cannot happen if a supervisor starts the nodes, and this field is then null.
+   * For each peer's disk id, whether that peer shares our log identity (see bootstrap.ts). Null if a supervisor starts
+   * the nodes: only nodes that are started by hand can create a second log with the same cluster id.
    */
   sameLogByDisk: SameLogByDisk | null;
   /**
@@ -418,7 +403,7 @@ type StateHashes = Map<Slot, Map<NodeId, number>>;
  */
 type SameLogByDisk = Map<string, boolean | null>;
 
-/** For each node, the latest snapshot on its disk. The entry starts afresh when the node reports a different disk. */
+/** For each node, the disk that it last reported, and the slot of the latest snapshot on that disk. */
 export type DurableSnapshots = Map<NodeId, { readonly disk: string; readonly durableBelow: Slot }>;
 
 const createSnapshotState = (): SnapshotState => ({
@@ -433,9 +418,9 @@ const createSnapshotState = (): SnapshotState => ({
 // Members: who may vote, and who may use a ballot.
 
 /**
- * Whether this replica knows the members well enough to apply slots. The members are part of the replicated state, so a
- * replay from slot 0 must start with the initial members (configuration 0). A joining node may have received only later
- * configurations. Such a node must wait for a snapshot, or for a `join-reply` with configuration 0.
+ * Whether this replica has the configuration that it needs to apply slots. Each membership change builds on the
+ * previous configuration, so a replay from slot 0 needs configuration 0. A joining node that received only later
+ * configurations must wait for a snapshot, or for a `join-reply` with configuration 0.
  */
 export const hasMembers = ({ membership }: Replica): boolean =>
   membership !== null && membership.configurations.length > 0;
@@ -467,9 +452,8 @@ function latestMember(replica: Replica, node: NodeId, disk: string): Member | nu
 }
 
 /**
- * Returns all member ids that match both `node` and `disk`, latest first. A node that was removed and added again has
- * several member ids. A reply from the node counts for all of these ids, because the configuration with the older id
- * may still be active.
+ * Returns the member ids of this node and disk, latest first. A node gets a new member id each time it is added. Its
+ * replies count for all of its ids, because a configuration that lists an older id may still be active.
  */
 export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): readonly NodeId[] {
   const memberIds: NodeId[] = [];
@@ -480,7 +464,7 @@ export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): re
   return memberIds;
 }
 
-/** Returns the member with this node and disk in one configuration, or null. Only members vote. */
+/** Like `memberOf`, but with the deliberate bugs that let non-members vote. */
 export function memberInConfiguration(
   { bugs }: Replica,
   configuration: MemberConfiguration,
@@ -498,9 +482,9 @@ export const ownMember = (replica: Replica): Member | null => latestMember(repli
  * Whether this ballot belongs to the sender. A ballot contains a member id, which stands for one node with one disk. So
  * a node with a new disk does not own its old ballots.
  *
- * If the member id is in no known configuration, we trust the sender. The member may have been removed before our
- * snapshot, or added in slots that we lack. Trusting is safe: member ids are never reused, and a replica puts only its
- * own id in its ballots.
+ * If no known configuration lists the member id, we cannot check the disk: the member may be from a configuration that
+ * we have dropped or not yet learned. We then trust the sender. That is safe, because member ids are never reused, and
+ * a replica puts only its own id in its ballots.
  */
 export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: string, ballot: Ballot): boolean {
   if (membership === null || nodeOfMemberId(ballot.node) !== from) return false;
@@ -523,8 +507,8 @@ export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration,
     const promiseStarts = members
       .flatMap(({ seat }) => scout.promiseStartByMember.get(seat) ?? [])
       .sort((a, b) => a - b);
-    // Each promise covers all slots from its own start slot on. `from` is the lowest slot that a quorum of promises
-    // covers. If no quorum has promised, `from` is higher than every slot.
+    // Each promise covers its start slot and all later slots. We want the lowest slot that a quorum of promises covers.
+    // `MAX_SAFE_INTEGER` means that no quorum has promised.
     from = promiseStarts[quorums.phase1 - 1] ?? (Number.MAX_SAFE_INTEGER as Slot);
     scout.promiseStartByConfiguration.set(number, from);
   }
@@ -554,8 +538,8 @@ export function recordDecision(
   }
   if (known !== undefined || slot < learner.appliedBelow) return false;
   learner.decided.set(slot, proposal);
-  // Stops phase 2 for this slot. The accept could otherwise be resent forever, because members that have compacted the
-  // slot never vote on it.
+  // The slot is decided, so stop its phase 2. Waiting for the remaining votes could take forever: a member that has
+  // already compacted the slot never votes on it.
   replica.leader?.commanders.delete(slot);
   effects.push({ type: 'decide', decree: slot, proposal, counted });
   return true;

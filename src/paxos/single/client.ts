@@ -96,7 +96,7 @@ export function handleClientTimer(
   if (timer.type === 'learn-query') {
     if (client.decisions.has(decree)) return [];
     const attempt = timer.attempt + 1;
-    // Asks the proposers as well, because the only learner may have crashed.
+    // Asks both learners and proposers, because all learners may be down.
     const asked = [...new Set([...client.learners, ...client.proposers])];
     const again = setTimer({ type: 'learn-query', decree, attempt }, singleDecreeTimerWaits.learnQuery, attempt);
     return [send(asked, { type: 'query', decree }), again];

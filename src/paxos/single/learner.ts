@@ -28,7 +28,7 @@ export type Learner = {
   readonly proposersAndClients: readonly NodeId[];
   readonly quorum: QuorumSizes;
   readonly bugs: Bugs;
-  /** All other nodes that need the decision: proposers, clients and learners. */
+  /** The nodes to which this learner broadcasts a decision: all proposers, clients and learners except itself. */
   readonly decisionReceivers: readonly NodeId[];
   readonly decrees: Map<Decree, LearnerState>;
 };
@@ -70,7 +70,7 @@ export function stepLearner(learner: Learner, from: NodeId, message: SingleDecre
   }
 }
 
-/** Answers a `query`. Sends nothing until this learner knows the decision, because a single vote is not a decision. */
+/** Answers a `query` with the decision. Sends nothing if this learner does not know the decision yet. */
 function answerQuery({ bugs }: Learner, from: NodeId, decree: Decree, { decided, votes }: LearnerState): Effect[] {
   const [first] = votes.values();
   const known = bugs.has('answers-with-a-vote') ? (decided ?? first?.proposal ?? null) : decided;
@@ -124,8 +124,8 @@ function countVote(
 ): Effect[] {
   const { decided } = learning;
   if (decided !== null) {
-    // A vote in a different ballot from the winning one suggests that its proposer is still trying. Send that proposer
-    // the decision, so that it can stop.
+    // If this vote is not for the winning ballot, the proposer that asked for the vote may still be trying. Send that
+    // proposer the decision, so that it can stop.
     const proposer = proposal.ballot.node;
     const isCounted = compareBallots(proposal.ballot, decided.ballot) === 0;
     if (isCounted || learning.decisionAckedBy.has(proposer) || proposer === learner.self) return [];
@@ -144,8 +144,8 @@ function countVote(
 }
 
 /**
- * Learns a decision from another node. If the sender is a proposer, this learner broadcasts the decision, because
- * proposers announce decisions only to learners. If the sender is a learner, the sender has done the broadcast already.
+ * Learns a decision from another node. Proposers send decisions only to learners, so a decision from a proposer is
+ * passed on to all `decisionReceivers`. If the sender is a learner, the sender has done that already.
  */
 function handleDecision(
   learner: Learner,

@@ -1,6 +1,6 @@
 /**
  * One node of the single-decree protocol. A node can have several roles, and `step` passes each input to the right one.
- * It ignores a message that the sender's role may not send, such as a vote from a client.
+ * A message is ignored if the sender's role may not send it, such as a vote from a client.
  *
  * The table in src/paxos/README.md says which function handles which message.
  */
@@ -136,7 +136,7 @@ function handleBoot(node: SingleDecreeNode, input: Input & { type: 'boot' }): Ef
 function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): Effect[] {
   switch (message.type) {
     case 'token':
-      // A candidate is still campaigning, although the election is over. Tell that candidate the result.
+      // This token arrived after the election ended, so its candidate may have missed the result. We send the result.
       if (node.announcement.electionResult !== null) {
         const acknowledgement = node.ring === null ? [] : stepRing(node.ring, from, message).slice(0, 1);
         return [...acknowledgement, ...stepAnnouncement(node.announcement, message.candidate, { type: 'start-query' })];
@@ -170,8 +170,8 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
 }
 
 /**
- * These two functions ignore the messages and timers of the other protocols. They also act as exhaustiveness checks: if
- * the caller's switch misses a single-decree type, the call does not compile.
+ * These two functions ignore the messages and timers of the other protocols. Their parameter types allow nothing else,
+ * so a call from a `default` branch fails to compile if the switch misses a single-decree message or timer.
  */
 const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
   { type: 'ignored', from, reason: `${type}: this cluster has no log` },
@@ -250,8 +250,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
       if (ring === null || announcement.electionResult !== null) return [];
       return announceIfElected(node, handleTokenTimer(ring, timer));
     case 'election-silence':
-      // This timer restarts a stalled election. The winner does not need it while announcing the roles, because the
-      // winner has its own `announce-resend` timer.
+      // Restarts a stalled election, unless the election is over or this node has won it. A winner retries with its
+      // `announce-resend` timer instead.
       if (ring === null || announcement.electionResult !== null || announcement.currentAnnouncement !== null) return [];
       return announceIfElected(node, handleSilenceTimer(ring, timer));
     case 'announce-resend':
@@ -273,8 +273,9 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
 const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => decree <= node.decree - activeDecreesMax;
 
 /**
- * Handles a timer of an old decree. Nodes work only on the latest few decrees, so that undecided ones do not cause
- * traffic forever. A proposer's timer is postponed until some node asks for the decision. Other timers are dropped.
+ * Handles a timer of a decree older than the latest `activeDecreesMax`. Retries stop for such a decree, so that it
+ * cannot cause traffic forever. A proposer saves its timer, to handle it when a node next asks for the decision. Other
+ * timers are dropped.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';
@@ -339,7 +340,7 @@ function queryEarlierDecrees(node: SingleDecreeNode): Effect[] {
 
 type LocalRoles = { readonly proposer: Proposer | null; readonly client: Client | null };
 
-/** Merges the effects of all roles in one step, so that the node reports a decision once and sends each reply once. */
+/** Removes duplicates from one step's effects: several roles may report the same decision or send the same reply. */
 function mergeEffects(roles: LocalRoles, effects: readonly Effect[]): Effect[] {
   const seenKeys = new Set<string>();
   const kept: Effect[] = [];

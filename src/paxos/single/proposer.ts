@@ -31,10 +31,7 @@ type ProposerState = {
    * Number of ballots that this proposer has started only to find out whether a value was chosen (see `handleQuery`).
    */
   queryBallotCount: number;
-  /**
-   * How often each node has asked for the decision. Enough queries from one node trigger a ballot, which resets all
-   * counts.
-   */
+  /** The number of queries from each node since `handleQuery` last started a ballot. */
   readonly queriesByNode: Map<NodeId, number>;
   readonly promisedBy: Set<NodeId>;
   /** The highest-numbered proposal that the promises of this ballot reported. */
@@ -47,13 +44,13 @@ type ProposerState = {
   readonly acceptedBy: Set<NodeId>;
   preemptionCount: number;
   /**
-   * The proposer works only on the latest few decrees. The timers of an older decree wait here until some node asks for
-   * its decision.
+   * Timers that fired after this decree became inactive (see `activeDecreesMax`). They are handled when a node next
+   * asks for the decision.
    */
   postponedTimers: readonly ProposerTimer[];
   /**
-   * Number of further timeouts that the proposer will handle even if this decree is old. Normally it stops retrying an
-   * old decree. A query about the decree refills this counter.
+   * If this decree is inactive, the number of timers that are still handled normally before timers go to
+   * `postponedTimers`. A query or request for the decree resets this number to `timersAfterQueryMax`.
    */
   timersBeforePostponing: number;
   decided: Proposal | null;
@@ -153,8 +150,8 @@ export function handleProposerTimer(proposer: Proposer, timer: ProposerTimer): E
 }
 
 /**
- * Called when a timer fires for an old decree. The timer is set aside, unless a node has recently asked about that
- * decree.
+ * Handles a timer of an inactive decree (see `activeDecreesMax`). The timer is saved in `postponedTimers`, unless a
+ * node has recently asked about that decree.
  */
 export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer): Effect[] {
   const proposing = stateOf(proposer, timer.decree);
@@ -167,16 +164,13 @@ export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer):
   return [];
 }
 
-/**
- * A proposer stops working on old decrees. When a node asks about such a decree, this function lets the proposer work
- * on it again for a few timeouts.
- */
+/** Allows a few more retries for an inactive decree (see `activeDecreesMax`), because a node has asked about it. */
 export function reactivateDecree(proposer: Proposer, decree: Decree): void {
   stateOf(proposer, decree).timersBeforePostponing = timersAfterQueryMax;
 }
 
 /**
- * Continues an unfinished ballot of an old decree, by handling the timers that were postponed. The ballot stays the
+ * Continues an unfinished ballot, by handling the timers that fired while the decree was inactive. The ballot stays the
  * same, so late replies still count.
  */
 function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Effect[] {
@@ -190,10 +184,9 @@ function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Ef
  * it, so the proposer runs a ballot to find out whether a value was chosen (Paxos Made Simple, section 2.3).
  *
  * Another proposer may still be working on the decree, so the ballot starts only after one node has asked several
- * times. The exception is the first query after a restart, which starts a ballot at once.
+ * times. After a restart, the first query is enough.
  *
- * If the ballot finds nothing, a value can still be chosen later. So the proposer tries again after twice as many
- * queries.
+ * If no value was chosen yet, later queries start another ballot. Each ballot doubles the number of queries needed.
  */
 function handleQuery(proposer: Proposer, from: NodeId, decree: Decree, proposing: ProposerState): Effect[] {
   if (proposing.phase !== 'idle') return resumePostponedTimers(proposer, proposing);
@@ -256,10 +249,10 @@ function handlePromise(
   // No further promise is needed: the quorum is complete, or the proposer has given up the ballot.
   if (proposing.phase !== 'preparing' || ballot === null) return [];
   const isOfOurs = compareBallots(message.ballot, ballot) === 0 || bugs.has('counts-late-promises');
-  if (!isOfOurs) return []; // The promise belongs to an earlier ballot of this proposer.
+  if (!isOfOurs) return []; // The promise is a late reply to one of our earlier ballots.
   if (report !== null && compareBallots(report.ballot, ballot) > 0) {
-    // The promise reports a proposal from a ballot higher than ours, so we have been preempted. Back off, and do not
-    // adopt that proposal.
+    // A correct acceptor would have rejected our prepare instead of reporting a higher ballot. Treat the promise as a
+    // rejection: back off, and do not adopt the reported proposal.
     return startBackOff(decree, proposing, report.ballot);
   }
   if (report !== null && bugs.has('takes-report-for-decision')) return recordChosenProposal(decree, proposing, report);
@@ -342,7 +335,7 @@ function recordChosenProposal(decree: Decree, proposing: ProposerState, proposal
   return [{ type: 'chosen', decree, proposal }, resendTimer(decree, proposing.ballot, 'decision')];
 }
 
-/** Ends the ballot at the first rejection. A rejection of an earlier ballot only raises `highestRound`. */
+/** Gives up the current ballot as soon as one acceptor rejects it. Other rejections only raise `highestRound`. */
 function handleRejected(
   proposer: Proposer,
   from: NodeId,

@@ -1,10 +1,11 @@
 /**
- * The ring election of Chang and Roberts (1979), extended to tolerate crashes. A node resends each token until the next
- * node acknowledges it. If the next node stays silent, it is skipped. An election without a winner is repeated with a
- * higher election number.
+ * The ring election of Chang and Roberts (1979). Each candidate sends a token with its id around the ring. A node drops
+ * tokens with a lower id than its own, and a candidate whose token returns has won.
  *
- * No rule of Paxos depends on the election. The winner's only job is to announce which nodes are proposers, acceptors
- * and learners, and even these roles are fixed in advance by the cluster layout.
+ * To tolerate crashes, a node resends each token until the next node acknowledges it, and skips a node that stays
+ * silent. An election without a winner is repeated with a higher election number.
+ *
+ * No rule of Paxos depends on the election. The winner only announces the roles, which the cluster layout fixes anyway.
  */
 import type { NodeId } from '../ballot.js';
 import { type Effect, send, setTimer, type Timer } from '../effect.js';
@@ -20,10 +21,10 @@ export type RingElection = {
   readonly nodes: readonly NodeId[];
   election: number;
   /**
-   * This node's part in the current election:
+   * This node's part in the current election (see the top of this file):
    * - idle: it has not taken part yet.
    * - red: it has sent its own token around the ring.
-   * - black: it has forwarded the token of a higher candidate.
+   * - black: it has forwarded the token of a node with a higher id.
    */
   candidateState: 'idle' | 'red' | 'black';
   /** Candidates whose token has arrived in this election. A second copy of a token is ignored. */
@@ -51,7 +52,7 @@ export function createRing(self: NodeId, nodes: readonly NodeId[]): RingElection
   };
 }
 
-/** Starts an election with a new number. This node becomes a candidate (state 'red') and sends its own token. */
+/** Starts an election with a new number, in which this node is a candidate. */
 export function startElection(ring: RingElection): Effect[] {
   joinElection(ring, ring.election + 1);
   return [...sendOwnToken(ring), setSilenceTimer(ring)];
@@ -68,8 +69,8 @@ export function setSilenceTimer(ring: RingElection): Effect {
 }
 
 /**
- * Starts another election if no election message has arrived since the timer was set. The silence suggests a crash,
- * either of the winner or of a node that held a token.
+ * Starts another election if no election message has arrived since the timer was set. The silence suggests that a node
+ * crashed before it passed on a token or announced its victory.
  */
 export function handleSilenceTimer(ring: RingElection, timer: Timer & { type: 'election-silence' }): Effect[] {
   // This timer is for an earlier election. The current one has a timer of its own.
@@ -127,17 +128,19 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Suppose that the highest candidate can send but not receive. It never gets its token back, so it cannot win.
-  // Another node must win instead. So every node sends its own token, even after seeing a higher one.
+  // Every node sends its own token, even after seeing a higher one. The highest node may be able to send but not
+  // receive, and then cannot win. The ring skips that node, so the token of the next highest node gets all the way
+  // round.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
-  if (token.hops >= 2 * ring.nodes.length) return effects; // The token has circled twice, so its candidate has crashed.
+  // A running candidate takes its token off the ring. If a token has circled twice, its candidate must be down.
+  if (token.hops >= 2 * ring.nodes.length) return effects;
   return [...effects, ...sendTokenToNext(ring, { ...token, hops: token.hops + 1 })];
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // An idle node has sent no token in this election, so this token must date from before the node restarted.
+  // Our own token has returned. If we are idle, we sent it before a restart, and it does not count.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }
@@ -176,7 +179,7 @@ function joinElection(ring: RingElection, election: number): void {
 
 // Announcing the roles. The election's winner first tells each node its role. Then it broadcasts START, the message
 // that ends the election. Both messages are resent a few times if unacknowledged, and a node that missed START can ask
-// for it. A node ignores either message if the roles in it differ from the node's own cluster layout.
+// for it. Both list the roles of all nodes, and a receiver ignores a list that contradicts its own cluster layout.
 
 type AnnouncementMessage = Exclude<ElectionMessage, { type: 'token' | 'token-ack' }>;
 
@@ -192,7 +195,7 @@ export type RoleAnnouncement = {
     phase: 'role' | 'start';
     readonly acknowledgedBy: Set<NodeId>;
   } | null;
-  /** The outcome of the election, from the first START message that this node received or sent. Null until then. */
+  /** The winner, as named in the first `start` message that this node received or sent. Null until then. */
   electionResult: { readonly election: number; readonly leader: NodeId } | null;
 };
 
@@ -208,10 +211,7 @@ export function createAnnouncement(self: NodeId, configuration: ClusterLayout): 
   };
 }
 
-/**
- * Called when this node has won the election. It first tells each node its role, then ends the election with a START
- * message.
- */
+/** Starts the winner's announcements: first a `role` message to each node of the ring, then `start` to all nodes. */
 export function announceRoles(announcement: RoleAnnouncement, election: number): Effect[] {
   if (announcement.currentAnnouncement?.election === election) return [];
   announcement.currentAnnouncement = { election, phase: 'role', acknowledgedBy: new Set() };
@@ -260,7 +260,7 @@ export function handleAnnouncementTimer(
   if (unacknowledgedNodes(announcement).length === 0) return [];
   const sendsMax = currentAnnouncement.phase === 'role' ? roleMessageSendsMax : startMessageSendsMax;
   if (attempt < sendsMax) return sendAnnouncement(announcement, attempt);
-  // Stops waiting for silent nodes. A crashed node will ask for the election result when it restarts.
+  // Gives up on nodes that have not acknowledged. They will ask for the election result themselves.
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 
@@ -274,7 +274,7 @@ export function requestStartMessage(announcement: RoleAnnouncement, attempt: num
   return [send([asked], { type: 'start-query' }), again];
 }
 
-/** Sets a timer that makes the node ask for the election result (the START message) if it is still missing. */
+/** Sets the timer after which a node that still lacks the election result asks a peer for it. */
 export const setStartQueryTimer = (): Effect =>
   setTimer({ type: 'start-query', attempt: 0 }, singleDecreeTimerWaits.startQuery, 0);
 

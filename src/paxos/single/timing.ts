@@ -7,8 +7,8 @@ export const singleDecreeTimerWaits = {
   tokenResend: { minMs: 60, maxMs: 90, growthPercent: 150, ceilingMs: 400 },
   /**
    * How long a node waits for election messages before it restarts the ring election. The wait is long enough for the
-   * ring to skip a crashed neighbour and for the winner to announce the roles. It grows with each election, in case
-   * tokens need more time to circle the ring.
+   * ring to skip a crashed neighbour and for the winner to announce the roles. The wait grows with each election, in
+   * case the network is slow.
    */
   electionSilence: { minMs: 900, maxMs: 1300, growthPercent: 150, ceilingMs: 60_000 },
   announceResend: { minMs: 80, maxMs: 120, growthPercent: 150, ceilingMs: 800 },
@@ -39,8 +39,8 @@ export const decisionSendsMax = 6;
  * A node that lacks the decision keeps asking for it. After the same node has asked this many times, an idle proposer
  * runs a ballot to find out whether a value was chosen.
  *
- * Each such ballot doubles the threshold, up to `queriesBeforeBallotMax`. The cap ensures that a chosen value is found
- * within a minute.
+ * Each such ballot doubles the threshold, up to `queriesBeforeBallotMax`. A node asks at least every 3 seconds
+ * (`learnQuery`), so the next ballot starts within a minute.
  */
 export const queriesBeforeBallot = 4;
 export const queriesBeforeBallotMax = 16;
@@ -48,12 +48,12 @@ export const queriesBeforeBallotMax = 16;
 export const requestSendsMax = 2;
 
 /**
- * Nodes resend messages only for this many of the latest decrees, the "active" ones. Otherwise undecided decrees would
- * cause traffic forever. A proposer resumes an older decree when some node asks for its decision.
+ * The number of latest decrees that are "active". Nodes resend messages only for active decrees, so that undecided
+ * decrees do not cause traffic forever. A proposer retries an inactive decree only when a node asks for its decision.
  */
 export const activeDecreesMax = 8;
 /**
- * Limits the work that a proposer spends on an old decree after a node has asked about it. The work stops after this
- * many timeouts, which is enough to resend some lost messages and to start one higher ballot.
+ * After a query or request for an inactive decree, a proposer handles this many more timers of that decree. That is
+ * enough to resend some lost messages and to start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

@@ -1,7 +1,7 @@
 /**
- * Parses the config.txt of the "message log", a replicated chat service written in Python. The file has a line
- * `host port` for each replica. A line may also contain the id of the replica. Without ids in the file, the replicas
- * are numbered from 0. The file needs 2f+1 lines to tolerate f failed replicas.
+ * Parses the config.txt of a separate project: a replicated chat service in Python, named "message log". The file has a
+ * line `host port` for each replica. A line may also contain the id of the replica. Without ids in the file, the
+ * replicas are numbered from 0. The file needs 2f+1 lines to tolerate f failed replicas.
  */
 
 import { formatQuantity } from '../../views/words/words.js';

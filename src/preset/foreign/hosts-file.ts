@@ -59,8 +59,8 @@ export function parseHostsFile(lines: readonly HostsLine[]): HostsFileResult {
 }
 
 /**
- * Checks that the role counts at the top of hosts.txt add up to the number of node lines (those ending in `con`). Also
- * checks that the node lines come before the client lines.
+ * Checks that the role counts at the top of hosts.txt add up to the number of consensus nodes (lines ending in `con`).
+ * Also checks that these lines come before the client lines.
  */
 function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFile): Mistake | null {
   const late = processes.find(({ isClient }, index) => !isClient && processes[index - 1]?.isClient === true);
@@ -75,7 +75,7 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   if (nodes === seats) return null;
   const roles = `${formatQuantity(proposers, 'proposer')}, ${formatQuantity(acceptors, 'acceptor')}`;
   const sum = `${roles} and ${formatQuantity(learners, 'learner')} make ${seats} nodes`;
-  // Blame the first surplus line, or the last line if lines are missing.
+  // Points to the first node beyond the sum of the role counts, or to the last node if there are too few.
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
   return { lineNumber, reason: `${sum}, but the file lists ${nodes} (a node's line ends in "con")` };
 }
@@ -85,7 +85,7 @@ const parseRoleName = ([word = '']: readonly string[]): RoleName | null =>
 
 /**
  * Stores the count from a line such as "acceptors 3". Returns the mistake in the line, or null. An invalid count is
- * stored too, so that the role is not also reported as missing.
+ * stored too, to avoid a second error that says the "acceptors" line is missing.
  */
 function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: readonly string[]): string | null {
   const role = parseRoleName(words) ?? next;

@@ -1,7 +1,7 @@
 /**
- * Reads the cluster from a launch script such as `run.sh`, without executing the script. Such a script writes
- * hosts.txt, then starts the nodes (condriver.py) and the clients (clidriver.py). Only these commands are interpreted.
- * Any other line that could change the cluster is reported as an error.
+ * Finds out which cluster a launch script such as `run.sh` would start, without executing the script. We interpret the
+ * lines that write hosts.txt, start a node (condriver.py) or start a client (clidriver.py). Any other line that could
+ * change the cluster is reported as an error.
  */
 import type { HostsFile, HostsLine } from './hosts-file.js';
 import type { Mistake } from '../problem.js';
@@ -274,8 +274,8 @@ class ScriptInterpreter {
   /**
    * Updates our copy of hosts.txt if a shell command writes to that file.
    *
-   * Returns false if we cannot tell what the file will contain. For example, the command prints an unknown variable, or
-   * writes host addresses to a file with another name.
+   * Returns false if we cannot tell what hosts.txt will contain. That is the case if the command writes an unknown
+   * variable to it, or writes host addresses to another file, which the script might later use as hosts.txt.
    */
   #writeHostsLines(
     printed: readonly string[],

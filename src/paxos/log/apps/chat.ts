@@ -2,7 +2,7 @@
  * A chat app. Every replica has the same messages in the same order. The operations are:
  * - `say TEXT` posts a message. Users put their name first, as in `Ann: hello`.
  * - `history` and `history COUNT` return the latest messages, as many as fit in a result.
- * - `messages` returns the number of messages. It is meant for programs that follow the chat.
+ * - `messages` returns the number of messages posted so far. Programs poll it to detect new ones.
  * - `messages after NUMBER` returns all later messages, each prefixed by its length (see base-36.ts).
  *
  * Any other line is posted as a message.
@@ -51,8 +51,8 @@ export const chat: App<Chat> = {
 };
 
 /**
- * Returns the messages after message `number`, oldest first, as many as fit in a result. The oldest one is included
- * even if it is too long.
+ * Returns the messages after message `number`, oldest first. Stops when the result is full, but never before the first
+ * message.
  */
 function messagesAfter(lines: readonly string[], number: number): string {
   let row = '';

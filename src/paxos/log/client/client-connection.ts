@@ -8,14 +8,14 @@ import type { TimerWait } from '../../timing.js';
 import { batchLengthMax, createCommandFormatter } from '../../command.js';
 
 /**
- * The interval of the resend timer, called a tick. The client waits two ticks before it resends an operation, because
- * after one tick the result could still be on its way.
+ * The delay of the resend timer. Each firing is a tick. The client waits two ticks before it resends an operation,
+ * because after one tick the result could still be on its way.
  */
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
 const ticksBeforeResend = 2;
 /** The client tries the next replica after this many rounds of resends. */
 const roundsBeforeFailover = 2;
-/** Number of rounds without any result after which the client resends to all replicas. */
+/** After this many rounds of resends without any result, the client resends to all replicas. */
 const roundsBeforeBroadcast = 4;
 /** Maximum number of datagrams in one round of resends. The limit protects a slow leader from overload. */
 const resentDatagramsPerRound = 8;
@@ -121,8 +121,8 @@ function startRetryTimer(connection: Connection, effects: Effect[]): void {
 }
 
 /**
- * Treats the replica `from` as the leader, because that replica sent a result. In fact `from` may only be relaying
- * between this client and the leader.
+ * Treats `from` as the leader, because it sent a result. If `from` is a follower that forwards for this client, its
+ * redirects will point the client to the real leader.
  */
 export function recordReply(connection: Connection, from: NodeId): void {
   connection.leader = from;
@@ -240,7 +240,7 @@ export type Operation = {
 };
 
 export type OutstandingOperations = {
-  /** The ring, whose length is a power of two. The operation with sequence number n is at index n % length. */
+  /** Ring buffer of operations: sequence number n is at index n % length. The length is a power of two. */
   operationRing: (Operation | null)[];
   /** All sequence numbers up to this one are answered. */
   answeredUpTo: number;
@@ -251,8 +251,8 @@ export type OutstandingOperations = {
 const initialRingCapacity = 64;
 
 /**
- * Size of the sliding window of sequence numbers, which starts at the oldest unanswered operation. Replicas keep the
- * results of all commands in the window. Without a limit, one missing result would let their memory grow forever.
+ * How far new sequence numbers may run ahead of the oldest unanswered operation. Replicas must store the result of that
+ * operation and of all later commands, so this limit bounds their memory.
  */
 const sequenceWindowMax = 16_384;
 

@@ -49,7 +49,7 @@ type Lane = { readonly operations: readonly string[]; nextOperationIndex: number
 
 export type LogClient = {
   readonly options: LogClientOptions;
-  /** The app of the log, used only to distinguish reads from commands. Its state does not matter. */
+  /** The replicated state machine (such as kv or chat). The client uses it only to tell reads from commands. */
   readonly app: RunningApp;
   readonly connection: Connection;
   outstanding: OutstandingOperations;
@@ -137,8 +137,8 @@ function scheduleLane(client: LogClient, lane: number, afterMs: number): Effect[
 }
 
 /**
- * Starts the next operation of a lane (a scripted list of operations) when the lane's pause ends. The timer may be left
- * over from an earlier workload. Such a timer is harmless: it only ends a pause early.
+ * Starts the next operation of a lane (a scripted list of operations) when the lane's pause ends. A timer left over
+ * from a previous script is harmless: it only ends a pause early.
  */
 function handleLaneTimer(client: LogClient, lane: number): Effect[] {
   const laneState = client.lanes[lane];
@@ -160,7 +160,7 @@ function unknownNodeToAdd(operation: string, replicas: readonly NodeId[]): NodeI
 
 /**
  * Escapes a chat message that only looks like a membership change: "members are welcome" becomes "say members are
- * welcome". Replicas of every version treat the escaped text as chat.
+ * welcome". Escaping in the client ensures that old and new replicas execute the message alike.
  */
 function asChatMessage({ options }: LogClient, operation: string): string {
   const isText = options.app === 'chat' && isMembersOperation(operation) && !parseMembershipChange(operation).ok;

@@ -1,19 +1,15 @@
 /**
- * Bootstrap: how a replica learns who the members are. The settings list the initial members. The one with the lowest
- * id is the seed, which creates the first configuration. All other replicas send `join` until a member answers with the
- * configurations. `join` only asks for information; it does not make the sender a member.
+ * Bootstrap: how a replica finds out who the members are. The settings list the initial members. The one with the
+ * lowest id, called the seed node, creates the first configuration. Every replica sends `join` until it knows the
+ * members. `join` only asks for information; it does not make the sender a member.
  *
  * The seed must never create a second log beside an existing one. So it checks that there was a moment when all initial
  * members had empty disks. The seed probes these members in two rounds, and each member must answer `bootstrap-empty`
  * both times with the same disk id. A used disk never becomes empty again, so all disks were empty at the moment
- * between the two rounds.
+ * between the two rounds. A `join` would not prove an empty disk, because the message may be old.
  *
- * Special cases:
- * - After a restart, the seed ignores answers to its earlier probes.
- * - A `join` message does not prove that its sender's disk is empty, because the message may be old.
- * - Some types of message are sent only by replicas that know the members. Receiving one proves that a cluster exists.
- * - If the seed is the only initial member, replicas that joined later (`joiners` in the settings) may still have the
- *   log. The seed sends them `join` twice, and creates the cluster only if none of them answers in time.
+ * If the seed is the only initial member, replicas that joined later (`joiners` in the settings) may still have the
+ * log. The seed sends them `join` twice, and creates the cluster only if none of them answers in time.
  *
  * These functions do no I/O. The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message
  * from a replica, and a `handle...` function for each bootstrap message and timer. The replica begins normal operation
@@ -49,12 +45,9 @@ export type Bootstrap = {
   readonly bugs: Bugs;
   /** The disk id of this replica; null before the first input. */
   ownDiskId: string | null;
-  /**
-   * Whether this node may create the cluster: it is the initial member with the lowest id, and knows of no existing
-   * cluster.
-   */
+  /** True only at the initial member with the lowest id, and only until it sees a sign of an existing cluster. */
   mayBootstrap: boolean;
-  /** The latest known disk id of each other replica. The leader looks up node N here for `members add N`. */
+  /** The latest known disk id of each other replica. The leader needs the disk id to add a replica as a member. */
   readonly diskByNode: Map<NodeId, string>;
   probe: BootstrapProbe;
 };
@@ -114,8 +107,8 @@ export function handleBootstrapProbe(
 }
 
 /**
- * Handles the reply "my disk is empty". We ask all other initial members twice. If every member gives this reply both
- * times, with the same disk id, we create the first configuration.
+ * Handles the reply "my disk is empty". Once all other initial members have sent it, starts another round of probes. If
+ * two rounds in a row report the same disks, all were empty at the same moment, and we create the cluster.
  */
 export function handleBootstrapEmpty(
   bootstrap: Bootstrap,
@@ -157,8 +150,8 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // Creating the cluster takes at least two rounds of probes. Here the first round is complete, but the timer has fired
-  // before the cluster was created. So we report that this node is blocked.
+  // `handleBootstrapEmpty` reports the members that have not answered only in the first round of probes. In later
+  // rounds, we report them here, when the resend timer fires.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -197,8 +190,8 @@ const membersWithoutReply = ({ self, logSettings, probe }: Bootstrap): NodeId[] 
   logSettings.members.filter((member) => member !== self && !probe.emptyDiskByNode.has(member));
 
 /**
- * The deliberate bug `founds-twice`: creates the cluster as soon as each initial member has sent any message, without
- * checking that their disks are empty.
+ * Implements the deliberate bug `founds-twice` (the cluster is founded twice). Creates the cluster once all initial
+ * members have sent any message, without checking that their disks are empty.
  */
 function bootstrapWithoutProbe(bootstrap: Bootstrap): BootstrapResult {
   const { self, logSettings, mayBootstrap, diskByNode } = bootstrap;
@@ -229,10 +222,7 @@ function bootstrapCluster(
   return { effects, configurations };
 }
 
-/**
- * Sends the known configurations in a `join-reply`. A replica that is still joining and waits for a snapshot has none,
- * and sends nothing.
- */
+/** Sends a `join-reply`, unless this replica has no configurations because it is still waiting for a snapshot. */
 const sendJoinReply = (to: NodeId, { applied, configurations }: KnownMembers): Effect[] =>
   configurations.length === 0 ? [] : [send([to], { type: 'join-reply', applied, configurations })];
 
@@ -264,7 +254,7 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 
 /**
  * Reports which nodes this replica is waiting for. The replica that creates the cluster waits for every initial member
- * that has not answered. Any other replica needs an answer from just one member, so we name only the first peer.
+ * that has not answered. Any other replica needs just one answer, and names the first other node as an example.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -274,21 +264,21 @@ export function reportBlocked(bootstrap: Bootstrap): Effect {
 
 const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configurations: null });
 
-// Log identity: keeping apart two logs that have the same cluster id. Two such logs can exist only if users start the
-// nodes by hand, without a supervisor. Suppose that all initial members lose their disks and bootstrap a new log.
-// Replicas that joined later may still be running the old log.
+// Log identity. Suppose that all initial members lose their disks and bootstrap a new log, while replicas that joined
+// later still run the old log. Both logs then have the same cluster id, and must be kept apart. This can happen only if
+// users start the nodes by hand, without a supervisor.
 //
-// A log is identified by the disk ids of its initial members (configuration 0). Each replica keeps that configuration
-// forever and includes it in every `join-reply`. A peer's ballots, promises, votes and decisions are ignored until the
-// peer's `join-reply` shows the same log. Checking that the peer is a member would not be enough: a client may have
-// added a replica of the old log to the new log.
+// The identity of a log is the disk ids of its initial members (configuration 0). Each replica keeps that configuration
+// forever and includes it in every `join-reply`. A peer's ballots, promises, votes and decisions are ignored until its
+// `join-reply` shows our log identity. This holds even for members, because `members add` may have named a replica that
+// still runs the old log.
 
 /** The reason shown to users when messages are ignored because their sender has a different log. */
 export const differentLogReason = 'the log of another run of this cluster';
 
 /**
- * Message types that are accepted only from a replica known to have the same log as we do. `join` and `join-reply` must
- * stay off this list, because replicas use them to compare logs.
+ * Message types that are accepted only from a replica known to share our log identity. `join` and `join-reply` must
+ * stay off this list, because replicas use them to compare identities.
  */
 const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
   'slot-prepare',
@@ -303,9 +293,8 @@ const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Whether this replica may handle the message. Most types are accepted only from a sender known to have the same log as
- * we do. If the sender's log is unknown, we send `join` to find out. Dropping the message meanwhile is harmless, since
- * it will be resent.
+ * Whether the message may be handled. For `typesRequiringSameLog`, the sender must share our log identity. If the
+ * sender's identity is unknown, we ask for it with `join` and drop the message, which will be resent.
  */
 export function isFromSameLog(
   { snapshots, bugs, membership, self }: Replica,
@@ -326,8 +315,8 @@ export function isFromSameLog(
 }
 
 /**
- * Sends `join` to all other replicas, to find out which of them have the same log as we do. Called as soon as we know
- * the members, so that the replies can arrive before our first campaign.
+ * Sends `join` to all other replicas, because each `join-reply` shows its sender's log identity. Called as soon as we
+ * know the members, so that the replies can arrive before our first campaign.
  */
 export function requestLogIdentities({ snapshots, replicas, self }: Replica, effects: Effect[]): void {
   const others = replicas.filter((node) => node !== self);
@@ -335,10 +324,8 @@ export function requestLogIdentities({ snapshots, replicas, self }: Replica, eff
 }
 
 /**
- * Finds out from a `join-reply` whether the sender has the same log as we do.
- *
- * Until now we did not know, so we may have dropped messages from the sender, including decisions. If we did, and the
- * log is the same, we ask the sender for the missing decisions.
+ * Records whether the sender of a `join-reply` shares our log identity. If so, and if we dropped messages from that
+ * sender while its identity was unknown, asks it for the decisions that we may have missed.
  */
 export function handleLogIdentity(
   replica: Replica,
@@ -363,14 +350,11 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether a peer has the same log as we do. Returns null if we cannot tell.
+ * Whether a peer shares our log identity: configurations with the same `number` must have the same members.
  *
- * We compare the configurations that both sides know: equal numbers must have equal members.
- *
- * A disk from version 0.1.0 may lack the earliest configurations, so there may be nothing to compare. In that case:
- *
- * - If the peer knows only later configurations than ours, we assume that the log is the same.
- * - Otherwise we return null. That does no harm, since we need no decisions from a peer that is behind us.
+ * A disk from version 0.1.0 may lack the earliest configurations, so the two lists may have no `number` in common:
+ * - If all of the peer's configurations are later than ours, we assume the same identity.
+ * - Otherwise we return null (unknown). The peer is then behind us, so we need no decisions from it.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -399,7 +383,7 @@ export function recordInitialConfiguration(
 
 /**
  * Returns the configurations for a `join-reply`. If the nodes are started by hand, the list includes configuration 0
- * (if known), so that the receiver can check that it has the same log.
+ * (if known), because its disk ids are the log identity that the receiver checks.
  */
 export function configurationsToSend({ snapshots, membership }: Replica): readonly MemberConfiguration[] | null {
   const { sameLogByDisk, initialConfiguration } = snapshots;
@@ -412,9 +396,9 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 /**
  * Whether this replica may take its first list of members from this `join-reply`.
  *
- * Suppose that all members lose their disks and are restarted by hand. A non-voting replica still has the old log, and
- * answers their requests to join. If they joined the old log, they would be stuck, since nobody can vote in it any
- * more. So an initial member that was started by hand trusts only a reply from a current or former member.
+ * An initial member that was started by hand trusts only a sender that the reply lists as a member. Suppose that all
+ * members lose their disks, while a replica that was never a member still has the old log. If the restarted nodes
+ * joined that log, they would be stuck, since nobody can vote in it any more.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,
@@ -438,9 +422,8 @@ export function mayAcceptJoinReply(
 }
 
 /**
- * Returns the disk ids that `members add` may use. Replicas that belong to a different log are left out, because they
- * would never vote in ours. Our own disk is included, because a leader that was removed from the members may be added
- * again.
+ * Returns the disk ids that `members add` may use. Replicas with a different log identity are left out, because they
+ * would never vote in our log. Our own disk is included: a removed leader keeps leading, and may add itself back.
  */
 export function disksOfSameLog(replica: Replica, disks: ReadonlyMap<NodeId, string>): ReadonlyMap<NodeId, string> {
   const { sameLogByDisk } = replica.snapshots;

@@ -1,5 +1,6 @@
 /**
- * When a leader may propose a membership change, and when it may answer the client.
+ * The leader's checks around a membership change. "New members" are all members of the resulting configuration. The
+ * check before proposing is described here, and the check before answering the client further down.
  *
  * Once a change takes effect, only the new members vote. If too few of them are running, the cluster can never decide
  * again, not even to undo the change. So before it proposes, the leader needs heartbeat replies from enough new members
@@ -32,8 +33,7 @@ const missedHeartbeatsMax = 4;
  * member may miss this many heartbeats. The limit is generous, because packet loss or a slow disk can delay a reply for
  * a long time. With a tight limit, the leader would give up on the change again and again.
  *
- * This limit is not used if only one slot may be in flight. The wait then blocks all other commands, so it must be
- * short.
+ * With a `window` of 1, the wait blocks all other commands, so the lower `missedHeartbeatsMax` applies instead.
  */
 const missedHeartbeatsMaxInChange = 20;
 
@@ -56,9 +56,7 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
   // Allows only one membership change at a time: a second change could depend on members that the first one removes.
-  //
-  // This function runs repeatedly while a change waits for heartbeat replies, and `hasChangeInProgress` is slow. So we
-  // call it only at the start and at the end of that wait.
+  // `hasChangeInProgress` is slow, so we skip it while waiting for the new members to answer a heartbeat.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
@@ -71,10 +69,8 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
 }
 
 /**
- * Postpones the pending membership change, because no slot is free for it.
- *
- * Before the leader proposes a change, it checks that a quorum of the new members answers its heartbeats. Those members
- * may go down while the change waits. So the check will start over.
+ * Postpones the pending membership change, because the leader cannot propose right now. The new members may go down in
+ * the meantime, so they must answer a new heartbeat once the leader can propose again.
  */
 export function deferChange(leader: Leader): void {
   if (leader.pendingChange !== null)
@@ -137,8 +133,8 @@ function hasChangeInProgress(
 }
 
 /**
- * Returns the members that we still have to wait for. `holds` says whether a member is ready. The list is empty once
- * enough members are ready for a phase-1 and a phase-2 quorum.
+ * Returns the members for which `holds` is false. Returns an empty list if the remaining members are enough for both a
+ * phase-1 and a phase-2 quorum.
  */
 function membersMissingForQuorum(
   { members, quorums }: MemberConfiguration,
@@ -151,8 +147,8 @@ function membersMissingForQuorum(
 
 // Completing a membership change. Once the client has its answer, users may switch off the removed members. So the
 // leader answers only after enough new members have applied all slots that the old members voted on. "Enough" means
-// both a phase-1 and a phase-2 quorum, so that the log survives the usual number of lost disks. Until then, a `blocked`
-// effect lists the members that are behind.
+// both a phase-1 and a phase-2 quorum, so that those slots have at least as many copies as any newly decided slot.
+// Until then, a `blocked` effect lists the members that are behind.
 
 /** Records a replica's progress from its `replica-status`, which it sends after a heartbeat or a new snapshot. */
 export function recordFollowerStatus(
@@ -173,8 +169,8 @@ export function recordFollowerStatus(
 }
 
 /**
- * Adds the result of a membership change to `answers` if enough new members have caught up. Otherwise keeps the result
- * in `incompleteChanges`, to be sent later.
+ * Adds the result of a membership change to `answers` if a quorum of the new members has applied all slots before the
+ * change takes effect. Otherwise keeps the result in `incompleteChanges`, to be sent later.
  */
 export function answerChangeWhenSafe(
   replica: Replica,
@@ -186,8 +182,8 @@ export function answerChangeWhenSafe(
   if (fromSlot === null || membersLackingLog(replica, leader, fromSlot).length === 0) {
     addAnswer(answers, session, sequence, result);
   } else if (!leader.incompleteChanges.some((kept) => kept.session === session && kept.sequence === sequence)) {
-    // We read the removed nodes from the command's text. Comparing configurations would not always work: a leader that
-    // started from a snapshot may not know the previous one.
+    // Reads the removed nodes from the command's text, because a leader that started from a snapshot may not know the
+    // previous configuration.
     leader.incompleteChanges.push({
       session,
       sequence,
@@ -216,8 +212,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Returns the members that we must wait for, because they have not yet applied the log up to the given slot
- * (exclusive). The list is empty once a phase-1 and a phase-2 quorum have caught up.
+ * Returns the new members that have not yet applied all slots below `below`. Returns an empty list if the other members
+ * already form both a phase-1 and a phase-2 quorum.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);
@@ -226,8 +222,8 @@ function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot)
 }
 
 /**
- * Reports in a `blocked` effect that a membership change is waiting for `nodes` to catch up. The `removed` members must
- * keep running until then. The same report is never emitted twice in a row.
+ * Emits a `blocked` effect: a membership change is waiting for `nodes` to catch up. The effect also names the `removed`
+ * members, from which `nodes` may still need slots. The same effect is never emitted twice in a row.
  */
 function reportMembersLackingLog(
   leader: Leader,

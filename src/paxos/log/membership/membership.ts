@@ -16,8 +16,7 @@ export type Membership = {
    * The known configurations, sorted by `from`. The first is the oldest that is still needed, and the last may not be
    * active yet. The array is never changed in place, because outgoing messages share it.
    *
-   * The array is empty at a joining node that has not received the initial members (configuration 0). Such a node
-   * cannot replay the log from slot 0, so it waits for a snapshot.
+   * The array is empty while a joining node has neither configuration 0 nor a snapshot (see `hasMembers`).
    */
   configurations: readonly MemberConfiguration[];
   /** Number of times that each node was added. Each addition gives the node a new member id. */
@@ -37,10 +36,9 @@ export function createMembership(slotWindow: number, configurations: readonly Me
 }
 
 /**
- * Returns the configuration that votes on `slot`. `applied` is the first slot that the replica has not applied. Returns
- * null in two cases:
- * - The replica has already dropped that configuration.
- * - `slot` is `slotWindow` or more slots after `applied`, so an unapplied command might still change its members.
+ * Returns the configuration that votes on `slot`, given that all slots below `applied` are applied. Returns null if:
+ * - the replica has already dropped that configuration, or
+ * - `slot` is at least `applied + slotWindow`, so an unapplied command could still change who votes on `slot`.
  */
 export function configurationAt(
   { slotWindow, configurations }: Membership,
@@ -156,7 +154,7 @@ function nextConfiguration(
 /**
  * Returns the quorum sizes of a new configuration with `size` members. The first rule that applies wins:
  * 1. If the number of members is unchanged, keep the sizes of `base`.
- * 2. Use the initial sizes if they are just large enough to overlap: phase1 + phase2 = size + 1.
+ * 2. Use the sizes of configuration 0 if they give phase1 + phase2 = size + 1, the smallest safe sum.
  * 3. Use majorities.
  */
 function quorumsFor({ initialQuorums }: Membership, base: MemberConfiguration, size: number): QuorumSizes {
@@ -171,10 +169,8 @@ const additionCountOf = ({ additionCountByNode }: Membership, node: NodeId): num
 // Text format for snapshots: `window;phase1+phase2;node*timesAdded,...`, then a line for each configuration.
 
 /**
- * Serializes the membership as of `slot`: the configuration in effect there, and all later ones.
- *
- * Older configurations are left out, since some replicas have already dropped them and all replicas must produce the
- * same text.
+ * Serializes the membership for a snapshot at `slot`. Configurations that ended before `slot` are left out: some
+ * replicas have already dropped them, and a snapshot must be identical at all replicas.
  */
 export function saveMembership(membership: Membership, slot: Slot): string {
   const { slotWindow, initialQuorums, additionCountByNode } = membership;
@@ -320,9 +316,9 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
  * Fills in the disk ids of the added nodes: `add 3` becomes `add 3:DISK`. The leader does this before it proposes the
  * command, because all replicas must execute the same text.
  *
- * The disk id is unknown if the node has not asked to join. The leader proposes the command anyway, and the command
- * fails when it is executed. Reporting the failure without going through the log would be wrong: a resent copy of the
- * command could still be decided later, and succeed.
+ * If the leader has never heard from the node, it proposes the command without a disk id, and execution fails. The
+ * leader must not report that failure without proposing: the node could appear later, and a resent copy of the "failed"
+ * command would then succeed.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {

@@ -1,6 +1,6 @@
 /**
- * Snapshots, and their transfer between replicas in datagram-sized parts. A snapshot is a string with the state after
- * applying all slots below a certain slot. It contains the app, the client sessions, the membership (including changes
+ * Snapshots, and their transfer between replicas in datagram-sized parts. The snapshot at slot s is a string that holds
+ * the result of applying all slots below s: the app's state, the client sessions, the membership (including changes
  * that are not active yet) and a hash of all applied values. All replicas produce the same string for the same slot.
  */
 import type { NodeId, Slot } from '../../ballot.js';
@@ -79,8 +79,8 @@ export function addSnapshot(source: StoredSnapshots, snapshot: Snapshot): void {
 }
 
 /**
- * Returns the requested part of a snapshot. If the requested snapshot is gone but a newer one is stored, returns the
- * first part of the latest snapshot instead. Otherwise returns null.
+ * Returns the requested part of a snapshot. If that snapshot is not stored, returns the first part of our latest
+ * snapshot, provided that it is newer than the requested one. Returns null if there is nothing to send.
  */
 export function snapshotPartFor(
   source: StoredSnapshots,
@@ -151,7 +151,7 @@ const partsInFlightMax = 4;
 /** After this number of requests without a new part, the replica abandons the transfer and asks other replicas. */
 const unansweredRequestsMax = 6;
 
-/** Records a part. `applied` is the slot below which this replica has applied everything. */
+/** Records a received part of a snapshot. This replica has applied all slots below `applied`. */
 export function recordSnapshotPart(
   fetch: SnapshotFetch | null,
   applied: Slot,
@@ -172,8 +172,8 @@ export function recordSnapshotPart(
 }
 
 /**
- * Requests missing parts again. `timer.part` is the number of parts that had arrived when the timer was set. Comparing
- * it with the current number shows whether the transfer is making progress.
+ * Requests the missing parts of a snapshot again. `timer.part` is a count, not an index: the number of parts received
+ * when the timer was set. If more have arrived since, the transfer is making progress.
  */
 export function resendSnapshotRequest(
   fetch: SnapshotFetch | null,

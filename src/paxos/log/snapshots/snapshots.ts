@@ -204,10 +204,9 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // Usually the snapshot covers all slots below `durableBelow`, and this loop does nothing. But after a restart with a
-  // different snapshot interval, the replica may take a snapshot halfway through replaying its log. The disk then holds
-  // decisions beyond the snapshot. The checkpoint replaces everything on the disk, so we copy those decisions into the
-  // checkpoint.
+  // This checkpoint will replace everything on the disk, so it must include the decisions that the disk holds beyond
+  // the snapshot. Usually there are none. But after a restart with a different snapshot interval, the replica may take
+  // a snapshot halfway through replaying its log.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -221,8 +220,8 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
 /**
  * Whether a restart can restore this decision from the replica's vote (its accepted value) on disk. The vote's ballot
  * must be at least the decision's ballot. A vote at a lower ballot is not enough, even if it has the decided value.
- * Example: the vote has ballot 1 and the decision has ballot 3. A late accept with ballot 2 could still overwrite the
- * vote.
+ * Example: the vote has ballot 1 and the decision has ballot 3. A late accept with ballot 2 could still replace the
+ * vote with another value, which a restart would mistake for the decision.
  */
 export function isRecoverableFromVote({ accepted }: Acceptor, slot: Slot, decided: Proposal): boolean {
   const vote = accepted.get(slot);
@@ -261,15 +260,15 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
   startFromSnapshot(replica, readSnapshot(replica.logSettings.app, text));
   addSnapshot(replica.snapshots.storedSnapshots, { slot, digest, text });
   replica.learner.durableBelow = slot;
-  // Older versions of paxos-tui did not store `compactedBelow`. The snapshot's slot is a safe default, because they
-  // compacted only slots that the snapshot covers.
+  // Older versions of paxos-tui did not store `compactedBelow`. No version compacts beyond its snapshot, so the
+  // snapshot's slot is a safe default.
   const compactedBelow = record.compactedBelow ?? slot;
   replica.acceptor.compactedBelow = replica.bugs.has('raises-mark-at-restart') ? slot : compactedBelow;
 }
 
 /**
- * Lowers `compactedBelow` to the lowest slot whose vote is still on disk, since that slot was evidently not compacted.
- * Call this after a restart, once all records are restored.
+ * Lowers `compactedBelow` to the lowest slot whose vote is still on disk, because the default in `recoverSnapshot` may
+ * be too high. Call this after a restart, once all records are restored.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
@@ -281,9 +280,9 @@ export function recoverCompactedBelow({ acceptor }: Replica): void {
 // risk is to liveness: if all members dropped a decision, no replica could learn it any more. So an acceptor drops a
 // slot only once enough members have that slot in a snapshot on disk.
 //
-// "Enough" means that every phase-1 quorum contains a member with such a snapshot. With n members, that takes n -
-// phase1 + 1 members, such as 3 of 5 with majorities. This number is never larger than a phase-2 quorum, so a cluster
-// that can decide can also compact.
+// "Enough" means that every phase-1 quorum contains a member with such a snapshot. Of n members, that takes
+// n - phase1 + 1, such as 3 of 5 with majorities. Since phase1 + phase2 > n, any phase-2 quorum is large enough. So a
+// cluster that can decide can also compact.
 
 /**
  * Records that replica `from` has a snapshot of all slots below `durable` on its disk. Then compacts the log if
@@ -301,9 +300,8 @@ export function handleDurableSnapshot(
 }
 
 /**
- * Log compaction: drops the slots below the older of the two stored snapshots, if enough members have those slots in a
- * snapshot on disk. Slots between the two snapshots are kept, so that a replica that is slightly behind need not fetch
- * a whole snapshot.
+ * Compacts the log as far as `compactableBelow` allows, but not beyond our second-latest snapshot. The slots after that
+ * snapshot are kept, so that a replica that is slightly behind need not fetch a whole snapshot.
  */
 function compactLog(replica: Replica, effects: Effect[]): void {
   const { snapshots, membership, acceptor, learner } = replica;
@@ -326,10 +324,7 @@ function dropDecisionsBelow({ learner }: Replica, below: Slot): void {
   learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, below);
 }
 
-/**
- * Records that a node has a snapshot of all slots below `durableBelow` on its disk. An older report about the same disk
- * is ignored.
- */
+/** Records that a node has a snapshot of all slots below `durableBelow`. For a given disk, that slot only rises. */
 export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, disk: string, durableBelow: Slot): void {
   const known = reports.get(node);
   if (known?.disk === disk && known.durableBelow >= durableBelow) return;
@@ -339,9 +334,9 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 /**
  * Returns the slot below which the log may be compacted.
  *
- * A future leader may lack the slots that we drop. That leader then needs a snapshot that covers them. So we drop a
- * slot only if, in every phase-1 quorum, some member has a snapshot on disk that covers the slot. This must hold in the
- * current configuration and in all later ones.
+ * A future leader that lacks the dropped slots must be able to fetch a snapshot from a member that elected it. So every
+ * phase-1 quorum must contain a member whose snapshot on disk covers those slots. This must hold in the current
+ * configuration and in all later ones.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>
