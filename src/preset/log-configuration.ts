@@ -126,7 +126,7 @@ export function problemOfClients(shape: LogShape): Problem | null {
 const operationCountOf = ({ lanes = [], keys, times = 1 }: ClientShape): number =>
   lanes.reduce((sum, lane) => sum + lane.length, 0) * (keys?.length ?? 1) * times;
 
-/** Whether `end-session` occurs at most once, and only as the last operation of its list (lane). */
+/** Whether the client sends `end-session` at most once in total, and only as the last operation of a lane. */
 function hasValidSessionEnd({ lanes = [], keys, times = 1 }: ClientShape): boolean {
   const ending = lanes.filter((lane) => lane.includes(endSessionCommand));
   const isLast = ending.every((lane) => lane.indexOf(endSessionCommand) === lane.length - 1);

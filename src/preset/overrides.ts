@@ -93,11 +93,11 @@ function withValueAtPath(data: unknown, [part, ...rest]: DataPath, value: unknow
   return { ...mapping, [part]: withValueAtPath((mapping as Record<string, unknown>)[part], rest, value) };
 }
 
-// Short names in --set. `skip-slot` means `log.skip-slot`, and `clients=30` sets the number of clients.
+// Shorthands that --set accepts.
 
 type PathAndValue = { readonly path: DataPath; readonly value: unknown };
 
-/** Expands a short name to the full path and value that a preset file would have. */
+/** Expands a --set shorthand: `skip-slot` becomes `log.skip-slot`, and `clients=30` sets the number of clients. */
 function expandShortName(data: unknown, { path, value }: PathAndValue): PathAndValue {
   const [key, ...rest] = path;
   const kind = presetKindOf(data);

@@ -18,7 +18,7 @@ export function readParsedPresets(file: string | undefined): ParsedPresets {
   }
 }
 
-/** Parses a preset's YAML. If the cache entry `parsed` was built from the same text, returns its data instead. */
+/** Parses a preset's YAML, or returns the cached `parsed.data` if `parsed` was built from the same text. */
 export async function readPresetText(
   text: string,
   file: string,

@@ -49,7 +49,7 @@ function textOrSectionShape<Shape extends v.GenericSchema>(
     shape,
   );
   // Validate only against the form that the user wrote (string or mapping), so that the error message fits that form.
-  // The union is for the generated JSON Schema, which must list both forms.
+  // The JSON Schema generator passes no input, and gets a union of both forms.
   const either = v.lazy((input) =>
     input === undefined ? v.union([text, shape]) : typeof input === 'string' ? text : shape,
   );
@@ -185,10 +185,9 @@ export const partitionGroupsOf = (partition: readonly (readonly number[])[] | un
 
 export const omitCrashNode = ({ point, on, nth }: Crash): Crash => ({ point, on, nth });
 
-// Names of nodes in a preset file. A node is named by its number, or by its label on the screen. In an atomic
-// broadcast, users write only labels.
+// A preset file names a node by its number or by its label, such as a2. An atomic broadcast uses only labels.
 
-/** Maximum number of nodes of one role, and of clients. */
+/** Maximum number of nodes in each role. Clients count as a role. */
 export const nodesPerRoleMax = 64;
 const nodeIdMax = 4 * nodesPerRoleMax - 1;
 

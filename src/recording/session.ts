@@ -4,7 +4,7 @@ import type { Session } from '../schema/session.js';
 import type { RunEndRecord, TraceRecord } from '../schema/trace.js';
 import { cutShortReason } from './read.js';
 
-/** Number of records that a listener gets per call. It matches the batches that the workers of a live run send. */
+/** Number of records that a listener gets per call. The workers of a live run use the same batch size. */
 export const recordsPerBatch = 500;
 
 /**

@@ -13,7 +13,7 @@ export type ByteReader = {
   readonly bytes: Uint8Array;
   /** Position of the next byte. A read past the end still advances it, which is how truncated input is detected. */
   offset: number;
-  /** The first decoding error. Truncation is not recorded here, because `faultSoFar` detects it from `offset`. */
+  /** The first decoding error. Truncation is not stored: `faultSoFar` sees that `offset` is past the end. */
   fault: ByteFault | null;
 };
 
@@ -25,7 +25,7 @@ export const createByteReader = (bytes: Uint8Array, offset: number): ByteReader 
 export const faultSoFar = ({ bytes, offset, fault }: ByteReader): ByteFault | null =>
   fault ?? (offset > bytes.length ? 'truncated' : null);
 
-/** Returns the first fault, or 'over-long' if bytes remain unread. */
+/** Returns the first decoding error, or 'over-long' if bytes remain unread. */
 export const faultAtEnd = (reader: ByteReader): ByteFault | null =>
   faultSoFar(reader) ?? (reader.offset < reader.bytes.length ? 'over-long' : null);
 
@@ -104,8 +104,8 @@ export type ByteWriter = { bytes: Uint8Array; length: number };
 
 const uint32Max = 0xffff_ffff;
 /**
- * Size of the buffer that writers reuse. A larger buffer is discarded after use. The longest datagram fits, even at
- * three bytes per character.
+ * Size of the buffer that writers reuse. The longest datagram fits, even at three bytes per character. If a writer
+ * outgrows this size, its enlarged buffer is not reused.
  */
 const spareBufferBytesMax = 0x4_0000;
 /**
@@ -134,7 +134,7 @@ export function finishWriting({ bytes, length }: ByteWriter): Uint8Array {
   return isShort ? bytes.subarray(0, length) : bytes.slice(0, length);
 }
 
-/** Copies the bytes. A short copy is a slice of a shared buffer, as in `finishWriting`. */
+/** Copies the bytes. A short input is copied into a large shared buffer, which saves an allocation. */
 export function copyBytes(bytes: Uint8Array): Uint8Array {
   if (bytes.length > sharedSliceBytesMax) return bytes.slice();
   const writer = createByteWriter();

@@ -69,8 +69,8 @@ type WithType = { readonly type: string };
  * The field layouts of each type, keyed by the numeric code that is written before the fields. Existing disks and other
  * versions of this program depend on these codes. So never change or remove an entry, and never reuse a code.
  * - For a new type, take the next free code in the table.
- * - For a new field of an existing type, also take the next free code, and add a second layout that ends with the
- *   field. Make the field optional in the type. A value without the field is written with the earlier layout.
+ * - To add a field to a type, copy the type's latest layout to the next free code, and append the field to the copy.
+ *   Make the field optional. A value without the field is still written with the old code.
  *
  * test/schema/codes.test.ts lists the bytes of each code in order, and fails if a code is missing or its bytes changed.
  */
@@ -81,7 +81,7 @@ export type LayoutTable<Value extends WithType> = {
 type LayoutWithCode<Value extends WithType> = ObjectEncoding<Value> & {
   readonly type: Value['type'];
   readonly code: number;
-  /** The optional field that was added in this version of the type's layout. Null in the first version. */
+  /** The optional field that this layout adds to the type's previous layout. Null in the type's first layout. */
   readonly newFieldName: string | null;
 };
 

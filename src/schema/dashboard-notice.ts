@@ -18,7 +18,7 @@ export type DashboardNotice = {
   readonly clock?: { readonly name: string; readonly zeroMs: number };
 };
 
-/** Interval between notices. A notice expires if no new notice follows in time. */
+/** Interval between notices. Each notice expires after `noticeLifetimeMs`. */
 export const noticeIntervalMs = 1_000;
 export const noticeLifetimeMs = 4_000;
 
@@ -35,13 +35,13 @@ export function decodeNotice(bytes: Uint8Array, cluster: string): DashboardNotic
     const isOurs = value.cluster === cluster && Number.isFinite(startedAtMs);
     return isPlace && isClock && isOurs ? (value as DashboardNotice) : null;
   } catch {
-    return null; // The notice is authenticated but is not JSON. We assume that a newer version of paxos-tui sent it.
+    return null; // Not JSON. Probably a newer version of paxos-tui sent it, in a format that we cannot read.
   }
 }
 
 /**
- * Converts a notice to the content of a discovery file. There is no token, since the cluster's shared key protects the
- * connection. The process id is unknown.
+ * Converts the dashboard's notice to the record that a local node would read from a discovery file. `controlToken` is
+ * empty, since the cluster's shared key protects the connection. `pid` is 0, since a notice has no process id.
  */
 export const discoveryRecordOf = ({ port, startedAtMs, clock }: DashboardNotice, address: string): DiscoveryRecord => ({
   url: `wss://${address}:${port}/`,
@@ -62,7 +62,7 @@ export type TlsClientOptions = ReturnType<typeof tlsClientOptions>;
 export const tlsClientOptions = (cluster: string, key: Buffer) => ({
   ...cipherOptions,
   pskCallback: () => ({ psk: key, identity: cluster }),
-  // There are no certificates. The key alone proves the identity.
+  // There are no certificates. The server authenticates itself by knowing the pre-shared key.
   checkServerIdentity: () => undefined,
 });
 

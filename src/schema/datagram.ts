@@ -36,8 +36,8 @@ export const datagramBytesMax = 65_507;
 export const unknownDiskId = '0000000000000000';
 
 /**
- * The header. Ids of clusters and disks are 16 lower-case hexadecimal digits. All other numbers are unsigned 32-bit
- * integers.
+ * The header of a datagram. Cluster and disk ids are 16 lower-case hexadecimal digits. The numeric fields are unsigned
+ * 32-bit integers.
  */
 export type DatagramHeader = {
   readonly cluster: string;
@@ -51,8 +51,8 @@ export type DatagramHeader = {
   /** The receiver's disk, or `unknownDiskId`. */
   readonly toDisk: string;
   /**
-   * The sequence number of the sender's step that produced this message. `part` numbers the messages of that step.
-   * Together with `from` and `incarnation`, these two fields identify the message.
+   * The sequence number of the sender's step that produced this message. `part` numbers the messages of that step. The
+   * tuple (`from`, `incarnation`, `step`, `part`) identifies the message.
    */
   readonly step: number;
   readonly part: number;
@@ -82,7 +82,7 @@ export function encodeDatagram(header: Omit<DatagramHeader, 'type'>, message: Me
   return finishWriting(writer);
 }
 
-/** Writes the header fields before `step`. They are the same in all datagrams from one node to another. */
+/** Writes the header up to and including `toDisk`. This part is the same in all datagrams from one node to another. */
 function writeHeaderStart(writer: ByteWriter, header: Omit<DatagramHeader, 'type' | 'step' | 'part'>): void {
   writeUint16(writer, magic);
   writeUint8(writer, datagramVersion);
@@ -111,10 +111,7 @@ function writeDatagramBody(writer: ByteWriter, message: Message): void {
  */
 type UnsupportedVersion = { readonly ok: false; readonly reason: 'other version'; readonly found: string };
 
-/**
- * Decodes only the header. That is enough for the receiver to refuse the datagram, or to drop it as an injected fault,
- * before it decodes the message.
- */
+/** Decodes only the header. The receiver needs no more than that to refuse the datagram or to simulate its loss. */
 export function decodeHeader(
   bytes: Uint8Array,
 ): { ok: true; header: DatagramHeader } | { ok: false; reason: ByteFault } | UnsupportedVersion {
@@ -209,8 +206,8 @@ export function datagramRefusalReason(
     readonly configurationDigest: number;
     readonly bugs?: Bugs;
     /**
-     * In an atomic broadcast, the multicast group that this node listens to. A datagram for the group has this pseudo
-     * node id in its `to` field (see `nodeIdForGroup`).
+     * In an atomic broadcast, the id of the multicast group that this node listens to (see `nodeIdForGroup`). Datagrams
+     * for the group have this id in their `to` field.
      */
     readonly group?: NodeId;
   },

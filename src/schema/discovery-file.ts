@@ -39,9 +39,9 @@ export type DiscoveryFile = { readonly folder: string; readonly path: string };
 export const userId = (): number => process.geteuid?.() ?? 0;
 
 /**
- * Returns the folders to search for a discovery file. New files are written to the first folder. There are two folders
- * because processes of the same user may disagree on XDG_RUNTIME_DIR: `su -` and cron do not set it. The temporary
- * folder is the fallback that every process searches.
+ * Returns the two folders to search for a discovery file; new files go into the first. The user's runtime folder comes
+ * first if XDG_RUNTIME_DIR names it, otherwise a temporary folder does. We search both because processes of one user
+ * may disagree on that variable: `su -` and cron do not set it.
  */
 export function discoveryFolders(): readonly [string, ...string[]] {
   const temporary = join(tmpdir(), `paxos-tui-${userId()}`, 'by-hand');
@@ -142,8 +142,8 @@ function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {
 }
 
 /**
- * Returns the cluster's start time (`zeroMs`) on this process's clock. If the hub uses a different clock, the returned
- * `name` is null and `zeroMs` is only an estimate from `Date.now()`. The estimate is good enough for display.
+ * Returns the cluster's start time (`zeroMs`) on this process's clock, and that clock's `name`. If the dashboard uses a
+ * different clock, `name` is null and `zeroMs` is an estimate from `Date.now()`, good enough for display.
  */
 export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   readonly name: string | null;

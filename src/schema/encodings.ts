@@ -44,8 +44,8 @@ export const utf8BytesPerCodeUnit = 3;
 const batchBytesMax = utf8BytesPerCodeUnit * batchLengthMax;
 
 /**
- * The client commands of one slot. Decoding also computes the batch's digest and caches it. Hashing the raw bytes now
- * is faster than hashing the decoded text later.
+ * A batch: the client commands of one slot. Decoding also caches the batch's digest, since hashing the raw bytes now is
+ * faster than hashing the decoded text later.
  */
 const batch: Encoding<string> = {
   ...textUpTo(batchBytesMax),

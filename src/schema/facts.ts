@@ -9,14 +9,14 @@ import { digestOfText } from '../paxos/digest.js';
 import type { ProtocolEvent } from './trace.js';
 
 /**
- * Maximum number of slots that are merged into one event. Each merge copies the event's list of digests, so without a
- * limit a long list would be copied again and again.
+ * One event can cover consecutive slots, with a digest for each. Adding a slot copies that list of digests, so we limit
+ * its length.
  */
 const digestsPerEventMax = 64;
 
 /**
- * Appends the protocol events of a step to `facts`; most steps have none. Proposals for consecutive slots are merged
- * into one event, and so are votes. Promises and votes are reported only after they are durable.
+ * Appends a step's protocol events, if any, to the list `facts`. Consecutive slots are merged into one proposal event
+ * or one vote event. Promises and votes are reported only after they are durable.
  */
 export function appendProtocolEvents(facts: ProtocolEvent[], input: Input, effects: readonly Effect[]): void {
   const booted = input.type === 'boot' ? bootedEvent(input) : null;

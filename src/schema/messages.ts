@@ -21,8 +21,8 @@ const { textUpTo, nullable, listOf } = encodings;
  */
 export const valueBytesMax = 65_432;
 /**
- * Maximum length of the answers in a client reply, or of one part of a snapshot. It leaves room in the datagram for the
- * header and a few numbers.
+ * Maximum length of `answers` in a client reply, and of `text` in a snapshot message. The rest of the datagram is left
+ * for the header and a few numbers.
  */
 const partBytesMax = 65_400;
 
@@ -32,8 +32,8 @@ const roles = objectOf<RoleLists>({ proposers: listOf(node), acceptors: listOf(n
 const pvalue = objectOf<Pvalue>({ slot, proposal: slotProposal });
 
 /**
- * Maximum number of configurations in a message. Real messages stay far below this limit, since a node keeps only one
- * configuration for each pending membership change. In a large cluster, the size of a datagram is the tighter limit.
+ * Maximum number of configurations in a message. Real messages have far fewer: a node keeps only one extra
+ * configuration per pending membership change. In a large cluster, the datagram is full before this limit is reached.
  */
 const configurationsMax = 1_000;
 export const configurations = listOf(configuration, configurationsMax);

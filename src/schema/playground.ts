@@ -55,11 +55,11 @@ export type PlayMessage = {
   readonly dropCommand: string;
   readonly duplicateCommand: string;
   /**
-   * The command that delivers all messages of this type to this receiver. If `isHeld` is true, the command delivers
-   * only this message.
+   * The command that delivers all messages of this type that are in flight to this receiver. A held message is no
+   * longer in flight, so for it this field equals `deliverCommand`.
    */
   readonly deliverSameTypeCommand: string;
-  /** The command that drops all messages of this type. If `isHeld` is true, the command drops only this message. */
+  /** The command that drops all messages of this type in flight. For a held message, it equals `dropCommand`. */
   readonly dropSameTypeCommand: string;
 };
 
@@ -74,7 +74,7 @@ export type PlayedCommand = {
   readonly explanation: readonly string[];
   /** The result of the command as a scenario file records it, without an explanation. */
   readonly scenarioOutput: readonly string[];
-  /** Number of events since the cluster was created, up to and including this command. */
+  /** Total number of events in the trace after this command has run. */
   readonly eventCount: number;
 };
 

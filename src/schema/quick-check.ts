@@ -10,7 +10,7 @@ import { nodeId } from '../paxos/ballot.js';
 
 export type FastValidator = (value: unknown) => boolean;
 
-/** The supported parts of a schema. For a schema of any other type the fast check always returns false. */
+/** The kinds of Valibot schema that can be compiled. Any other kind compiles to a check that always returns false. */
 type SchemaShape =
   | { readonly type: 'number' | 'string' | 'boolean' | 'null' }
   | { readonly type: 'literal'; readonly literal: unknown }

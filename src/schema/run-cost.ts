@@ -8,10 +8,10 @@ const figure = v.pipe(v.number(), v.minValue(0));
 const timeDistribution = v.object({ medianMs: figure, p95Ms: figure, p99Ms: figure, maxMs: figure });
 
 export const runCost = v.object({
-  /** Number of messages per client request. It counts messages among nodes, and messages to and from services. */
+  /** Messages per client request. Only messages among nodes and services count, not those of clients. */
   messagesPerRequest: figure,
   answers: timeDistribution,
-  /** How long reads keep missing a value after its write was acknowledged. Null if the workload adds no values. */
+  /** Time from the acknowledgement of a write to the last read that missed it. Null if no write was timed. */
   shownByAll: v.nullable(timeDistribution),
 });
 

@@ -20,8 +20,8 @@ import type { TraceLevel } from './preset.js';
 type WithoutRecordHeader<Kind> = Omit<Kind, 'node' | 'incarnation' | 'sequence' | 'atMs'>;
 
 /**
- * Something that a node reports besides its steps: a delivery fault, a refused datagram, a disk sync, or a dump of its
- * current state. A node dumps its state when a dashboard attaches. The dump borrows the format of a `StepRecord`.
+ * Something that a node reports besides its steps: an injected network fault, a refused datagram, a disk sync, or a
+ * dump of its state. A node dumps its state, in the form of a `StepRecord`, when a dashboard attaches.
  */
 export type NodeObservation =
   | WithoutRecordHeader<DeliveryFaultRecord>
@@ -47,9 +47,9 @@ export const activityCountsIntervalMs = 250;
 const batchedEventsMax = 256;
 
 /**
- * Creates the filter that reduces a node's reports to what the trace level requires. Protocol events are buffered for
- * up to `batchDelayMs`, so that several can share one record. Call `tick` at that interval. Buffered events are lost if
- * the process is killed.
+ * Creates a reducer, which passes on only as much of a node's reports as the trace level requires. It buffers protocol
+ * events for up to `batchDelayMs`, to emit several in one report. Call `tick` at that interval. Buffered events are
+ * lost if the process is killed.
  */
 export function createTraceReducer(
   { level, self, batchDelayMs }: { readonly level: TraceLevel; readonly self: NodeId; readonly batchDelayMs: number },
@@ -193,8 +193,8 @@ export type LatencyCounter = {
 export function createLatencyCounter(): LatencyCounter {
   let counts = new Map<number, number>();
   /**
-   * Run-length encoding of the most recent latencies: the last `count` operations all took `us` microseconds.
-   * Operations often begin and end together, so one update of `counts` can cover many of them.
+   * The last `row.count` operations all took `row.us` microseconds, and are not yet added to `counts`. Operations often
+   * begin and end together and thus have equal latency, so this saves many updates of the map.
    */
   const row = { us: 0, count: 0 };
   const count = (): void => {

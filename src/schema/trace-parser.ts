@@ -298,7 +298,7 @@ export const traceRecordSchema = v.variant('kind', [
 ]);
 
 /**
- * A faster validator that is tried before Valibot (quick-check.ts). It is compiled on first use, since most paxos-tui
+ * A fast validator from quick-check.ts, tried before Valibot. It is compiled on first use, since most paxos-tui
  * commands read no records.
  */
 let traceRecordValidator: FastValidator | null = null;
@@ -319,8 +319,8 @@ export function parseTraceRecord(value: unknown): { ok: true; record: TraceRecor
 }
 
 /**
- * Casts a parsed record to `ReleasedRecord`, whose ids have branded types. The parameter's type is a compile-time check
- * that the two types differ only in these brands.
+ * Casts a parsed record to `ReleasedRecord`, whose ids have branded types. A call compiles only if `ParsedRecord` and
+ * `ReleasedRecord` differ in nothing but brands and `readonly`.
  */
 function toBrandedRecord(
   output: SameShape<ParsedRecord, ReleasedRecord> extends true ? ParsedRecord : never,

@@ -190,7 +190,7 @@ export type Variables = ReadonlyMap<string, string>;
  */
 export const wordLengthMax = 10_000;
 
-/** Expands a word. Unknown parts become `unknownValueMarker`. The expansion stops soon after `wordLengthMax`. */
+/** Expands a word, using `unknownValueMarker` for unknown values. Stops once the text exceeds `wordLengthMax`. */
 export function expandWord({ pieces }: ShellWord, variables: Variables): string {
   let text = '';
   for (const piece of pieces) {

@@ -124,8 +124,8 @@ class DiagramBuilder {
   readonly #moments: Moment[] = [];
   readonly #arrows: Arrow[] = [];
   /**
-   * Messages that have not arrived yet, by message key. `sent` is the index in `#moments` of the send, or null if the
-   * send was before the time window.
+   * Messages that have not arrived yet, by message key. `sent` is the index of the sending step in `#moments`, or null
+   * if the message was sent before the diagram's time range.
    */
   readonly #inFlight = new Map<string, SentCopy & { readonly from: NodeId; readonly sent: number | null }>();
   /** Messages that arrived or were lost. They are kept in case a duplicate arrives later. */
@@ -144,7 +144,7 @@ class DiagramBuilder {
 
   momentsAndArrows(): { readonly moments: readonly Moment[]; readonly arrows: readonly Arrow[] } {
     for (const { from, to, message, sent: sentMomentIndex, hasManyReceivers } of this.#inFlight.values()) {
-      // Skip messages that were sent outside of the window, and heartbeats.
+      // Skip heartbeats, and messages that were sent outside the diagram's time range.
       if (sentMomentIndex === null || isHeartbeat(message)) continue;
       const end = { endMomentIndex: null, deliveryOutcome: 'unseen' } as const;
       this.#arrows.push({ from, to, message, sentMomentIndex, ...end, hasManyReceivers, isDuplicate: false });
@@ -154,8 +154,8 @@ class DiagramBuilder {
   }
 
   /**
-   * Adds a node's event to the diagram. `rules` holds notes on the consequences for the whole cluster, such as a chosen
-   * value.
+   * Adds a node's event to the diagram. `rules` become its `clusterNotes`: texts that announce, for example, that this
+   * event got a value chosen.
    */
   addEvent(happening: NodeEvent, rules: readonly string[]): void {
     const { node, atMs, record } = happening;
@@ -195,7 +195,7 @@ class DiagramBuilder {
     const known = open ?? this.#ended.get(key);
     if (open !== undefined) this.#ended.set(key, open);
     this.#inFlight.delete(key);
-    if (moment === null) return; // The arrival is outside the time window, or is a heartbeat without effect.
+    if (moment === null) return; // The step is not drawn: out of the time range, or a heartbeat without effect.
     this.#arrows.push({
       from: cause.from,
       to: node,
@@ -304,8 +304,8 @@ export const isSelected = ({ nodes }: DiagramSelection, node: NodeId): boolean =
 // memory. Those with a lasting effect, such as a change of leader, are kept (see `hasLastingEffect`).
 
 /**
- * When this many records are in memory, we drop old records that lie well before the diagram's time range. The limit
- * grows if too few records can be dropped.
+ * Initial limit on the records in memory. At the limit, we drop old records from before the diagram's time range. If
+ * that frees too little, the limit is raised.
  */
 const keptRecordsMax = 40_000;
 /**
@@ -350,14 +350,13 @@ export class TimeWindowRecords {
     const gone = this.keptRecords.slice(0, recent);
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // The records will later be sorted into causal order. If a node's earlier records were simply gone, the sort would
-    // wait for them. So we keep the last of each node's old records, which tells the sort where that node's records
-    // begin.
+    // Each node's last old record is kept. The causal sort then starts from that record, and does not wait for the
+    // earlier records that we drop here.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }
 
-/** Whether an old record still matters for later events, such as a node's boot, a membership change or a new leader. */
+/** Whether the record is needed to interpret later ones. Examples are a boot, a membership change and a new leader. */
 function hasLastingEffect(record: TraceRecord): boolean {
   if (record.node === null) return true;
   if (record.kind !== 'step') return false;

@@ -47,10 +47,7 @@ export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayo
   return { ...diagram, lifelines: [...new Set(lifelineOf.values())], moments, arrows: withoutRepeatedArrows(arrows) };
 }
 
-/**
- * Where several nodes share one line of the diagram, merges the events that are close in time. Also returns the new
- * index of each event.
- */
+/** Merges events that are close in time on a lifeline that several nodes share. Also returns each event's new index. */
 function mergeMoments(
   { moments, arrows }: Diagram,
   lifelineOf: ReadonlyMap<NodeId, Lifeline>,
@@ -74,8 +71,7 @@ function mergeMoments(
       place !== undefined &&
       earlier !== undefined &&
       moment.atMs - earlier.first.atMs <= momentMergeWindowMs &&
-      // Arrows must point downward. So we do not merge if a message would then arrive in or above the row where it was
-      // sent.
+      // Arrows must point downward, so an arrival may only join a row below the row where the message was sent.
       (sentBefore.get(index) ?? []).every((sent) => (newIndexes[sent] ?? 0) < place);
     if (isJoined) earlier.members.push(moment);
     else newest.set(node, joined.push({ first: { ...moment, node }, members: [moment] }) - 1);

@@ -38,8 +38,8 @@ export function marksOfStep(
 }
 
 /**
- * Maximum number of marks of one type for a step. The limit is needed because a client may send hundreds of requests at
- * once.
+ * Maximum number of marks (notes beside a step in the diagram) of one type. Without a limit, a client that sends
+ * hundreds of requests in one step would get a mark for each.
  */
 const sameTypeMarksMax = 3;
 
@@ -153,6 +153,6 @@ export function markOfProcess({ event }: ProcessRecord): Mark | null {
       if (!event.expected) return { type: 'crash', text: 'crashed' };
       return { type: 'crash', text: event.signal === 'SIGKILL' ? 'killed' : 'stopped' };
     default:
-      return null; // A restart is not marked here. The node's first step after the restart gets that mark.
+      return null; // A restart gets its mark from the node's boot step, in `marksOfStep`.
   }
 }

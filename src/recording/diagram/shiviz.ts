@@ -3,7 +3,7 @@
  * The second line, the delimiter between executions, is empty because the log has only one execution.
  *
  * Vector clocks are computed from the sends and receipts in the trace. A step that is left out of the log does not
- * increment its node's clock. Its messages still carry the clock, so causality is preserved.
+ * increment its node's clock. Messages sent in such a step still carry the node's clock, so causality is preserved.
  */
 import { CausalOrder } from '../../checker/verdict/causal.js';
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
@@ -22,7 +22,7 @@ type VectorClock = Map<NodeId, number>;
 type NodeLabel = (node: NodeId) => string;
 type ShivizNames = { readonly label: NodeLabel; readonly ballotText: BallotFormatter; readonly protocol: Protocol };
 
-/** Formats the recording. `events` is the number of events in the log, so that the caller can check a limit. */
+/** Formats the recording for ShiViz. `events` is the number of ShiViz events in `text`. */
 export function shivizOf(
   run: RunStartRecord,
   records: readonly TraceRecord[],

@@ -32,11 +32,11 @@ type Sent = Pick<Arrow, 'from' | 'to' | 'message'> & { readonly sender?: StepRec
 const outcomeWords = { delivered: '', lost: ' (lost)', refused: ' (refused)', unseen: ' (in flight)' } as const;
 
 /**
- * Returns the rows of a slide. The first `after` records belong to earlier slides and get no rows.
+ * Returns the rows of a slide. Records before index `after` belong to earlier slides and get no rows.
  * - A message appears at the point where it arrives or is lost.
  * - A message still in flight appears at the bottom, if it is a client's request or was sent in the last step.
  * - Resends, replies after a quorum is complete, and routine messages such as heartbeats are usually left out. They
- *   appear only if they had an effect, led to the last step, or were sent in the last step.
+ *   appear only if they had an effect, or if the last step sent them or was caused by them.
  */
 export function slideRowsOf(records: readonly TraceRecord[], after: number, layout: ClusterLayout): SlideRow[] {
   const ballotText = ballotFormatterOf(layout);
@@ -113,7 +113,7 @@ function labelOf(message: Message, ballotText: BallotFormatter): string {
   return message.type === 'replica-status' ? 'answer to the heartbeat' : messageWords(message, ballotText);
 }
 
-/** Puts the arrow in a row. Arrows with the same label share a row, as long as each node's events stay in order. */
+/** Puts the arrow in the last row with the same label, or in a new row if that would reorder a node's events. */
 function placeArrow(rows: SlideRow[], arrow: SlideArrow): SlideRow {
   const at = rows.findLastIndex(({ arrows }) => arrows[0]?.label === arrow.label);
   const same = rows[at];

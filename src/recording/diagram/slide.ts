@@ -120,7 +120,7 @@ function drawRow({ arrows, boxes, note }: SlideRow, nodeX: NodeX, noteColour: st
   };
 }
 
-/** Draws the copies of a message on one line: a dot at each sender, a tip at each receiver, and one label. */
+/** Draws arrows with the same label as one line, with a dot at each sender and a tip at each receiver. */
 function arrowsElement(arrows: SlideRow['arrows'], nodeX: NodeX): string {
   const [first] = arrows;
   if (first === undefined) return '';

@@ -10,7 +10,7 @@ export type SvgLayout = {
   /** Position of the lower end of the lifelines. */
   readonly lifelinesBottom: number;
   nodeX(node: NodeId): number;
-  /** Returns the position of a moment. `moment` is its index. */
+  /** Returns the y coordinate of the event with this index in `Diagram.moments`. */
   momentY(moment: number): number;
   /** The rows. Each has one label on the time axis. */
   readonly rows: readonly { readonly y: number; readonly atMs: number }[];
@@ -32,7 +32,7 @@ export const diagramSizes = {
 } as const;
 
 const rowHeightMin = 36;
-/** Two moments get different rows if they are more than this time apart. */
+/** Events that are further apart in time than this get different rows. */
 const rowMergeWindowMs = 5;
 /** Extra space between two rows: `gap` is added if at least `ms` have passed between them. */
 const rowGapsByWait = [

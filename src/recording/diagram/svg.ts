@@ -261,9 +261,7 @@ function arrowLabelElement(arrow: Arrow, { start, end }: Line, ballotText: Ballo
   );
 }
 
-/**
- * Returns an arrow's label. It is a shortened form of `messageWords`, without details that the diagram shows elsewhere.
- */
+/** Returns an arrow's label: the message's description, without details that the diagram shows elsewhere. */
 function arrowLabelText(message: Message, ballotText: BallotFormatter): string {
   if (message.type === 'promise' && message.accepted !== null) {
     return `promise ${ballotText(message.ballot)}, had ${formatProposal(message.accepted, ballotText)}`;
@@ -355,7 +353,7 @@ function boxWidth(marks: readonly Mark[]): number {
   return Math.max(...widths) + 2 * diagramSizes.box;
 }
 
-// The colours. The phases have the same colours as on the web page. Every shape also has a text, so the diagram can be
+// The phases have the same colours as on the web page. Every shape is also labelled, so the diagram stays readable when
 // printed in black and white.
 
 export const colours = {

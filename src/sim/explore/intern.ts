@@ -49,8 +49,8 @@ export function hashOfSet(members: readonly ContentHash[]): ContentHash {
   return [finishHash(a), finishHash(b)];
 }
 
-// Interning: equal items get the same small integer id. An id is valid only within its table, whereas an item's hash is
-// the same in every table.
+// Interning: equal items get the same small integer id, which is valid only within its table. Each item also has a hash
+// of its content, which is the same in every table.
 
 export type InternTable<Item> = {
   readonly items: Item[];
@@ -107,7 +107,7 @@ export function withDoubleLength(array: Int32Array): Int32Array {
 export type PairMap = {
   /** Returns -1 if the pair is missing. */
   get(a: number, b: number): number;
-  /** Adds a pair that the map does not contain yet. */
+  /** Maps the key (`a`, `b`) to `number`. The key must not be in the map yet. */
   add(a: number, b: number, number: number): void;
 };
 
@@ -164,8 +164,8 @@ export type VectorMap<Item> = {
 };
 
 /**
- * Creates a hash table with open addressing and linear probing, which grows when two thirds are full. A slot holds the
- * index of its item plus one. 0 marks an empty slot.
+ * Creates a hash table with open addressing and linear probing, which grows when it is two thirds full. Each cell of
+ * `slots` holds the index of its item plus one, or 0 if it is empty.
  */
 export function createVectorMap<Item>(length: number): VectorMap<Item> {
   const keys = createVectorList();

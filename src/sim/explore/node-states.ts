@@ -30,7 +30,7 @@ import {
 
 type NodeState = {
   readonly id: NodeId;
-  /** The node's data in this state. It is never modified: each step works on a copy. */
+  /** Pending timers that the search may still fire (see `isExploredTimer`). */
   readonly node: SingleDecreeNode;
   /** Timers that may still fire within the bounds. */
   readonly timers: readonly Timer[];
@@ -62,7 +62,7 @@ export type NodeOutcome = {
   readonly findings: readonly Finding[];
   /** Whether the step starts a round above the limit. The search skips such a step. */
   readonly isOutOfBounds: boolean;
-  /** Whether the node wrote to disk. If so, the search also tries a crash after the sync, before anything is sent. */
+  /** Whether the step persisted a record. If so, the search also tries a crash between persisting and sending. */
   readonly hasPersisted: boolean;
 };
 
@@ -81,8 +81,8 @@ export type NodeStates = {
   crash(state: number): NodeOutcome;
   withAcceptorsRenamed(state: number, rename: NodeRenaming): number;
   /**
-   * Returns a hash that says which of this node's sets contain the acceptor. One such set is a proposer's set of
-   * acceptors that have promised. Symmetry reduction sorts the acceptors by this hash.
+   * Proposers and learners keep sets of acceptors, such as the acceptors that have promised. Returns a hash of which of
+   * this node's sets contain `acceptor`. Symmetry reduction sorts the acceptors by this hash.
    */
   acceptorOccurrenceHash(state: number, acceptor: NodeId): number;
   /** Converts a state for other threads, and back. */
@@ -152,8 +152,7 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // We need not report violations of this step here. The search also takes the same step without a crash, and
-      // reports them then.
+      // Violations in `told` need no report. The search also takes this step without the crash, and reports them there.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {
@@ -217,7 +216,7 @@ function timersAfter(
 function isExploredTimer(timer: Timer, bounds: SingleDecreeBounds): boolean {
   switch (timer.type) {
     case 'back-off':
-      return true; // Always explored: this timer begins a new ballot, and the bounds limit the rounds.
+      return true; // Needs no limit of its own: each firing starts a higher round, and `bounds.rounds` caps those.
     case 'phase-resend':
     case 'decision-resend':
     case 'learn-query':

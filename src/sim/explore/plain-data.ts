@@ -11,8 +11,8 @@ import type { SingleDecreeNode } from '../../paxos/single/machine.js';
 /**
  * Maps an acceptor's old id to its new id, for symmetry reduction.
  *
- * The renaming applies to every number inside a `Set`, and to no other number. So proposers and learners must store
- * acceptor ids only in `Set`s.
+ * The renaming applies to every number inside a `Set`, and to no other number. So proposers and learners must never
+ * store an acceptor id outside a `Set`.
  */
 export type NodeRenaming = (node: NodeId) => NodeId;
 

@@ -42,8 +42,8 @@ export type SearchOptions = {
 };
 
 /**
- * Maximum number of states that a shard expands in one task. The search checks for cancellation only between tasks, so
- * the number is small.
+ * Maximum number of states that a shard expands before it reports back. The number is small because the search can be
+ * cancelled only at those points.
  */
 const statesPerRequest = 4000;
 
@@ -151,7 +151,7 @@ type ViolatingStep = {
 };
 
 export type ShardResult = {
-  /** For each other shard, the successors that belong to it; null if there are none. */
+  /** The successor states to pass to each other shard, by shard index. An entry is null if it would be empty. */
   readonly batches: readonly (StateBatch | null)[];
   readonly states: number;
   readonly transitions: number;
@@ -160,8 +160,8 @@ export type ShardResult = {
   readonly nextDepthStates: number;
   readonly bytes: number;
   /**
-   * A step at this depth that violates a property, or null. Among several such steps, the search keeps the step whose
-   * resulting state has the lowest fingerprint. That way, the result does not depend on the number of threads.
+   * A step at the current search depth that violates a property, or null. Among several, we pick the step whose
+   * resulting state has the lowest fingerprint, so that every number of threads gives the same result.
    */
   readonly violatingStep: ViolatingStep | null;
   /** The result of a `parent` task: the parent of the given state. Null if this shard does not know the state. */
@@ -302,7 +302,7 @@ type StateVisitor = (next: Int32Array, findings: readonly Finding[]) => void;
  */
 export type StateBatch = { readonly definitions: unknown; readonly states: Int32Array };
 
-/** In a batch, each state is followed by four numbers: two for its own fingerprint, and two for its parent's. */
+/** In a `StateBatch`, each state is followed by its fingerprint and its parent's fingerprint, two numbers each. */
 export const numbersPerFingerprintPair = 4;
 
 export type StateSpace = {
@@ -310,8 +310,8 @@ export type StateSpace = {
   readonly numbersPerState: number;
   initialState(): Int32Array;
   /**
-   * Calls `reach` for each successor of the state that begins at `states[at]`. The array passed to `reach` is reused,
-   * so copy it to keep a successor.
+   * Reads the state at offset `at` in `states`, and calls `reach` with each successor. The array passed to `reach` is
+   * reused, so copy it to keep a successor.
    */
   expand(states: Int32Array, at: number, reach: StateVisitor): void;
   /** Rewrites the state in place to its canonical form, so that symmetric states become identical. */
@@ -323,9 +323,9 @@ export type StateSpace = {
   fingerprint(state: Int32Array): void;
   readonly lastFingerprint: Int32Array;
   /**
-   * Returns a function that packs states into a `StateBatch` for one other thread. A state consists of ids, such as the
-   * id of a node's state, and each thread assigns its own ids. So the definition of each id is sent too, but only once.
-   * The other thread translates the ids with `createStateReceiver`.
+   * Returns a function that packs states into a `StateBatch`. Create one per receiving thread. A state consists of ids
+   * of interned values, and each thread assigns its own ids. So the first batch that uses an id also carries the value.
+   * The receiving thread translates the ids with `createStateReceiver`.
    */
   createStateSender(): (states: Int32Array) => StateBatch;
   createStateReceiver(): (batch: StateBatch) => void;

@@ -1,12 +1,12 @@
 /**
- * Symmetry reduction: states that differ only in the order of the acceptors count as one state. To compare states, the
- * acceptors of each state are sorted, and the rest of the state is updated with their new ids.
+ * Symmetry reduction and state fingerprints. States that differ only in the order of the acceptors count as one state.
+ * To compare states, we sort the acceptors of each state, and update the rest of the state with their new ids.
  *
  * An acceptor's sort key has two parts:
- * - the acceptor's own state, with the messages to and from it (its "column")
- * - where it appears in the sets that proposers and learners keep, such as the set of acceptors that have promised
+ * - the acceptor's state, with the messages to and from it
+ * - which sets of the proposers and learners contain the acceptor, such as the set of acceptors that have promised
  *
- * Acceptors with equal keys are interchangeable. This file also computes the fingerprint of a state.
+ * Acceptors with equal keys are interchangeable.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { AcceptorSteps } from './single/node-steps.js';

@@ -1,7 +1,7 @@
 /**
  * For each deliberate bug, a cluster and random faults that expose the bug quickly. In single-decree Paxos, the faults
- * usually drop every `decision` message. A proposer that received a decision would stop, and the rest of the run would
- * test nothing.
+ * usually drop every `decision` message. Otherwise the proposers would learn the decision and stop, and the rest of the
+ * run would test nothing.
  */
 import { type FaultRule, noFault } from '../../faults/settings.js';
 import { nodeId } from '../../paxos/ballot.js';
@@ -140,8 +140,8 @@ const defaultSetup: SingleDecreeBugSetup = {
 const manyProposers = { proposers: 4, clients: 4 };
 
 /**
- * Drops half of the `accept` messages, and crashes nodes. Unlike `lossyPhases`, it has no fixed rule that drops the
- * `accepted` replies, so some ballots succeed.
+ * Drops half of the `accept` messages, and crashes nodes. No fixed rule drops the `accepted` replies, so some ballots
+ * succeed.
  */
 const lossyAccepts: SingleDecreeFaultProfile = {
   ...lostDecisions,
@@ -151,8 +151,8 @@ const lossyAccepts: SingleDecreeFaultProfile = {
 };
 
 /**
- * Drops 90% of the votes (`accepted` messages) sent to proposers. The proposers keep starting new ballots, while the
- * learners still receive the votes. Many decrees run at the same time.
+ * Starts many decrees, and drops 90% of the `accepted` messages addressed to proposers. The proposers keep starting new
+ * ballots, while the learners receive their own copies and decide.
  */
 const lostVotes: SingleDecreeFaultProfile = {
   ...lostDecisions,
@@ -280,8 +280,8 @@ const partitionedLeaders: LogFaultProfile = {
 };
 
 /**
- * Partitions the clients along with the replicas. So some clients may keep talking to a leader that is cut off from the
- * rest of the cluster.
+ * Partitions the network with each client on one side only. Some clients may then keep talking to a leader that is cut
+ * off from the other replicas.
  */
 const partitionedClients: LogFaultProfile = {
   ...changingLeaders,

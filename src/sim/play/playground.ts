@@ -313,11 +313,11 @@ const isAcceptorProperty = (property: PropertyName): boolean =>
 /**
  * Returns the verdict that the playground shows.
  *
- * Normally the verdict comes from `judge`. But the user can forge a message, and `judge` then waits forever for the
- * step that sent it. In that case we ask `lenient`, a second checker that does not wait for this step.
+ * Normally the verdict comes from the checker `judge`. But the user can forge a message, and `judge` then waits forever
+ * for the step that sent it. In that case we ask `lenient`, a second checker that does not wait for this step.
  *
  * A forged message can make even correct Paxos fail. So a violation that `lenient` finds is shown as 'unknown'. The
- * exception is an acceptor that breaks its promise, which no message can excuse.
+ * exception is an acceptor that breaks its promise: a correct acceptor never does, whatever it receives.
  */
 function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const { state, violations, unknown, pending } = sortAgreementFirst(judge.verdict());
@@ -392,7 +392,7 @@ function messageSelector(
   return `${label(datagram.from)}->${label(datagram.to)} ${begin}${nth === 1 ? '' : ` [${nth}]`}`;
 }
 
-/** Removes the value from the description of a message, since a value may contain any text. */
+/** Removes the value from a message's description. A value may contain any text, which could break a command. */
 function withoutValue(words: string): string {
   if (words.startsWith('request ')) return 'request';
   return words.replace(/ (?:=|\().*$/, '');

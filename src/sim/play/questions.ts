@@ -23,7 +23,7 @@ export type Question = {
   readonly answer: string;
   /** Extra search keywords for the question. */
   readonly words: string;
-  /** The rules of Paxos that the answer relies on. The question's demo shows the first one. */
+  /** The rules of Paxos that the answer relies on. The first rule is the one that the playground demonstrates. */
   readonly rules: readonly QuestionRule[];
 };
 
@@ -92,7 +92,8 @@ export type QuestionRun = {
 
 /**
  * Shows why a rule of Paxos is needed, by playing a scenario twice: once with correct Paxos, and once with `bug`, which
- * breaks the rule. The two runs diverge, so a command is skipped if its message or timer does not exist.
+ * breaks the rule. Both runs get the same commands. A command is skipped if it names a message or timer that does not
+ * exist in that run.
  *
  * `galleryText` is the bug's example file, from which we take the wording of the rule.
  */
@@ -152,10 +153,9 @@ function questionRunOf(
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
   const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
-  // Attaches the scenario's comments to its steps. There are two styles:
-  //
+  // Attaches the scenario's comments to its commands. `comments` selects the style:
   // - 'after the events': a comment describes all commands up to the next comment, and appears after those commands.
-  // - 'with the events': a comment appears with the command that follows it. The first comment is dropped, since it
+  // - 'with the events': a comment appears with the command that follows it. This style drops the first comment, which
   //   only sums up the run.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
@@ -179,12 +179,12 @@ function questionRunOf(
 }
 
 /**
- * A scenario that demonstrates a bug ends at the violation, before the cluster has decided. When the scenario is played
- * without the bug, this command is appended so that the cluster decides.
+ * The scenario of a bug stops at the violation. Correct Paxos may not have decided by then, so its run gets this extra
+ * command.
  */
 const soundEnding = 'deliver everything';
 /**
- * The commands that let a replicated log or an atomic broadcast finish deciding. The wait gives clients time to resend
+ * Like `soundEnding`, for a replicated log or an atomic broadcast. The `wait` command gives clients time to resend
  * their requests.
  */
 const soundLogEnding = 'deliver everything\n\nwait 0.4s';
@@ -193,8 +193,8 @@ const setsUp = /^(?:quietly )?(?:cluster|found|lead|start|deliver everything|tim
 const stepsBeforeRuleMax = 3;
 
 /**
- * Returns the index of the first event at which two traces differ. The `run` record is ignored: it lists the bugs, so
- * it always differs.
+ * Returns the index of the first record at which the correct run and the run with the bug differ. Skips the `run`
+ * record, which lists the enabled bugs and thus always differs.
  */
 function firstDifference(right: readonly TraceRecord[], wrong: readonly TraceRecord[]): number {
   const place = right.findIndex(
@@ -204,15 +204,15 @@ function firstDifference(right: readonly TraceRecord[], wrong: readonly TraceRec
 }
 
 type Failure = {
-  /** Number of commands up to the one that violates the property. */
+  /** Number of commands up to and including the one that violates the property. */
   readonly commandCount: number;
   /** What went wrong, in one sentence. */
   readonly text: string;
 };
 
 /**
- * Finds the violation to show: the first violation of agreement if there is one, otherwise the first violation of the
- * property `breaks`.
+ * Finds the violation to show. Prefers the first violation of agreement, and falls back to the first violation of the
+ * property given in `breaks`.
  */
 function worstFailure(played: readonly CommandBlock[], trace: readonly TraceRecord[], breaks: PropertyName): Failure {
   const { violations } = judgeEndedTrace(trace);

@@ -76,7 +76,7 @@ const networkGroupsIn = (text: string): string =>
 
 type CommandPattern = readonly [pattern: RegExp, sentence: (...parts: readonly string[]) => string];
 
-/** Begins a sentence about one message. `words` are the first words of the message, and may be empty. */
+/** Returns a sentence's subject, such as `The message "prepare 1.0" from p0 to a2`. `words` may be empty. */
 const messageWords = (from = '', to = '', words = ''): string =>
   `${words.trim() === '' ? 'A message' : `The message "${words.trim()}"`} from ${from} to ${to}`;
 
@@ -86,7 +86,7 @@ const messageWords = (from = '', to = '', words = ''): string =>
  */
 const messageAsNoun = (words = ''): string => (/^(?:accepted|rejected)\b/.test(words) ? `message "${words}"` : words);
 
-/** The commands of scenarios, with a sentence for each. The first pattern that matches is used. */
+/** Patterns that turn a scenario command into an English sentence for the user. The first match is used. */
 const commandPatterns: readonly CommandPattern[] = [
   [/^cluster friends=(\S+).*$/, (friends = '') => `${formatList(friends.split(','))} start.`],
   [/^cluster (.*)$/, (settings = '') => `${nodeCountsIn(settings) || 'The nodes'} start.`],

@@ -1,6 +1,6 @@
 /**
- * Wraps one node of a user-written protocol in the `Machine` interface, so that the protocol runs on the simulator's
- * network and disks, with its faults. The trace has the same format as for an external program that paxos-tui runs, so
+ * Wraps one node of a user-written protocol in the `Machine` interface, so that the protocol runs with the simulator's
+ * network, disks and fault injection. The trace has the same format as for an external program that paxos-tui runs, so
  * all views, recordings and exports work.
  */
 import { type Ballot, decreeNumber, type NodeId, type Slot } from '../../paxos/ballot.js';

@@ -17,7 +17,7 @@ import { secondProcessKey } from '../world/nodes.js';
 /** The fixed seed of all scenarios. Disk ids derive from the seed, so they are the same in every replay. */
 export const scenarioSeed = 0;
 
-/** Returns the id of a node's n-th disk. The first disk has n = 1. "a2#2" is acceptor 2 with its second disk. */
+/** Returns the hexadecimal id of a node's n-th disk. The first disk has n = 1. */
 export const nthDiskId = (node: NodeId, nth: number): string => hexId(scenarioSeed, node + 1, nth - 1);
 
 /**
@@ -55,10 +55,10 @@ const describeConfiguration = ({ number, members }: MemberConfiguration): string
 const describeMember = ({ node, disk }: Member): string => describeProcess(node, disk);
 
 /**
- * Names a process by its node and disk. Examples:
+ * Returns the name of the process that uses this disk. Examples:
  * - `a1` is acceptor 1 with its first disk.
  * - `a1#2` is acceptor 1 with its second disk.
- * - `p1'` (with a prime) is the second process of proposer 1, which was started twice.
+ * - `p1'` is a second process that was started as proposer 1. Each further process adds an apostrophe.
  */
 function describeProcess(node: NodeId, disk: string): string {
   const name = `${groupOf(node)?.charAt(0) ?? 'n'}${idInGroup(node)}`;

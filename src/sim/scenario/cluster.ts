@@ -49,8 +49,8 @@ export type ParsedCluster = {
  * - "friends=Amy,Ben,Cal": nodes with these names, each in all four roles. With "acceptors=2", only the first two are
  *   acceptors.
  * - "storage=memory": nodes without disks.
- * - "crash=a2:before-send:promise:1": a planned crash, written as node:point:message type:message number.
- * - "quirk=forgets-promise": a bug of every node. It may be repeated.
+ * - "crash=a2:before-send:promise:1": a2 crashes just before it sends its first promise; see `parseCrash`.
+ * - "quirk=forgets-promise": turns on this deliberate bug in every node. The option may be repeated.
  * - "late=a3,l5": nodes that stay down until a command starts them.
  * - "quorum=1": the size of a quorum, instead of a majority.
  * - "replicas=3": a replicated log; see `parseLogLayout`. With "by-hand", the replicas have no supervisor, as if users
@@ -194,8 +194,8 @@ function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): Par
 const isSameName = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
 
 /**
- * Creates the preset of the cluster. The n-th client sends its values to the n-th proposer. So a node that is both
- * client and proposer sends its values to itself.
+ * Creates the preset of the cluster. The n-th client sends its values to the n-th proposer. With "friends=", these two
+ * are the same node.
  */
 export function clusterPreset(
   configuration: ClusterLayout,
@@ -224,8 +224,7 @@ export function clusterPreset(
 
 /**
  * Parses a planned crash. For example, "a2:before-send:promise:1" crashes node a2 just before it sends its first
- * promise. If the cluster's labels are just a letter and the node id, the letter is ignored: "x2" means the same node
- * as "a2".
+ * promise. Where the number in a label is the node id, we read only that number, so "x2" also means a2.
  */
 function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | null {
   const [label = '', point, on = '', nth = '1'] = text.split(':');

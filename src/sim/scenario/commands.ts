@@ -376,7 +376,7 @@ function crashCommand(
   if (how !== undefined && how !== 'written')
     return requestRejected(`expected "crash ${name}" or "crash ${name} written"`);
   return runWithNode(cluster, name, (node) => {
-    // Discards the node's pending disk sync, if any: a crash must not let that sync complete later.
+    // If the disk is on hold, holding it again discards its pending sync, which must not complete after the crash.
     if (cluster.world.heldDisks.has(node)) holdDisk(cluster.world, node);
     endNode(cluster.world.nodes, node, 'kill', how === 'written');
     return describeNewRecords(scenario, cluster);
@@ -397,8 +397,8 @@ function restartCommand(
     const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
     skipElection(cluster.world, [node]);
     scenario.newRecords = [];
-    // Show only the restart itself. The node also asks who won the election, but that would be noise in a scenario that
-    // skips the election.
+    // Show only the boot. A restarted node always asks who won the election, but this scenario skips the election, so
+    // the question would be noise.
     return commandSucceeded(
       boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
     );
@@ -455,7 +455,7 @@ function describeDiskState(cluster: ScenarioCluster, node: NodeId): string {
   const { nodes } = cluster.world;
   const latest = new Map<string, string>();
   for (const record of readDisk(diskOf(nodes, node))) {
-    // A record replaces an earlier one only if both have the same type, and the same decree or first slot.
+    // Keep the latest record for each pair of type and position. The position is the decree or the first slot.
     const place = isSingleDecreeRecord(record) ? record.decree : 'first' in record ? record.first : '';
     const protocol = paxosProtocolOf(cluster.preset.configuration);
     latest.set(`${record.type} ${place}`, formatPersist(record, cluster.ballotText, protocol));

@@ -85,8 +85,8 @@ const parseScenarioFault = (cluster: ScenarioCluster, text: string): ParseResult
   );
 
 /**
- * Turns a fault inside a node on or off. "crash a2 before-persist accept" plans a crash, and "spare a2" cancels it.
- * "lie a2" makes the node's disk lie about syncs, and "honest a2" ends that.
+ * Starts or ends a node's fault. "crash a2 before-persist accept" plans a crash, and "spare a2" cancels it. "lie a2"
+ * makes the node's disk acknowledge syncs without performing them, and "honest a2" ends that.
  */
 export function nodeFaultCommand(
   scenario: ScenarioState,

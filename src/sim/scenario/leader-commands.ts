@@ -24,13 +24,13 @@ import type { Timer } from '../../paxos/effect.js';
 /**
  * Commands that run a leader election, completely or up to a certain point.
  * - `found p1 with a1,a2` only bootstraps an atomic broadcast: p1 makes a1 and a2 the voting acceptors.
- * - `campaign r2 with r1` first fires r1's election timeout, so that r1 will grant a pre-vote. Then r2 wins the
- *   pre-vote and sends its prepares, which stay in flight.
+ * - `campaign r2 with r1` first fires r1's election timeout, since r1 grants a pre-vote only while it has no leader.
+ *   Then r2 wins the pre-vote and sends its prepares, which stay in flight.
  * - `lead r2 with r1` goes further: r2 receives the promises and becomes leader, and r1 receives r2's first heartbeat.
  *   The proposals of r2 stay in flight.
  *
  * The nodes after "with" are the voters; the default is all running nodes. Election messages to and from other nodes
- * are dropped. In a broadcast, the proposer campaigns as soon as it has an active configuration.
+ * are dropped. In an atomic broadcast, the candidate campaigns as soon as it has an active configuration.
  */
 export const leaderCommands: { readonly [name: string]: ScenarioCommand } = {
   found: (scenario, cluster, words) =>
@@ -116,8 +116,8 @@ function campaign(election: ScenarioElection): string | null {
     const before = new Set(inFlight);
     if (!expireElectionTimer(cluster, voter, () => hasNoLeader(cluster, voter)))
       return `${cluster.label(voter)} will not help to elect a new leader, because it still hears from the current one`;
-    // The timeout made the voter send pre-vote requests of its own. Drop them, so that the voter cannot become a rival
-    // candidate.
+    // The voter's election timeout also made it send pre-vote requests of its own. Drop them, so that the voter cannot
+    // become a rival candidate.
     dropMessages(cluster, (datagram) => !before.has(datagram));
   }
   // Whether the message is a pre-vote of the candidate.
@@ -180,11 +180,11 @@ function dropMessages({ world }: ScenarioCluster, isGone: (datagram: Datagram) =
   for (const datagram of world.inFlight.filter(isGone)) dropMessage(world, datagram);
 }
 
-// The same commands for an atomic broadcast. In a broadcast, proposers lead and acceptors vote.
+// `found`, `campaign` and `lead` for an atomic broadcast, where proposers lead and acceptors vote.
 
 /**
- * To make an acceptor give up on its leader, `campaignInBroadcast` fires the acceptor's status timer at most this many
- * times.
+ * An acceptor forgets its leader after several status timeouts without a message from it. `campaignInBroadcast` fires
+ * that timer at most this many times.
  */
 const acceptorStatusesMax = 6;
 /** `bootstrapBroadcast` gives up after it has fired the candidate's probe timer this many times. */
@@ -193,9 +193,9 @@ const acceptorProbesMax = 16;
 const discoveryMessageTypes: readonly MessageType[] = ['acceptor-probe', 'acceptor-status', 'catch-up', 'decisions'];
 
 /**
- * Bootstraps an atomic broadcast: the candidate creates and activates a configuration with the voters as members. If a
- * configuration already exists, the candidate only learns that configuration. Leftover probes and replies are dropped.
- * Returns the reason for a failure, or null.
+ * Bootstraps an atomic broadcast: the candidate probes the voters, then creates and activates a configuration with them
+ * as members. If a configuration already exists, the candidate learns it instead. Probes and replies that are still in
+ * flight at the end are dropped. Returns an error text, or null on success.
  */
 function bootstrapBroadcast(election: ScenarioElection): string | null {
   const { cluster, candidate, voters } = election;
@@ -213,8 +213,8 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
 }
 
 /**
- * Makes the voters give up on their leader, and then runs the candidate until it sends its prepares. Returns the reason
- * for a failure, or null.
+ * Fires the voters' timers until they have no leader, then the candidate's timers until it sends its prepares. Returns
+ * an error text, or null on success.
  */
 function campaignInBroadcast(election: ScenarioElection): string | null {
   const { cluster, candidate, voters } = election;
@@ -248,7 +248,7 @@ function becomeBroadcastLeader(election: ScenarioElection): string | null {
 }
 
 /**
- * Delivers new messages between the candidate and the voters until `isOver` returns true. Older messages stay in
+ * Delivers messages between the candidate and the voters until `isOver` returns true. The messages in `before` stay in
  * flight.
  */
 function deliverBroadcastElection(

@@ -97,11 +97,11 @@ export function deliverEverything(
 
 type MessageParser = {
   parse(words: string, nodes: ScenarioCluster['nodesByName']): Message | null;
-  /** Describes the valid messages. An error shows this text after the word "expected". */
+  /** Describes the syntax that this parser accepts. An error shows this text after the word "expected". */
   readonly expected: string;
   /**
-   * Parses a sender with a disk number: "a1#9" means a1 with its ninth disk. By naming a disk that the sender does not
-   * have, a scenario can forge a stray message from an earlier cluster.
+   * Parses a sender with a disk number: "a1#9" means a1 after eight disk replacements. With a disk that a1 does not
+   * have, the forged message looks as if it came from the a1 of an earlier cluster.
    */
   parseSender(
     sender: string,

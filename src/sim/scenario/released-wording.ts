@@ -2,9 +2,9 @@
  * Keeps scenario files from earlier releases passing. A scenario file contains the expected output of each command, but
  * the wording of that output has changed since.
  *
- * Three kinds of sentences count as equal if they name the same property, nodes, ballots and numbers: the checker's
- * verdicts, explanations of why nothing is decided (the `obstacle` command), and a node's reasons for refusing a
- * message.
+ * An old sentence matches a current one if both name the same property, nodes, ballots and numbers. This applies to the
+ * checker's verdicts, explanations of why nothing is decided (the `obstacle` command), and a node's reasons for
+ * refusing a message.
  */
 import { obstacleWords } from '../../checker/blocked/obstacles.js';
 import type { PaxosProtocol } from '../../paxos/configuration.js';
@@ -21,11 +21,11 @@ import {
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
 /**
- * Maps the wording of earlier releases to the current wording. The replacements also run on current output, so a
- * pattern must not match its own replacement.
+ * Maps the wording of earlier releases to the current wording. The replacements also run on current output and must
+ * leave it unchanged, so a pattern must not match its own replacement.
  *
- * Verdicts, refusals and explanations of a stuck cluster are compared by the nodes and numbers that they name. Such a
- * sentence needs an entry here only if it names neither.
+ * A verdict, refusal or explanation of a stuck cluster needs no entry if it names a node or a number, since `factsOf`
+ * then discards its wording.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -125,7 +125,7 @@ const newQuotePatterns: readonly RegExp[] = [
   /(delays the command )"(members [^"]*)"( until)/,
 ];
 
-/** Normalizes a line that `command` printed, so that its old and its current wording compare as equal. */
+/** Normalizes a line of output of `command`. The old and the current wording of a line give the same result. */
 export function comparableAnswerLine(line: string, command: string, { protocol, nodesByName }: NamesOfCluster): string {
   const named = withNodeNumbers(
     withCurrentPromiseWords(withCurrentNames(withCurrentConfigurationWords(line), protocol)),
@@ -146,21 +146,21 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
 }
 
 /**
- * Turns "accepts x in ballot 2.p0" into "accepts = x in ballot 2.p0". Earlier releases wrote "2.p0 = x", and we rely on
- * the "=" to find the value when we compare the two wordings.
+ * Inserts "=" before the value: "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0". `factsOf` finds a
+ * value by the "=" in front of it, which the old wording "2.p0 = x" already has.
  */
 const withMarkedValues = (sentence: string): string =>
   sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');
 
-/** Matches the verdicts that mention the value of a slot. Earlier versions formatted that value differently. */
+/** Matches the verdicts that mention the value of a slot, and thus need `withPlainSlotValues`. */
 const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
   log: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|validity|the check is)/,
   broadcast: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|the check is)/,
 };
 
 /**
- * Rewrites today's `"put a 1" for slot 3 in ballot 2.r0` to `2.r0 = put a 1 in slot 3`, as earlier releases wrote it.
- * Verdicts in old scenario files then still match the current output.
+ * Formats slot values in a verdict as earlier releases did, so that `factsOf` finds the same value in both wordings.
+ * For example, `"put a 1" for slot 3 in ballot 2.r0` becomes `= put a 1 for slot 3 in ballot 2.r0`.
  */
 const withPlainSlotValues = (sentence: string): string =>
   sentence

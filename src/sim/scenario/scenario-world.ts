@@ -48,7 +48,7 @@ export type ScenarioCluster = {
   readonly ballotText: BallotFormatter;
   /** Makes the values in a line of output readable. In an atomic broadcast, values are stored as bytes. */
   readonly decodeValues: (line: string) => string;
-  /** Processes by name: p1, and p1' for the second process of a node. */
+  /** Node ids by name, such as "p1". A second process of p1 has its own entry, with an apostrophe: "p1'". */
   readonly nodesByName: Map<string, NodeId>;
   /**
    * Whether the scenario skips the initial election, whose winner tells the nodes their roles. If so, each node is
@@ -73,8 +73,8 @@ export function createScenarioState(
 }
 
 /**
- * Creates and starts a cluster. A single-decree cluster begins with an election, whose winner tells the nodes their
- * roles. With `hasElection`, the scenario plays that election. Otherwise the nodes know their roles at once.
+ * Creates and starts a cluster. With `hasElection`, the nodes of a single-decree cluster first elect a node that
+ * assigns their roles. Without it, they are given their roles at boot.
  */
 export function createScenarioCluster(
   scenario: ScenarioState,

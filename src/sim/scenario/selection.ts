@@ -18,8 +18,8 @@ type SelectionContext = {
   readonly nodesByName: ReadonlyMap<string, NodeId>;
   readonly ballotText: BallotFormatter;
   /**
-   * Turns the values in a message's description into text, so that we can compare the description with a command. An
-   * atomic broadcast stores its values as bytes.
+   * An atomic broadcast stores its values as bytes, but commands name them as text. This function decodes the values in
+   * a message's description, so that the description can be matched against a command.
    */
   readonly decodeValues: (line: string) => string;
 };
@@ -103,7 +103,7 @@ const namedBallotPattern = /(?<![\w.])(\d+)\.(\p{L}[\p{L}\p{M}\d_-]*)(?:#(\d+))?
 /** Replaces an older name of a timer by the current one: "suspicion" becomes "election-timeout". */
 export const withCurrentTimerName = (words: string): string => words.replace(/^[a-z-]+/, currentTimerType);
 
-/** Replaces the older names of messages and timers in a line of a command's output. */
+/** Replaces old names of messages and timers with the current names, in a line of a command's output. */
 export const withCurrentNames = (line: string, protocol: PaxosProtocol): string =>
   line.replace(
     /((?:-> |, )[^\s,]+ |^\S+ (?=[a-z-]+$)|receives |wakes for |handles timer |sets |held from now on: )([a-z][a-z\d-]*)/g,

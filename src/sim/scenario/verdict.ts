@@ -25,7 +25,7 @@ export function blockedReasonIn(trace: readonly TraceRecord[]): string {
   return obstacles.reasonText() ?? 'nothing stands in the way of decisions';
 }
 
-/** Checks the trace as if the run had ended with the last record, so that nothing waits for missing records. */
+/** Checks the trace as a finished run. Without the end record, the checker might wait for more records. */
 export function judgeEndedTrace(trace: readonly TraceRecord[]): Verdict {
   const judge = createJudge();
   for (const record of trace) judge.fold(record);

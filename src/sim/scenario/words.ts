@@ -43,7 +43,7 @@ export type NodeLabel = (node: NodeId) => string;
 type ProtocolFormatter = {
   record(record: PersistRecord, ballotText: BallotFormatter): string | null;
   effect(effect: Effect, ballotText: BallotFormatter): string | null;
-  /** Types of the effects that are still printed when a command has the prefix `quietly`. */
+  /** The prefix `quietly` shortens a scenario command's output. Effects of these types are printed even then. */
   readonly milestoneTypes: ReadonlySet<Effect['type']>;
   /** A note such as " (it has lost its original disk)", printed when a node starts but may not vote. */
   readonly notMemberText: string;
@@ -89,7 +89,7 @@ export const describeSend = (
   ballotText: BallotFormatter,
 ): string => `${label(from)} -> ${to.map(label).join(', ')} ${formatMessage(message, ballotText)}`;
 
-/** Returns the text by which a scenario command selects the message. The command may give just the first words. */
+/** Describes a message, such as "prepare 1.0". Commands such as `deliver` name a message by this text or its start. */
 export function formatMessage(message: Message, ballotText: BallotFormatter = formatBallot): string {
   const ofBroadcast = describeBroadcastMessage(message, ballotText);
   if (ofBroadcast !== null) return ofBroadcast;
@@ -264,9 +264,8 @@ export function describeEffect(
 }
 
 /**
- * Describes a proposal or decision in a slot, such as "proposes 2.2 = put b 2 in slot 1, adopted from 1.0". "Adopted
- * from" names the earlier ballot whose value the leader found in phase 1. Any other proposed value, except a no-op, is
- * called "its own value".
+ * Describes a proposal or decision in a slot. A proposal ends in "adopted from" and a ballot if the leader found the
+ * value in phase 1. It ends in "its own value" if the leader picked the value itself, unless the value is a no-op.
  */
 function describeSlotEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   if (effect.type !== 'propose' && effect.type !== 'decide') return null;

@@ -45,7 +45,7 @@ export type BroadcastScheduleOptions = WorldOptions & {
   /** The test keeps adding rounds of faults and recovery until it has produced at least this many events. */
   readonly eventsMin?: number;
   /**
-   * With a value of n, one run in n ends by permanently stopping all acceptors but a bare quorum. The default is
+   * One in this many runs ends by stopping acceptors for good, until only a quorum is left. The default is
    * `defaultRunsPerMinimalQuorum`.
    */
   readonly runsPerMinimalQuorum?: number;
@@ -93,7 +93,7 @@ export function runBroadcastSchedule(options: BroadcastScheduleOptions): Schedul
   });
 }
 
-/** By default, one schedule in three ends with just a quorum of acceptors running. */
+/** By default, one run in three ends by stopping acceptors until only a quorum is left. */
 const defaultRunsPerMinimalQuorum = 3;
 
 function createFinalPhase(

@@ -1,6 +1,6 @@
 /**
  * A randomized fault test ("schedule") for single-decree Paxos. Each round has two phases. First, random faults happen.
- * Then at least a majority is healed, and must decide the current decree.
+ * Then the faults end for at least a majority of the acceptors, and the current decree must be decided.
  */
 import { type Decree, formatBallot, type NodeId } from '../../paxos/ballot.js';
 import { allNodes } from '../../paxos/configuration.js';
@@ -87,8 +87,8 @@ function createFinalPhase(seed: number, decisions: DecisionTracker): FinalPhase<
       stopNodesExcept(decreeFaultContext, random, {
         survivors,
         leavesNodesDown,
-        // With in-memory storage, a restart would erase an acceptor's votes or a proposer's last ballot, so the test
-        // does not restart those nodes.
+        // With in-memory storage, do not restart acceptors or proposers: they would forget their votes or their last
+        // ballot.
         mayRestart: (node) => preset.storage === 'disk' || ![...acceptors, ...proposers].includes(node),
         eventCounters: [],
       });
@@ -108,8 +108,9 @@ function createFinalPhase(seed: number, decisions: DecisionTracker): FinalPhase<
 }
 
 /**
- * Picks at random the nodes that survive the final phase: a majority of acceptors, a proposer, and a learner or client.
- * The acceptors and the proposer must still have their disks. Returns null if there are too few such nodes.
+ * Picks at random the nodes that keep running at the end of the test: a majority of acceptors, one proposer, and one
+ * learner or client. The acceptors and the proposer must still have their disks. Returns null if there are too few such
+ * nodes.
  */
 function drawFewestNodes(
   { world, preset, nodes }: SingleDecreeFaultContext,
@@ -297,8 +298,8 @@ export function createDecisionTracker(): DecisionTracker {
         submitted.set(node, new Set());
       }
       for (const effect of effects) {
-        // A learner knows the decision once it emits `decide`. Other nodes, such as a proposer that is also a client,
-        // know the decision once they have counted a quorum of votes (`chosen`).
+        // A learner knows the decision once it emits `decide`. For any other node, `chosen` is enough: the node has
+        // counted a quorum of votes.
         const isLearned = effect.type === 'decide' || (effect.type === 'chosen' && !learners.includes(node));
         if (isLearned) known.get(node)?.add(effect.decree);
         if (effect.type === 'submit') submitted.get(node)?.add(effect.decree);

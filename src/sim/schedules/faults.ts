@@ -77,7 +77,7 @@ export function openNextDecree(world: World): Decree {
   return decree;
 }
 
-/** Restarts the node after a random delay, if it is still down. The delay may outlast the phase of faults. */
+/** Restarts the node after a random delay, if it is still down. This may happen after fault injection has ended. */
 export function scheduleRestart({ world, random, profile }: FaultContext, node: NodeId): void {
   world.schedule(world.nowMs() + random.between(0, profile.restartDelayMaxMs), () => {
     if (isDown(world.nodes, node)) world.act({ type: 'restart', node, wipe: false });
@@ -117,7 +117,7 @@ export function setFaults(
   faultContext.world.setFaults(rules, groups);
 }
 
-/** Ends all faults of `healthyNodes`, and restarts or resumes these nodes. All other nodes are isolated. */
+/** Ends all network faults, restarts or resumes `healthyNodes`, and isolates every other node. */
 export function healCluster(faultContext: FaultContext, healthyNodes: ReadonlySet<NodeId>): void {
   const { world, nodes } = faultContext;
   const outsiders = nodes.filter((node) => !healthyNodes.has(node));

@@ -23,12 +23,12 @@ const stopDelayMaxMs = 2500;
 
 type StopOptions = {
   readonly survivors: ReadonlySet<NodeId>;
-  /** If true, a node that is already down is restarted only if it is meant to survive. */
+  /** If true, a node that is already down stays down, unless it is in `survivors`. */
   readonly leavesNodesDown?: boolean;
   /** Whether the test may restart this running node. */
   mayRestart(node: NodeId): boolean;
   /**
-   * Each function counts one kind of event, such as elections. The test watches these counts so that it can stop a node
+   * Counters of events, such as elections. `stopNodesExcept` may wait for a counter to change, so that it stops a node
    * right after such an event.
    */
   readonly eventCounters: readonly (() => number)[];

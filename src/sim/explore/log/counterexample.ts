@@ -67,7 +67,7 @@ function logCounterexampleOf({ core, bounds, quirks, findings, moves }: LogViola
   const replay = (commands: readonly string[]) =>
     replayScenario(`${comments}\n${commands.join('\n\n')}`, (options) => createReplayedMachine(core, options));
   // Drops the pre-votes that the first replica sends at its start, since they are not part of the counterexample.
-  // `canvass` is the released name of the message `pre-vote`.
+  // `canvass` is an older name for `pre-vote`.
   const commands = [cluster.join(' '), ...(replicas > 1 ? ['drop all canvass'] : [])];
   const requests = new Map<NodeId, number>();
   for (const [index, move] of moves.entries()) {

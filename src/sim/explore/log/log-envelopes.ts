@@ -4,7 +4,8 @@
  * - A request from a candidate or leader stays in the network forever. It may be delivered at any time, repeatedly, or
  *   never.
  * - A reply stays in the network as long as its receiver is waiting for it.
- * - A rejection is delivered at once or never. To get a late rejection, the search delivers the request again.
+ * - A rejection is delivered at once or never. Late rejections are still covered: the request can be delivered again
+ *   later, and is then rejected again.
  */
 import type { LogMessage } from '../../../paxos/message.js';
 import {
@@ -21,9 +22,7 @@ import { canonicalKeyOf } from '../plain-data.js';
 export type RequestMessage = LogMessage & { readonly type: 'slot-prepare' | 'slot-accept' | 'heartbeat' };
 export type ReplyMessage = LogMessage & { readonly type: 'slot-promise' | 'slot-accepted' };
 
-/**
- * A request or a reply between two replicas. In both cases, `ballot.node` identifies the replica that sent the request.
- */
+/** A request or a reply between two replicas. Both carry the requester's ballot, so `ballot.node` is the requester. */
 export type LogEnvelope = RequestMessage | ReplyMessage;
 
 export type LogEnvelopes = InternTable<LogEnvelope>;

@@ -2,8 +2,8 @@
  * The model checker's model of a replicated log. The replicas run the real protocol code, and the network can deliver a
  * message late, repeatedly or never. For each state, this file lists every possible next step.
  *
- * A state is a vector with one state id per replica; the replicas that may lead come first. One more number at the end
- * says how many crashes and catch-ups are still allowed.
+ * A cluster state is a vector with the id of each replica's state; the replicas that may lead come first. The search
+ * limits the crashes and the catch-up requests on each path, and the vector's last number says how many are left.
  */
 import { type Ballot, compareBallots, decreeNumber, nodeId, type NodeId, type Slot } from '../../../paxos/ballot.js';
 import type { LogNodeFunctions } from '../../../paxos/log/replica.js';
@@ -40,7 +40,7 @@ export type LogMove =
   | { readonly type: 'campaign'; readonly who: NodeId; readonly voters: readonly NodeId[] }
   | { readonly type: 'request' | 'beat' | 'crash'; readonly who: NodeId }
   | { readonly type: 'hear'; readonly who: NodeId; readonly deliveries: readonly Delivery[] }
-  /** Replica `rejectedBy` rejects a request from `who`, and `who` receives the rejection in the same step. */
+  /** The replica `who` has its request rejected, and receives the rejection in the same step. */
   | {
       readonly type: 'refuse';
       readonly who: NodeId;
@@ -127,8 +127,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // The candidate's new round depends on which voters answer its pre-vote. Trying every quorum would repeat work, so
-    // we try just one quorum for each possible round.
+    // The candidate's new round depends only on the highest round that its pre-vote replies report. So we try just one
+    // quorum of voters for each such round.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);
@@ -278,8 +278,8 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
       const text = `${what}, but r${other} executed "${batchWords(all[other]?.executedValues[slot] ?? '')}"`;
       findings.push({ property: 'agreement', text });
     }
-    // We need no history of past votes. Suppose that a quorum accepted x. Every higher ballot then proposes x too, so
-    // the latest vote of each of those acceptors is still for x.
+    // It is enough to count each acceptor's latest vote. Once a quorum has accepted x, its members can only vote again
+    // in higher ballots, and every higher ballot proposes x too.
     if (holding >= phase2) continue;
     const voters = holding === 0 ? 'no acceptor' : `only ${formatQuantity(holding, 'acceptor')}`;
     const text = `${what}, but ${voters} accepted that value, and a quorum needs ${phase2}`;
@@ -311,7 +311,7 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
   return {
     /** Returns the replica's applied values joined into a string, for quick comparison. */
     history: (state: number): string => (histories[state] ??= itemOf(stateTable, state).executedValues.join()),
-    /** Returns an id for the replica's `LeadershipState`. Equal leadership states get the same id. */
+    /** Maps the id of a replica's state to an id for its `LeadershipState`. Equal leadership states share an id. */
     leadershipIdOf(state: number): number {
       const known = offices[state];
       if (known !== undefined) return known;
@@ -323,10 +323,10 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
       return number;
     },
     /**
-     * Drops the replies that this replica has sent to the node `asker`, if that node no longer waits for them. Returns
-     * the id of the replica's new state.
-     *
-     * `number` identifies the election state of `asker`, which tells us what that node waits for.
+     * Drops the replies that a replica has sent to `asker` and that `asker` no longer waits for. Returns the replica's
+     * new state id.
+     * - `state` is the replica's state id.
+     * - `number` is the result of `leadershipIdOf` for the state of `asker`.
      */
     withoutUnusedReplies(state: number, asker: number, number: number): number {
       const key = (state * 8 + asker) * logEnvelopesMax + number;
@@ -387,8 +387,8 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
   };
 }
 
-// Adapts a `LogWorld` to the search's `StateSpace` interface. For symmetry reduction, `canonicalize` sorts the replicas
-// that never lead by the hashes of their states.
+// Adapts a `LogWorld` to the search's `StateSpace` interface. Replicas that never lead are interchangeable, so
+// `canonicalize` sorts them by the hashes of their states (symmetry reduction).
 
 export function logStateSpaceOf(world: LogWorld): StateSpace {
   const { replicas, options } = world;

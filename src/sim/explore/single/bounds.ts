@@ -85,11 +85,11 @@ export type StateLayout = {
   /** Number of proposers and learners. Their states come first in the vector, from index 0. */
   readonly proposerLearnerCount: number;
   /**
-   * Index of the entry that holds the messages in flight among clients, proposers and learners. Messages to or from an
-   * acceptor are stored in that acceptor's entry instead.
+   * Index in the state vector of the messages in flight that involve no acceptor. Messages to or from an acceptor are
+   * stored with that acceptor.
    */
   readonly linksIndex: number;
-  /** Index of the entry that counts the crashes and duplicates that are still allowed. */
+  /** Index of the first acceptor in the state vector. The acceptors fill the rest, with one number each. */
   readonly faultBudgetIndex: number;
   /** Index of the first acceptor. The acceptors fill the rest of the vector, with one entry for each. */
   readonly firstAcceptorIndex: number;

@@ -84,8 +84,8 @@ const formatStepCount = (steps: number): string => (steps === 1 ? '1 step' : `${
 
 function scenarioCommandsOf(happenings: readonly TrailStep[], name: (node: NodeId) => string): readonly string[] {
   /**
-   * Nodes for which the scenario has issued `hold-disk`. From then on, each write of such a node needs an explicit
-   * `sync` command.
+   * Nodes whose disk we have put on hold with a `hold-disk` command. From then on, each write of such a node completes
+   * only with a `sync` command.
    */
   const held = new Set<NodeId>();
   return happenings.flatMap((happening, index) => {
@@ -131,8 +131,7 @@ export type TrailStep = {
   readonly type: MoveType;
   readonly node: NodeId;
   /**
-   * The receiver of the message. Normally this is `node`. But if the step is the loss of a message from `node`, this is
-   * the node to which the message was addressed.
+   * The receiver of the message. It differs from the field `node` only in a step that loses a message sent by `node`.
    */
   readonly to: NodeId;
   readonly input: Input | null;

@@ -17,8 +17,8 @@ import {
 import { canonicalKeyOf } from '../plain-data.js';
 
 /**
- * A message with its sender and receiver. Each acceptor has its own sets of incoming and outgoing messages. Within
- * these sets, null stands for the acceptor itself.
+ * A message with its sender and receiver. Messages to or from an acceptor are stored with that acceptor, and have null
+ * instead of its id in `to` or `from`.
  */
 export type Envelope = {
   readonly from: NodeId | null;
@@ -29,8 +29,8 @@ export type Envelope = {
 export type Envelopes = InternTable<Envelope>;
 
 /**
- * Maximum number of distinct messages (envelopes) in one search. The limit lets us pack a message's id and an
- * acceptor's index into one number, which serves as a cache key.
+ * Maximum number of distinct envelopes in one search. With this limit, an envelope's id and an acceptor's index fit
+ * into one number, which is used to look up cached steps.
  */
 export const envelopesMax = 2 ** 16;
 

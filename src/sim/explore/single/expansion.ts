@@ -31,8 +31,8 @@ import type { NodeStates } from '../node-states.js';
  * Called for each possible step.
  * - `next` is the resulting state. The next call overwrites it.
  * - `who` is the node that steps.
- * - `what` is the number of the delivered envelope, or the index of the timer.
- * - `place` is the index of the acceptor that sent or receives the envelope, or `missingAcceptorIndex`.
+ * - `what` is the id of the delivered envelope, or the index of the timer.
+ * - `place` is the index of the acceptor involved in the step, or `missingAcceptorIndex` if there is none.
  */
 export type VisitSuccessor = (
   next: Int32Array,
@@ -70,8 +70,7 @@ export function createExpansion(options: ExpansionOptions) {
    * - The message arrives, and a duplicate stays in flight.
    * - The message arrives, and the receiver then crashes.
    *
-   * A state is an array of numbers. `holder` is the index of the number that encodes this message as being in flight.
-   * `without` is the value of that number once the message is gone.
+   * Setting `next[holder] = without` removes the message from the network in the successor state.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);
@@ -137,8 +136,8 @@ export function createExpansion(options: ExpansionOptions) {
 }
 
 /**
- * The violations that a step shows within one node. `changesHistory` is true if the step changed that node's promise,
- * votes, proposals or decisions.
+ * `findings` are the violations found by looking only at the node that stepped. `changesHistory` is true if the step
+ * changed that node's promise, votes, proposals or decisions.
  */
 type StepFindings = { readonly findings: readonly Finding[]; readonly changesHistory: boolean };
 const noStepFindings: StepFindings = { findings: [], changesHistory: false };
@@ -151,8 +150,8 @@ function createSuccessorDraft({ bounds, layout, acceptorSteps, proposerLearnerLi
   const next = new Int32Array(numbersPerState);
   let visit: VisitSuccessor = () => {};
   /**
-   * Whether the step left all nodes and messages unchanged. Such a step is skipped, even if it used up one of the
-   * allowed crashes or duplicates.
+   * Whether the step left all nodes and messages unchanged. Such a step is skipped: at most it used up an allowed crash
+   * or duplicate, which opens no new paths.
    */
   const isIdle = (): boolean => {
     for (let part = 0; part < numbersPerState; part++) {
@@ -198,7 +197,7 @@ function createSuccessorDraft({ bounds, layout, acceptorSteps, proposerLearnerLi
 }
 
 // Checks each step for violations. Properties of a single node are always checked. Properties that span nodes are
-// checked only if the step changed the node's history (its past promises, votes, proposals and decisions).
+// checked only if the stepping node's history (its promises, votes, proposals and decisions) changed.
 
 export type StepCheck = {
   /**
@@ -237,7 +236,7 @@ export function createStepCheck({
     submittedValues,
   };
   const owners = [...proposersAndLearnersOf(configuration), ...configuration.acceptors];
-  /** A cache that maps the histories of all nodes to true if they violate a property, and to false otherwise. */
+  /** Caches whether a combination of node histories, one per node, violates a property. */
   const known = createVectorMap<boolean>(owners.length);
   const numbers = new Int32Array(owners.length);
   const isJudged = ({ property }: Finding): boolean =>
@@ -268,8 +267,8 @@ export function createStepCheck({
   return {
     findingsOfStep(next, who, own, isNews) {
       if (!isNews && own.length === 0) return noFindings;
-      // A step may violate the same property twice, with a disk write and with a message. Report only the first
-      // violation.
+      // A step may violate one property twice, for example in a record that it persists and in a message that it sends.
+      // Report only the first violation.
       const first = ({ property }: Finding, place: number): boolean =>
         own.findIndex((other) => other.property === property) === place;
       const alone = own

@@ -2,8 +2,8 @@
  * The model checker's steps for acceptors. An acceptor's "column" is its state plus its incoming and outgoing messages
  * in flight. An acceptor's step changes only its own column, so the steps of each column are computed once and cached.
  *
- * Delivering a promise or vote removes it from the column. From then on, the receiving proposer or learner remembers
- * the reply.
+ * A column also changes in a step of a proposer or learner: receiving a promise or vote removes that message from the
+ * sender's column.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {
@@ -253,9 +253,9 @@ type LocalMove = { readonly type: MoveType; readonly timerIndex: number; readonl
 
 export type ProposerLearnerSteps = {
   /**
-   * Delivers a message to a node. Returns null if the step would exceed the limits of the search.
+   * Delivers an envelope to a node. Returns null if the step would exceed the limits of the search.
    * - `state` is the id of the node's state.
-   * - `parcel` is the id of the message.
+   * - `parcel` is the id of the envelope.
    * - `place` is the sender's index among the acceptors, or `missingAcceptorIndex` for other senders.
    */
   receiveEnvelope(state: number, parcel: number, place: number): ProposerLearnerStep | null;

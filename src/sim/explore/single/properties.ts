@@ -273,10 +273,10 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // The proposal is safe if no lower ballot can choose another value. That takes two conditions:
-      // 1. A quorum has promised the proposal's ballot. This rules out the lower ballots in which nobody has voted yet.
-      // 2. For each lower ballot that has votes, there is a quorum in which each acceptor either voted for the same
-      //    value, or did not vote in that ballot and has promised a higher one.
+      // The proposal is safe if no lower ballot can choose another value:
+      // 1. Lower ballots without votes cannot, if a quorum has promised the proposal's ballot.
+      // 2. A lower ballot b with votes cannot, if each acceptor of some quorum either voted for the proposal's value in
+      //    b, or skipped b (no vote in b, and a promise above b).
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);

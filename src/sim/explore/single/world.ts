@@ -170,8 +170,8 @@ type InternedParts = {
 };
 
 /**
- * The messages, node states and other parts that the receiving thread has not seen yet. Each list is in the order of
- * the ids that the sending thread assigned.
+ * The interned values that accompany a batch of states to another thread. Only values that were not sent before are
+ * included. Each list is in the order of the sending thread's ids.
  */
 type InternedDefinitions = {
   readonly envelopes: readonly Envelope[];
@@ -181,7 +181,7 @@ type InternedDefinitions = {
 };
 
 /**
- * Creates a function that packs states for sending to one other thread.
+ * Creates a function that packs states into a batch for another thread. Create one per receiving thread.
  *
  * A state refers to its nodes and messages by id. Each thread assigns its own ids, so the other thread cannot interpret
  * ours. Each batch therefore also carries the definitions of all ids that are new since the previous batch.
@@ -204,8 +204,8 @@ function createStateSender({ envelopes, nodes, acceptorSteps, proposerLearnerLin
 }
 
 /**
- * Creates a function that receives states from one particular thread. A state refers to its nodes and messages by id,
- * and each thread assigns its own ids. So the function overwrites the sender's ids with this thread's.
+ * Creates a function that receives batches of states from another thread. Create one per sending thread. Each thread
+ * assigns its own ids to nodes and messages, so the function replaces the ids in the batch with local ids.
  */
 function createStateReceiver({
   layout,

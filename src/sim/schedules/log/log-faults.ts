@@ -1,7 +1,7 @@
 /**
- * Injects random faults into a replicated log. While these faults last, only safety is checked. In addition to the
- * faults common to all protocols, this file causes extra client operations, membership changes, crashes at chosen
- * points, and wiped disks. A disk is wiped only if the other replicas still form quorums.
+ * Injects random faults into a replicated log. Progress is not required during these faults, only safety. On top of the
+ * faults common to all protocols, a log gets extra client operations, membership changes, planned crashes and disk
+ * wipes. A disk is wiped only if the other replicas still form quorums.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import { crashPoints } from '../../../paxos/node-runner.js';
@@ -115,7 +115,7 @@ function largeOperation(random: Random, app: Exclude<LogSettings['app'], 'custom
   }
 }
 
-/** Message types that can trigger a planned crash, or that a fault can drop for a while. */
+/** Message types to pick from when planning a crash or dropping one type of message. */
 export const faultMessageTypes = [
   ...([
     'slot-prepare',
@@ -160,8 +160,8 @@ function drawClient({ world, random, preset }: LogFaultContext): NodeId | null {
 }
 
 /**
- * Requests a random membership change: one replica joins, leaves or replaces another one. The replacement may be the
- * same node with a new disk. Sometimes several members leave at once, or the request also sets other quorum sizes.
+ * Requests a random membership change: adds, removes or replaces a replica. A replica may also be replaced by itself,
+ * with a new disk. Sometimes the request removes several members at once, or also changes the quorum sizes.
  */
 function proposeMemberChange(logFaultContext: LogFaultContext): void {
   const { world, random, logSettings, progress } = logFaultContext;
@@ -223,18 +223,18 @@ type LogFaultName =
   | 'mute'
   /** Partition the replicas. Clients reach both sides. */
   | 'partition'
-  /** Partition all nodes, so that each client reaches only the replicas on its side. */
+  /** Partition replicas and clients alike, so that each client reaches only the replicas on its side. */
   | 'split'
   /** Plan a crash at a chosen point. */
   | 'crash'
-  /** A client requests an extra operation, in addition to its workload. */
+  /** A client requests an operation beyond those that the preset plans for it. */
   | 'operate'
   /** A client requests a membership change. */
   | 'change';
 
 export type LogFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly LogFaultName[];
-  /** The nodes that the faults hit. 'anyone' means any node, with a bias towards the leader. */
+  /** The targets of fault injection. 'anyone' means any node, with a bias towards the leader. */
   readonly victims: 'anyone' | 'leader' | 'replicas' | 'clients';
   /** Each run picks its log settings at random from these lists. The preset's own setting is the upper limit. */
   readonly windowChoices: readonly number[];

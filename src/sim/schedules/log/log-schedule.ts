@@ -139,8 +139,8 @@ const progressReport = ({ appliedSlots, answeredOperations }: LogProgress) => ({
 });
 
 /**
- * Whether this run simulates high load, with slow syncs and batched messages. The choice comes from a hash of the seed,
- * not from the shared random generator, so the run's other random choices stay the same.
+ * Whether this run simulates high load, with slow syncs and batched messages. We hash the seed, because a draw from the
+ * shared random generator would shift all later random choices of the run.
  */
 const hasHighLoad = (seed: number, { runsPerHighLoad }: LogFaultProfile): boolean =>
   runsPerHighLoad > 0 && hashNumbers(seed, 0xb059) % runsPerHighLoad === 0;
@@ -154,15 +154,15 @@ const hasPermanentFaults = (seed: number, { runsPerPermanentFault }: LogFaultPro
   runsPerPermanentFault > 0 && hashNumbers(seed, 0x1a57) % runsPerPermanentFault === 0;
 
 /**
- * Whether the permanent fault of this run is `pauseLeaderAndLoseMembers`. The choice comes from a hash of the seed, not
- * from the shared random generator, so the run's other random choices stay the same.
+ * Whether to use `pauseLeaderAndLoseMembers` if this run gets a permanent fault. We hash the seed, because a draw from
+ * the shared random generator would shift all later random choices of the run.
  */
 const shouldPauseLeader = (seed: number): boolean => hashNumbers(seed, 0xa3) % 4 === 0;
 
 /**
- * Runs until the healthy clients have their answers and the healthy replicas have the same log. If the network is fully
- * healed (`isWhole`), all healthy voters must also follow the same leader. That check is skipped after a permanent
- * fault, since a cut link may keep a voter from hearing the leader.
+ * Runs until the healthy clients have their answers and the healthy replicas have the same log. With `isWhole`, all
+ * healthy voting members must also follow the same leader. Pass false after a permanent fault, since a cut link may
+ * keep a member from hearing the leader.
  */
 function awaitRecovery(
   { world, preset, progress, logSettings }: LogFaultContext,
@@ -286,8 +286,8 @@ function drawHealthyNodes({
     const isServed =
       canFormQuorums(world, serving, (other) => healthyNodes.has(other)) &&
       nodes.some(canShareMembership(healthyNodes, progress));
-    // Keeps the node healthy if a client's workload adds it as a member. A node that is down or isolated cannot join,
-    // so the client would wait forever.
+    // A node that some client will add as a member must stay in `healthyNodes`. If the node were down or isolated, it
+    // could not join, and the client would wait forever.
     const canGoOn = isServed && !operations.some((text) => addsMember(text, node));
     if (!canGoOn) healthyNodes.add(node);
   }

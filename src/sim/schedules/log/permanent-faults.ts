@@ -52,7 +52,7 @@ const canProposeOperations = (logFaultContext: LogFaultContext, healthyNodes: Re
  * Stages a membership change that would destroy the quorum, at a leader with stale information:
  * 1. The leader is paused, and members are cut off until a bare quorum is left.
  * 2. A client asks to remove a member of that quorum.
- * 3. The leader resumes. It may read the request together with old replies from the members that are now cut off.
+ * 3. The leader resumes. Old replies from the cut-off members may make it think that the removal is safe.
  *
  * Call this function only when every earlier request has been answered.
  */
@@ -93,8 +93,8 @@ export const pauseLeaderAndLoseMembers: PermanentFault = (logFaultContext, healt
 };
 
 /**
- * Isolates a replica for a while, then reconnects it except for one link, usually its link with the leader. In one
- * direction, that link permanently drops all messages, or all messages of one type.
+ * Isolates a replica for a while. Afterwards, one direction of one of its links stays broken: it drops all messages, or
+ * all messages of one type. Usually this is the link with the leader.
  */
 const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
@@ -120,9 +120,9 @@ const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
 };
 
 /**
- * Tests flexible quorums where phase 2 needs fewer votes than phase 1. Cuts off all replicas except the leader and a
- * phase-2 quorum, which can decide slots but cannot elect a new leader. Then the leader is isolated for a while, too.
- * Once reconnected, the leader must resume deciding slots.
+ * Tests flexible quorums where phase 2 needs fewer votes than phase 1. Only the leader and a phase-2 quorum stay
+ * connected: enough to decide slots, but too few to elect a new leader. The leader is then isolated for a while, and
+ * must resume deciding slots once it can reach that quorum again.
  */
 const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
@@ -136,8 +136,8 @@ const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random
   const stay = voters.filter((node) => node !== leader).slice(0, isMember ? phase2 - 1 : phase2);
   if (stay.length + (isMember ? 1 : 0) < phase2 || phase2 >= phase1 || stay.length === 0) return null;
   const gone = replicasOf(logSettings).filter((node) => node !== leader && !stay.includes(node));
-  // The remaining members are too few to elect a new leader. So this leader must survive, and we cancel any crash that
-  // is planned for it.
+  // The remaining members form a phase-2 quorum but no phase-1 quorum, so they cannot elect a new leader. This leader
+  // must survive, so cancel any crash that is planned for it.
   world.act({ type: 'plan-crash', node: leader, crash: null });
   const rules = [...logFaultContext.rules, ...gone.flatMap(isolationRules)];
   setRules(logFaultContext, [...rules, ...isolationRules(leader)]);
@@ -148,7 +148,7 @@ const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random
   return new Set([...healthyNodes].filter((node) => !gone.includes(node)));
 };
 
-/** Cuts some links between members in one direction. One member keeps working links to all the others. */
+/** Makes random one-way cuts between replicas. One member keeps working links to all the others. */
 const keepLinksToHub: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
   const replicas = replicasOf(logSettings).filter((node) => healthyNodes.has(node));
@@ -209,7 +209,7 @@ const limitClientToLeader: PermanentFault = (logFaultContext, healthyNodes, rand
   return healthyNodes;
 };
 
-/** Slows down every link. Then the leader stops for good, if the others can form quorums without it. */
+/** Slows down every link. Also isolates the leader for good, if the other replicas can form quorums without it. */
 const slowAllLinks: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress } = logFaultContext;
   const delay = random.between(20, 400);
@@ -232,13 +232,12 @@ function leaderOf({ world, progress }: LogFaultContext, healthyNodes: ReadonlySe
   const ballot = voter === undefined ? null : progress.leaderBallotAt(voter);
   if (ballot === null || findVoterWithoutLeader(world, progress, remain) !== undefined) return null;
   const leader = nodeOfMemberId(ballot.node);
-  // The voters may still follow a leader that has just restarted. So check that this node still considers itself the
-  // leader.
+  // `leader` may have just restarted, unnoticed by the voters. So check that it still considers itself the leader.
   const leads = isUp(world.nodes, leader) && isSameBallot(progress.leaderBallotAt(leader), ballot);
   return healthyNodes.has(leader) && leads ? leader : null;
 }
 
-/** Returns the workload's operations without the membership changes, which might wait forever for a stopped node. */
+/** Returns the workload without membership changes. Such a change might wait forever for a stopped node. */
 const dataOperationsOf = ({ operations }: LogFaultContext): readonly string[] =>
   operations.filter((operation) => !operation.startsWith('members'));
 
@@ -257,8 +256,8 @@ function advanceTime({ world }: LogFaultContext, ms: number): void {
 // answer new requests, including the request to remove the stopped members.
 
 /**
- * Chooses at random the nodes that survive the final phase. Returns null if the cluster needs every node. Also returns
- * null if a client's workload contains a membership change, which might wait forever for a stopped node to join.
+ * Picks at random the nodes that keep running at the end of the test. Returns null if the cluster needs every node.
+ * Also returns null if the workload has a membership change, since the change might wait forever for a stopped node.
  */
 export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Random): ReadonlySet<NodeId> | null {
   const { world, progress, nodes, logSettings, operations } = logFaultContext;
@@ -271,7 +270,7 @@ export function drawFewestReplicas(logFaultContext: LogFaultContext, random: Ran
     if (node === undefined) break;
     survivors.delete(node);
     const remain = (other: NodeId): boolean => survivors.has(other);
-    // Stop a node only if the others still form quorums. Even then, leave a non-member running half of the time.
+    // Stop a node only if the others still form quorums. A non-member is stopped only with probability 1/2.
     const isMember = serving.some(({ members }) => members.some((member) => member.node === node));
     const isDispensable =
       canFormQuorums(world, [...serving, ...possibleConfigurations(logFaultContext)], remain) &&
