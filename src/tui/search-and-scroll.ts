@@ -29,7 +29,7 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
  * Scrolls a pane or searches in it. Returns false if a search finds nothing; the caller then searches the whole run.
  *
  * While a past event is shown, a search in the message pane always returns false, to force the whole-run search. The
- * pane knows only each message's state at that event, so a search for "lost" would miss messages that are lost later.
+ * pane shows the messages as they were in the past, so a search for "lost" would miss messages that were lost later.
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
@@ -170,8 +170,8 @@ function planLineSearch(
 }
 
 /**
- * A pane holds only some of the run's events. If a search finds no match in the pane, it continues in the rest of the
- * run. Returns where to continue, or null if nothing is left to search.
+ * Returns where to search the rest of the run after the pane had no match, or null if nothing is left to search. A pane
+ * holds only some of the run's events.
  */
 function lineSearchStart(
   { state, panes }: Store,
@@ -187,15 +187,15 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // The pane may have dropped some lines of `first.event` and kept others. So the search includes that event.
+  // Start at `first.event` itself, not before it: the pane may have dropped the earlier lines of that event.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 
 /**
  * Plans a search through the messages in the order in which they were sent.
  *
- * The user may be viewing a past moment, at which a message is still in flight. If that message is lost later, a search
- * for "lost" finds it.
+ * The search deliberately uses each message's final state. So "lost" also finds a message that is still in flight at
+ * the event on the screen and is lost later.
  */
 function planMessageSearch(store: Store, timeline: Timeline, direction: Direction): RunSearchPlan<MessageView> | null {
   const { state, facts, panes } = store;
@@ -205,9 +205,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   updateLogAndMessages(panes, state, facts);
   const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
-  // Whether a message lies past the starting point of the search. If the user is viewing the past and has selected no
-  // message, we start at the last visible message. That message may itself be a match, so a backward search includes
-  // it.
+  // Whether a message comes after `from` in the direction of the search. If an earlier event is shown and no message is
+  // selected, `from` is the last visible message, and a backward search includes `from` itself.
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;
@@ -227,8 +226,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
 }
 
 /**
- * Selects message `id` in the message pane. Returns false if the pane has dropped the message, or if the message's text
- * lacks `words`.
+ * Selects message `id` in the message pane. Returns false if the pane has dropped the message, or if the message as
+ * currently shown does not match the search text `words`.
  */
 function selectFoundMessage(store: Store, id: number, words: string): boolean {
   const { state, facts, panes } = store;

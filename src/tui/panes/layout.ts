@@ -38,9 +38,7 @@ export type Layout = {
     readonly arrangement: 'beside' | 'stacked' | 'one';
     /** Width of the event log. This is less than the full width only if the message pane is beside the log. */
     readonly eventLogColumns: number;
-    /**
-     * Height of the event log, including its title. This is less than `rows` only if the message pane is below the log.
-     */
+    /** Height of the event log, including its title. Equals `rows`, unless the message pane is below the log. */
     readonly eventLogRows: number;
   };
 };
@@ -56,8 +54,8 @@ export function isScreenTooSmall(columns: number, rows: number): boolean {
 }
 
 /**
- * Divides the screen among its parts. If room is short, nodes shrink from a table row to a small cell. `voterCount` is
- * the number of nodes that shrink last, such as proposers and acceptors.
+ * Divides the screen among its parts. If room is short, nodes shrink from a table row to a small cell. The `voterCount`
+ * nodes that run the protocol (see `prefersWholeRow`) shrink last.
  */
 export function screenLayoutOf(options: {
   readonly columns: number;
@@ -87,7 +85,7 @@ export function screenLayoutOf(options: {
     cellsPerRow,
     rowsMax: between - 1 - livePaneRowsWanted(rows),
   });
-  // If the table has both full rows and small cells, the cells get their own row of column titles, room permitting.
+  // In the 'cells' shape, only voters get a whole row. The cells of the other nodes need a second line of titles.
   const cellTitleRows = table.shape === 'cells' && nodeCount > voterCount && voterCount > 0 ? 1 : 0;
   const tableRows = Math.max(1, Math.min(table.rows + cellTitleRows, between - 1 - livePaneRowsMin(rows)));
   if (options.isDiagramShown && between - 1 - tableRows < diagramRowsWanted) {
@@ -119,7 +117,7 @@ function headerRowsFor(rows: number): number {
   return rows >= 14 ? 2 : 1;
 }
 
-/** Preferred height of the panes below the node table. On a 24-row screen, the log gets a title and 5 or more lines. */
+/** Preferred height of the panes below the node table. At 24 screen rows, it fits a title and at least 5 lines. */
 const livePaneRowsWanted = (rows: number): number => Math.max(livePaneRowsMin(rows), Math.floor(rows / 3));
 const livePaneRowsMin = (rows: number): number => (rows >= 20 ? 6 : Math.max(3, Math.floor(rows / 3)));
 

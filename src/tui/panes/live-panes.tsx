@@ -144,10 +144,10 @@ export function panePageRows({ livePanes }: Layout, pane: LivePane): number {
   return Math.max(1, rows - 1 - (pane === 'slots' ? columnTitleRows(rows - 1) : 0));
 }
 
-// The event log, messages, slots and diagram are painted without React, since they change with every trace record. On a
-// 120x40 screen, painting takes 0.4 ms of CPU time, compared with 15 ms for Ink elements.
+// The event log, messages, slots and diagram change with every trace record, so we paint them without Ink (React for
+// terminals). On a 120x40 screen, painting takes 0.4 ms of CPU time, compared with 15 ms for Ink.
 //
-// Ink draws only a placeholder row for these panes, and `ScreenCanvas` replaces the placeholder with the painted rows.
+// Ink draws a single placeholder row for all these panes, and `ScreenCanvas` replaces that row with the painted rows.
 // This happens for every Ink frame, and also between frames when new records arrive.
 
 /** The data for painting the rows at one moment. */
@@ -172,10 +172,7 @@ export class ScreenCanvas {
     this.#frame = frame;
   }
 
-  /**
-   * Returns all rows of the screen. Ink draws most of them, and leaves a placeholder for the rows that we paint
-   * ourselves.
-   */
+  /** Returns all rows of the screen: the last frame, with its placeholder row replaced by freshly painted rows. */
   rows(input: PaintInput): readonly string[] {
     const frame = this.#frame;
     const at = frame.findIndex((row) => row.startsWith(paintedRowsPlaceholder));
@@ -184,8 +181,8 @@ export class ScreenCanvas {
 }
 
 /**
- * Shows the rows that `paint` returns. `paint` is also called between two renders, when the layout cannot change. So
- * `paint` must return the same number of rows each time.
+ * Shows the rows that `paint` returns. `paint` must return the same number of rows each time, because it is also called
+ * between React renders, and only a render can change the layout.
  */
 export function PaintedRows({ canvas, paint }: { readonly canvas: ScreenCanvas; readonly paint: PaintRows }) {
   canvas.setPainter(paint);

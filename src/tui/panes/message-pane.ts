@@ -54,8 +54,8 @@ export function messageMatcher(state: State, facts: RunFacts): (message: Message
 }
 
 /**
- * Whether the message matches a search. We search the message's clipboard text, such as "a3 -> p0 promise 1.p0
- * delivered", plus the name that the message type has in recordings.
+ * Whether the message matches a search. We search its plain text, such as "a3 -> p0 promise 1.p0 delivered", plus the
+ * name that its type has in recordings.
  */
 export const messageHasWords = (message: MessageView, words: string, facts: RunFacts): boolean =>
   `${plainMessageText(message, facts)} ${releasedMessageType(message.message.type)}`.toLowerCase().includes(words);
@@ -135,8 +135,8 @@ function paintMessage(
   const ownTypeColumns = shown.type === '' ? 0 : typeColumnWidth;
   const fixed = (withTime ? 9 : 0) + 2 * labelColumns + 2 + ownTypeColumns + ballotColumns;
   const rest = Math.max(0, width - fixed);
-  // The pane's main job is to show what happened to each message, such as "delivered" or "lost". So that column is
-  // sized first, and the value gets the remaining width.
+  // The column with the message's fate, such as "delivered" or "lost", matters most and is sized first. The value gets
+  // the remaining width.
   const noteRoom = Math.min(detailWidth + 3, rest - stateColumnWidth - 14);
   const noteColumns = noteRoom > 6 ? noteRoom : 0;
   const fateColumns = Math.min(rest, stateColumnWidth + noteColumns);
@@ -196,7 +196,7 @@ function withHighlightedMessage(
   return lastHidden === -1 && marked.id >= (items[0]?.id ?? 0) ? items : [marked, ...newer.slice(lastHidden + 1)];
 }
 
-/** Whether this trace record is the sending of the message, or its outcome at the receiver, such as its delivery. */
+/** Returns true if the record is the step that sent the message, or reports the message's fate at the receiver. */
 function isEventOfMessage(record: TraceRecord, { key, to }: MessageView): boolean {
   if (record.node === null) return false;
   if (key.from === record.node && key.incarnation === record.incarnation && record.kind === 'step') {

@@ -95,8 +95,8 @@ const nodesTitle: Column = { title: 'nodes', width: 6, text: () => '', look: () 
 const cellWidthOf = ({ columns, nodeTable }: Layout): number => Math.floor(columns / nodeTable.cellsPerRow);
 
 /**
- * A node without a row of its own gets a small cell. A cell has three parts: the name, the state (or the most serious
- * fault), and the most important number. Wide cells have room for a state such as "retries in 6 s".
+ * A node without a row of its own gets a cell with three columns: its name, its state or worst fault, and its progress
+ * (such as the last applied slot). At the larger width, a state such as "retries in 6 s" fits.
  */
 const cellColumns = columnsByScreen(
   [0, 36],
@@ -171,7 +171,7 @@ const Cell = memo(function Cell({ column, nameWidth, text, ...look }: CellProps)
   );
 });
 
-/** The look of a state character, as defined in `stateCharacter`. */
+/** The text style for a result of `stateCharacter`, such as `x` (dead) or `z` (paused). */
 function stateCharacterLook(character: string): Look {
   if (character === 'x') return looks.bad;
   return character === 'z' || character === '?' ? looks.warn : looks.bold;

@@ -41,7 +41,7 @@ export class PastView {
   #line: ExpandedLine | null = null;
   #why: { readonly key: string; readonly why: DecisionReasons } | null = null;
 
-  /** `told` is the source of the diagram's sentences. By default this is the event log. */
+  /** The parameter `told` supplies the log lines that describe the diagram's rows. */
   constructor(feed: RecordFeed, told: RowSources['log'] = feed.eventLog) {
     this.#feed = feed;
     this.#live = createLivePanes(feed.eventLog, feed.messages, feed.turns, told);
@@ -159,8 +159,8 @@ function describeMoment(place: ShownMoment, cluster: ClusterView, isPast: boolea
 }
 
 /**
- * Describes the event with the same wording as the diagram. In single-decree Paxos, the text does not say that a value
- * was chosen, since another line of the header already says so.
+ * Describes the event with the same wording as the diagram. In single-decree Paxos we omit the phrase about a chosen
+ * value, since the dashboard's header already shows that value.
  */
 function momentText(
   { event, messages, turns }: ShownMoment,

@@ -35,7 +35,7 @@ const pointerWidth = 2;
 /** Number of rows for the column titles. A very short pane has none. */
 export const columnTitleRows = (rows: number): number => (rows >= 5 ? 1 : 0);
 
-/** Paints the slots, the newest one at the bottom, below the titles of their columns. */
+/** Paints the column titles and then the slots, oldest first. */
 export function paintSlots(
   options: PaneOptions & { readonly window: ListWindow<ListedSlot>; readonly hiddenPanes: readonly string[] },
 ): readonly string[] {
@@ -203,8 +203,8 @@ export const slotHasWords = (slot: number, words: string, facts: RunFacts): bool
 export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSlot ?? facts.slots.lastSlot;
 
 /**
- * Returns the slot that the `y` key explains: the slot that the user is looking at, or else the last slot that the
- * selected node executed. If that node is a proposer or an acceptor, we use the last decided slot.
+ * Returns the slot that the `y` key explains: the open slot page's slot, or the slot at the cursor. Without either,
+ * uses the selected node: its last executed slot if it executes slots, and otherwise the cluster's last decided slot.
  */
 export function slotToExplain(state: State, facts: RunFacts): number | null {
   if (state.overlay?.type === 'slot') return state.overlay.slot;

@@ -37,7 +37,7 @@ export type HighlightedEvent = {
   readonly firstLineId: number;
 };
 
-/** The filters of a list, and whether it follows the newest items. */
+/** The filters, scroll position and item counts of a list. */
 export type ListView = {
   /** The noun for one item, such as "line" or "message". */
   readonly itemNoun: string;
@@ -51,7 +51,7 @@ export type ListView = {
   readonly matchCount: number;
   /** Number of older items that the list has dropped. */
   readonly droppedCount: number;
-  /** Matching items that are too old for the list, read again from the timeline. Null without a filter. */
+  /** Older items that the list has dropped but that match the filter, reread from the timeline. Null if no filter. */
   readonly olderItems: OlderItems<unknown> | null;
 };
 
@@ -151,7 +151,7 @@ export function emptyListReason(view: ListView, otherwise: string): string {
 export const noMessagesText = ({ cluster: { preset } }: RunFacts): string =>
   (preset?.trace ?? 'steps') === 'steps' ? 'no message was sent yet' : 'to record messages, use --set trace=steps';
 
-// The title row of a pane. It shows the pane's name, any non-default settings, and counts at the right end.
+// The title row of a pane: the pane's name, any non-default settings and, at the right end, the item counts.
 
 export type TitlePart = { readonly text: string; readonly paint: Paint };
 

@@ -1,6 +1,6 @@
 /**
- * Generated client load for a replicated log: the keys and commands that start and stop the load, and the pane that
- * shows throughput and latency.
+ * The load generator of a replicated log: the keyboard shortcuts and `:` commands that start and stop it, and the pane
+ * that shows throughput and latency.
  */
 import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -117,7 +117,7 @@ export function throughputRows(
     facts.cluster.preset.trace === 'steps';
   const rate = isTold ? `${rateText(now.operationsPerSecond)} operations/s` : `${rateText(now.slotsPerSecond)} slots/s`;
   const rates = seconds.map(({ answered, decidedSlots }) => (isTold ? answered : decidedSlots));
-  // The peak must include the current, unfinished second, since `rates` contains only complete seconds.
+  // `rates` has only complete seconds. Include the current rate too, or the row could show a rate above its peak.
   const peak = Math.max(0, Math.round(isTold ? now.operationsPerSecond : now.slotsPerSecond), ...rates);
   const most = peak === 0 ? '' : `peak ${formatThousands(peak)}/s`;
   const throughput = sparklineRow('throughput', rate, sparkline(rates, columns, glyphs), most, width);

@@ -8,7 +8,7 @@ import { wrapText } from '../terminal/width.js';
 
 const nameColumnWidth = 15;
 
-/** Wraps the rows of the page to this width. A long text takes several rows. */
+/** Wraps the page's text to `columns`. Returns one `PageRow` for each line on the screen. */
 export function wrappedPageRows({ rows, lines }: Page, columns: number): readonly PageRow[] {
   if (lines !== undefined) return lines.map((line) => pageRow(null, line));
   return rows.flatMap(({ name, text }) => {

@@ -62,7 +62,7 @@ const columns = columnsByScreen(
   [[8,  8,  8,     8,     8], textColumn(...broadcastCells.ballot, () => looks.accent)],
   [[9,  9,  9,     9,     9], textColumn(...broadcastCells.promised)],
   [[0,  7,  7,     8,     8], numberColumn(...broadcastCells.known)],
-  // Only on wide screens, since `top` usually equals the `known` column.
+  // This column is hidden on narrower screens, since it usually shows the same number as the column before it.
   [[0,  0,  0,     7,     7], numberColumn(...broadcastCells.top)],
   [[0, 10, 10,    10,    10], clientOrLearnerColumn(...broadcastCells.submitted)],
   [[6,  6,  6,     7,     7], clientOrLearnerColumn(...broadcastCells.acked, () => looks.good)],
@@ -320,8 +320,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
   };
 }
 
-// The pane between the node table and the event log that checks the learners' output. There are three checks: the order
-// is the same at all learners, only proposed values are learned, and all values are learned.
+// The pane that checks the learners' output, shown below the node table. There are three checks: the order is the same
+// at all learners, only proposed values are learned, and all values are learned.
 
 const learnerOutputUnknownText = "the learners' output is not recorded; start the run with --set trace=steps";
 const nameColumnWidth = 15;

@@ -1,6 +1,6 @@
 /**
- * The screen for programs that students write as coursework. It shows the values that the programs received, and the
- * values that their learners printed.
+ * The screen for programs that students write as coursework. It shows the values that their clients were given to
+ * submit, and the values that their learners printed.
  */
 import { outcomesByProtocol } from '../../views/cluster/outcome.js';
 import { nodeTables, courseProgramCells, valueCountText } from '../../views/cluster/node-cells.js';

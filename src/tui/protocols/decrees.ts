@@ -88,10 +88,7 @@ export const decreesScreen: ProtocolScreen = {
   slotPane: logScreen.slotPane,
 };
 
-/**
- * The style of a node's role. Roles are assigned after a token-ring election, and the text is dim until the node has
- * received its role.
- */
+/** Dims a node's role until the winner of the initial election has assigned that role to the node. */
 function assignedRoleLook({ hasAssignedRole }: NodeView) {
   return hasAssignedRole ? looks.plain : looks.dim;
 }
@@ -118,10 +115,7 @@ function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   return whole.length < width ? whole : `token ${passedToken}`;
 }
 
-/**
- * Returns the node's state, such as "up" or "crashed". If the node is alive, its most serious fault is appended. The
- * reason for an exit is not included, since the node's page shows it.
- */
+/** Returns the node's state, such as "up" or "crashed". If its process is alive, appends its most serious fault. */
 function stateAndFaultText(node: NodeView, facts: RunFacts, width: number): string {
   const fault = isAlive(node) ? worstFaultText(node, facts) : undefined;
   return fault === undefined ? stateText(node, facts, width) : `${node.processState} ${fault}`;

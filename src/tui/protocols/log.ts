@@ -99,7 +99,7 @@ const clientColumns = columnsByScreen(
 
 const isReplica = ({ replica }: NodeView): boolean => replica !== null;
 
-/** The screen of a replicated log. The broadcast, hosted and course screens use this object as their defaults. */
+/** The screen of a replicated log. The screens of the other slot-based protocols copy it and override some fields. */
 export const logScreen: ProtocolScreen = {
   decisionUnit: 'slot',
   isHosted: false,
@@ -148,8 +148,8 @@ export const logScreen: ProtocolScreen = {
 /**
  * Returns the text of the state column, such as "up" or "catching up".
  *
- * During the countdown to an election, we return "up" instead of "catching up". The table then replaces "up" with the
- * countdown.
+ * The table shows the countdown to an election only in place of "up". So while that countdown runs, we return "up" even
+ * for a replica that is catching up.
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;
@@ -383,7 +383,7 @@ function nextWordCompletions(words: readonly string[], facts: RunFacts): readonl
   }
 }
 
-/** Keys or accounts from the latest slots, for completion with Tab. */
+/** Completes an operation with the names, such as key-value keys or bank accounts, used in the latest slots. */
 function recentNameCompletions(words: readonly string[], app: AppName, facts: RunFacts): readonly string[] {
   const { firstSlot, lastSlot } = facts.slots;
   const names = new Set<string>();

@@ -43,7 +43,7 @@ export type ProtocolScreen = {
   /** Names the types of messages that are hidden by default; null if there are none. */
   readonly routineMessagesText: string | null;
 
-  /** The input line that the `p` key opens: its prompt, its hint, and the parsers for Enter and for `:propose`. */
+  /** The prompt of the input line that the `p` key opens. The next two methods give its hint and parse its text. */
   readonly inputPrompt: string;
   inputHint(text: string, state: State, facts: RunFacts): string;
   parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand;
@@ -89,7 +89,7 @@ export type NodePageRows = {
 
 export const lostVoteWarning = 'The node will forget everything, including any promises, so it may no longer vote.';
 
-// Requests that several protocols share. Each comes with the notice that the footer shows once the request is accepted.
+// Session requests shared by several protocols. The footer shows a request's `doneText` once the request is accepted.
 
 /**
  * Proposes a value in the current decree. If that decree is already decided, the footer says that the proposal came too

@@ -20,7 +20,7 @@ const sectionColumnWidth = 14;
 const nameColumnWidthMin = 15;
 const homeIntroText = 'Learn how computers agree even if some crash. New here? Open the first entry.';
 
-/** The hint for each quality of search result: a close match, a near match, or no match. */
+/** The hint above the search results, depending on how well they match the user's words. */
 const matchTexts: { readonly [match in NonNullable<ShownEntries['match']>]: string } = {
   close: 'The best answer is at the top. Press Enter to see it step by step.',
   near: 'These answers match only some of your words. The closest is at the top.',
@@ -171,10 +171,7 @@ type HomeLine = {
   | { readonly type: 'closed'; readonly text: string }
 );
 
-/**
- * The one-line summary that a collapsed section shows. If the summary is empty, the section shows its first entry
- * instead.
- */
+/** The one-line summary of each collapsed section. A section with '' here shows its first entry instead. */
 const sectionSummaries: { readonly [name in SectionName]: string } = {
   Learn: '',
   Questions: 'questions and terms: press / to search them',

@@ -1,6 +1,6 @@
 /**
- * Pages that open on top of the panes. A page has a title, and rows that each have a name and a text. Pages are plain
- * data, so the screen and the clipboard get the same text.
+ * Pages that open on top of the panes. A page is plain data: a title and a list of (name, text) rows. The screen and
+ * the clipboard both format this data, so they get the same text.
  */
 import { branchMilestones } from '../../timeline/branch.js';
 import { chosenProposalIn } from '../../views/cluster/outcome.js';
@@ -257,14 +257,14 @@ function messageRows(message: Extract<ShownLine, { type: 'message' }>['message']
   ];
 }
 
-/** The fate of a message, such as "delivered after 3.0 ms", "lost" or "late: stopped by 2.p1". */
+/** The fate of a message, such as "delivered after 3.0 ms" or "lost". */
 function deliveryOutcomeText(message: MessageView): string {
   const text = deliveryText(message).trim();
   return text.startsWith('after') ? `delivered ${text}` : text.slice(1, -1);
 }
 
 // The page about one slot. It shows the ballots of the slot, the nodes that accepted a value in each ballot, and each
-// command with its client and number.
+// command with its client and sequence number.
 
 const nameColumnWidth = 12;
 

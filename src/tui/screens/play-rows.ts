@@ -170,8 +170,8 @@ function playNodeDetailText(friend: PlayNode): string {
       'is not proposing a value'
     );
   const { promisedBy, acceptedBy, proposalsInPromises, value, phase } = ballotProgress;
-  // The node list already shows the ballot and the number of replies. This text adds which value the node may propose,
-  // and who replied.
+  // Names the value that the node may propose, and the nodes that replied. The ballot and the number of replies are
+  // already in the node list.
   const isBound = value !== '' && requestedValue !== null && requestedValue !== value;
   return [
     ...(phase === 'backing off' ? ['given up'] : []),

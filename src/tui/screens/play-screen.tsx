@@ -103,7 +103,7 @@ function chosenValuesSegment({ chosenValues, friends }: Pick<PlayState, 'chosenV
   return { text: `CHOSEN ${first.proposal}, ${knownByText(first.learnedBy, friends.length)}`, look: looks.good };
 }
 
-// Layout of the playground: the nodes at the top, the other lists below them, and the move history in the rest.
+// Layout of the playground: the nodes at the top, then the other lists. The move history fills the remaining space.
 
 type PlayLayout = {
   /** Number of rows for the nodes, including the title; 0 hides the list. */

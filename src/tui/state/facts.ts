@@ -34,13 +34,13 @@ export type ViewedEvent = {
 /** The diagram row under the cursor, and the explanation of that row's event. The explanation may be empty. */
 export type SelectedRow = { readonly row: DiagramRow; readonly explanation: readonly string[] };
 
-/** An event log line or a message that the user has opened on a page of its own, with an explanation of the event. */
+/** An item of the event log or message pane, opened on its own page. `explanation` explains the item's `event`. */
 export type ExpandedLine = { readonly event: number; readonly explanation: readonly string[] } & (
   | { readonly type: 'eventLog'; readonly line: EventLogLine }
   | { readonly type: 'message'; readonly message: MessageView }
 );
 
-/** The result of one branch of a simulation, with the data that a comparison shows. */
+/** The data of a simulated run that is needed to compare it with another branch (another continuation) of the run. */
 export type BranchOutcome = Pick<
   RecordFeed,
   'cluster' | 'judge' | 'eventLog' | 'slots' | 'traffic' | 'turns' | 'timeline'
@@ -97,7 +97,7 @@ export type RunFacts = {
   >;
   /** The past event on the screen; null while the screen follows the newest event. */
   readonly viewedEvent: ViewedEvent | null;
-  /** The current speed, from 'slow' to 'full'. A simulation takes it from its clock. */
+  /** The speed setting, from 'slow' to 'full'. For a simulation, this is `SessionClock.pace`. */
   readonly pace: PaceName;
   /** Whether the clock of a simulation runs; null for other sessions. */
   readonly clockState: 'running' | 'stopped' | null;

@@ -32,46 +32,42 @@ export const firstVisibleLine = (
 
 export type WindowPage<Item> = {
   readonly items: readonly Item[];
-  /** The items that follow `items`. They are shown if `items` is too short to fill the page. */
+  /** The next newer items, shown only if `items` leaves rows of the page empty. */
   readonly itemsBelow: readonly Item[];
   /** Number of matching items, not counting those that the list has dropped. */
   readonly matchCount: number;
 };
 
 /**
- * Maximum number of items that a paused `ListWindow` keeps in its copy of the list. The copy grows whenever the user
- * scrolls past its end.
+ * A paused `ListWindow` shows a copy of the list, and appends new items to the copy when the user scrolls down to them.
+ * This is the maximum length of the copy.
  */
 const pausedItemsMax = 50_000;
 
 /**
- * A scrollable view of the list items that match a filter. The window either follows the end of the list, like `tail
- * -f`, or is paused where the user has scrolled. A paused window has its own copy of the items, so nothing moves when
- * the list drops its oldest items.
+ * A scrollable window onto the list items that match a filter. The window either follows the end of the list, like
+ * `tail -f`, or is paused where the user has scrolled. A paused window has its own copy of the items, so nothing moves
+ * when the list drops its oldest items.
  *
- * `key` identifies the filter. When the key changes, the whole list is filtered again, and a paused window stays at the
- * same item.
+ * When the filter changes, the whole list is filtered again, and a paused window stays at the same item.
  */
 export class ListWindow<Item extends { readonly id: number }> {
   /** The matching items of the list. */
   #matching: Item[] = [];
-  /**
-   * All items that match the filter, oldest first. This includes items that the list has dropped and a background
-   * search has recovered.
-   */
+  /** All items that match the filter, oldest first. Includes the items in `#older` and `#aged`. */
   #all: readonly Item[] = this.#matching;
   /** Matching items that are too old to be in the list. A background search of the whole run finds them. */
   #older: readonly Item[] | null = null;
   /**
-   * Matches that became too old for the list after the background search had started. The search will not find them, so
-   * we keep them here.
+   * The matching items that the list dropped after the search for `#older` began. That search covers only items that
+   * were dropped earlier.
    */
   #aged: Item[] = [];
   #key = '';
   #lastId = -1;
   /**
-   * The state of a paused window: its items, the end of its page (exclusive), and the index of the item at the cursor,
-   * if any.
+   * The scroll position; null while the window follows the newest item. `items` is a copy of the matching items, and
+   * `pageEnd` is the index after the last visible one.
    */
   #paused: { items: readonly Item[]; pageEnd: number; cursorIndex: number | null } | null = null;
 
@@ -88,10 +84,10 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Reads the items that were appended since the last call.
+   * Reads the items that were appended since the last call. `key` identifies the filter `matches`.
    *
-   * `older` has the matches that a background search has found in earlier parts of the run, or is null if there is no
-   * search. We detect new matches by comparing references, so pass a new array when the matches change.
+   * `older` has the matching items that the list has dropped and a background search has found again; null if there is
+   * no search. `older` is compared by reference, so pass a new array when its content changes.
    */
   update(
     items: readonly Item[],
@@ -101,8 +97,7 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // The saved matches in `#aged` belong to one filter and one background search. Discard them if the filter changes,
-    // or if the search ends or restarts.
+    // Clear `#aged` if the filter changes, or if the search for `older` ends (null) or restarts (a new empty array).
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {
@@ -140,8 +135,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Moves the cursor by this many items, and scrolls the page so that the cursor stays visible. Without a cursor the
-   * move starts at the last item of the page.
+   * Moves the cursor by `by` items, and scrolls the page so that the cursor stays visible. If no item is selected yet,
+   * the cursor starts at the last item of the page.
    */
   moveCursor(by: number, pageItems: number): void {
     this.pause();
@@ -163,7 +158,7 @@ export class ListWindow<Item extends { readonly id: number }> {
     this.moveCursor(index - (this.#all.length - 1), pageItems);
   }
 
-  /** Puts the cursor on the item in that row. The page does not scroll. */
+  /** Puts the cursor on the item painted in `row`. The page does not scroll. */
   moveCursorToRow(row: number, pageRows: number): void {
     const item = this.paintedItems[row];
     if (item === undefined) return;
@@ -188,8 +183,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Scrolls to the next item for which `hits` is true, searching up (-1) or down (1) from the last line of the page.
-   * Returns false if no item matches.
+   * Scrolls to the next item that satisfies the predicate `hits`, and returns false if there is none. The search goes
+   * up (-1) or down (1) from the page's last item, which is also where a found item is placed.
    */
   findNext(hits: (item: Item) => boolean, direction: Direction): boolean {
     const items = this.#paused?.items ?? this.#all;
@@ -249,10 +244,7 @@ export class ListWindow<Item extends { readonly id: number }> {
     return this.#all.length - low;
   }
 
-  /**
-   * Adds items that have arrived since the window was paused. Removes the oldest items if there are more than
-   * `pausedItemsMax`.
-   */
+  /** Appends newly arrived items to the copy in `#paused`, and drops the oldest beyond `pausedItemsMax`. */
   #extend(): void {
     if (this.#paused === null) return;
     const { pageEnd, cursorIndex } = this.#paused;
@@ -287,8 +279,8 @@ export class ListWindow<Item extends { readonly id: number }> {
 type VisibleLine<Item> = { readonly item: Item; readonly line: string };
 
 /**
- * Returns the lines that fit into `room` rows; an item may take several lines. If the lines overflow, the oldest are
- * cut, but the selected item stays visible. If rows are left over, `itemsBelow` fills them.
+ * Returns at most `room` lines; an item may take several. If there are too many lines, the oldest are cut, but `chosen`
+ * stays visible. If there are too few, lines of the next newer items (`itemsBelow`) are added.
  */
 export function visibleLines<Item>(
   { items, itemsBelow }: Pick<WindowPage<Item>, 'items' | 'itemsBelow'>,

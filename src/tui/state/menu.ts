@@ -24,7 +24,7 @@ export type HomeEntry = {
   readonly section: SectionName;
   /** The subheading under which the entry is listed, or empty if there is none. */
   readonly group: string;
-  /** The name of the entry on the command line; empty if the title is enough. */
+  /** The name of the entry on the command line; empty if the home screen shows only the title. */
   readonly name: string;
   readonly title: string;
   /** Extra search keywords for the entry. */
@@ -52,7 +52,7 @@ export const createHome = (entries: readonly HomeEntry[]): Home => ({
 
 export type ShownEntries = {
   readonly entries: readonly HomeEntry[];
-  /** How well the entries answer what the user typed. Null if no word search took place. */
+  /** How well the entries match the typed words; 'near' is a partial match. Null if no match was rated. */
   readonly match: 'close' | 'near' | 'none' | null;
 };
 
@@ -61,11 +61,11 @@ export type ShownEntries = {
  *
  * - An empty filter gives all entries, in the order of the sections.
  * - The name of a section gives the entries of this section.
- * - Any other text gives the entries that match its words, the best first. If no entry matches, the result is the first
- *   group of the section "Questions".
+ * - Any other text gives the entries that match its words, the best first. If no entry matches, the result is the
+ *   entries under the first subheading of "Questions".
  *
- * A filter of several words may be a question whose best answer has not loaded yet. To avoid showing a worse answer,
- * such a filter is matched only against names and titles until all entries are loaded.
+ * Until all entries are loaded, a filter of several words is matched only against names and titles. The user may have
+ * typed a question, and we would otherwise show a poor answer while the best one is still loading.
  */
 export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const ordered = sectionNames.flatMap((name) => entries.filter(({ section }) => section === name));
@@ -178,8 +178,8 @@ export type HomeTarget =
    */
   | { readonly type: 'step'; readonly name: string; readonly film?: string }
   /**
-   * An entry of the "Questions" section. With `withoutRule: 2`, the nodes break the second Paxos rule that the answer
-   * relies on. With 0, they break no rule.
+   * An entry of the "Questions" section. Each question has a list of Paxos rules. `withoutRule` is the position (from
+   * 1) of the rule that the nodes break in the example run, or 0 if they break none.
    */
   | { readonly type: 'question'; readonly number: number; readonly withoutRule: number }
   /** A lecture. `file` is a path, or the name of a shipped lecture. Steps count from 0. */

@@ -70,7 +70,7 @@ type PageContent = (state: State, facts: RunFacts) => Page;
 /** A page or prompt that covers the panes. Esc closes it. */
 type Overlay =
   | { readonly type: 'help'; readonly query: string; readonly offset: number }
-  /** A yes/no prompt that defaults to No. If `interruptMeansYes` is set, a second Ctrl-C answers Yes. */
+  /** A yes/no prompt that defaults to No. With `interruptMeansYes`, pressing Ctrl-C at the prompt quits at once. */
   | {
       readonly type: 'question';
       readonly text: string;
@@ -93,10 +93,7 @@ type Overlay =
       readonly type: 'certificate';
       readonly decree: Decree | null;
       readonly offset: number;
-      /**
-       * Whether the page also uses events later than the one that the user is viewing. True when the page explains a
-       * violation.
-       */
+      /** Whether to use the whole run, not only the events up to `atEvent`. True when explaining a violation. */
       readonly isOfWholeRun?: boolean;
     };
 
@@ -121,7 +118,7 @@ export type EventLogSettings = ListSettings & {
  */
 type SlotSettings = { readonly isShown: boolean; readonly follow: boolean };
 
-/** Settings of the space-time diagram, which replaces the event log and the messages. */
+/** Settings of the space-time diagram. While shown, the diagram takes the place of the event log and message panes. */
 type DiagramSettings = {
   readonly isShown: boolean;
   readonly follow: boolean;
@@ -195,8 +192,8 @@ export type Guide = {
    */
   readonly isLecture: boolean;
   /**
-   * The event at which setup ends and the guide begins. Up to and including this event, the diagram shows only turning
-   * points, such as a new leader.
+   * The last event of the run's preparatory moves, which the walkthrough does not explain. Up to and including this
+   * event, the diagram shows only turning points, such as a new leader.
    */
   readonly firstEvent?: number;
   /** What the keys ] (next) and [ (previous) open. By default, they open the adjacent entries of the home screen. */
@@ -237,11 +234,11 @@ export type State = {
   readonly tour: Tour | null;
   readonly guide: Guide | null;
   /**
-   * A walkthrough with one step for each violation. While set, it is shown in place of `guide`, and the diagram
+   * The evidence for the violations, with one step for each violation. While set, it hides `guide`, and the diagram
    * contains only the events that prove the current violation.
    */
   readonly evidence: Guide | null;
-  /** Number of rows at the top of the terminal that are reserved for the tour or the guide. */
+  /** Number of rows at the top of the terminal that are reserved for the text of `tour`, `guide` or `evidence`. */
   readonly tourRows: number;
   /** For each part of the tour, the step that opens when the student returns to this part. */
   readonly reachedTourSteps: readonly string[];
@@ -281,7 +278,7 @@ export type State = {
   readonly nowMs: number;
 };
 
-/** A request to scroll or search in a pane. For speed, these panes are painted without React. */
+/** A request to scroll or search in the event log, the messages, the slots or the diagram. */
 export type Scroll =
   | { readonly by: 'line' | 'page' | 'end'; readonly direction: Direction }
   | { readonly by: 'match'; readonly direction: Direction }
@@ -303,9 +300,7 @@ export type SaveRequest = {
 
 /** A command in the playground. */
 export type PlayCommand =
-  /**
-   * Makes a move, written as a line of a scenario file. If the user typed the move, errors are shown below `inputLine`.
-   */
+  /** Makes the move `command`, in scenario file syntax. `inputLine` is set if the user typed it, to show errors. */
   | { readonly type: 'play'; readonly command: string; readonly inputLine: InputLine | null }
   | { readonly type: 'unplay'; readonly commandCount: number }
   | { readonly type: 'replay' };
@@ -331,7 +326,7 @@ export type ScreenCommand =
    * event.
    */
   | { readonly type: 'advance'; readonly fromEvent: number | null; readonly eventCount: number }
-  /** Continues a simulation from that event. The later events are kept as another branch. */
+  /** Continues a simulation from `fromEvent`. The later events are kept as another branch. */
   | { readonly type: 'branch'; readonly fromEvent: number }
   | { readonly type: 'change-way' }
   | { readonly type: 'scroll'; readonly pane: LivePane; readonly scroll: Scroll }
@@ -519,10 +514,7 @@ export function currentListPage({ overlay }: State): ListPage | null {
   return overlay?.type === 'faults' || overlay?.type === 'held' ? overlay : null;
 }
 
-/**
- * Opens an input line, prefilled with `proposed`. The filter of the home screen is prefilled with its current text
- * instead.
- */
+/** Opens an input line, prefilled with `proposed`. The 'home-filter' line gets the current filter instead. */
 export function openInput(
   state: State,
   purpose: InputPurpose,

@@ -16,8 +16,8 @@ import {
 import { challenges, defaultFilm, logTourSteps, type TourScreenState, type TourStep, tourSteps } from './tour-steps.js';
 
 /**
- * The three tracks of the tour, each a sequence of steps. With `hasOneLine`, the home screen lists the whole track as
- * one entry, which resumes where the student stopped.
+ * The three sequences of guided steps. If `hasOneLine` is set, the home screen has a single entry for the whole
+ * sequence, which resumes where the student stopped.
  */
 const tourTracks = [
   { title: 'Tour', steps: tourSteps, hasOneLine: true },
@@ -41,8 +41,8 @@ export function adjacentStep(name: string, direction: Direction): string {
 }
 
 /**
- * Updates the student's bookmarks, one for each part of the tour (see `tourTracks`). A bookmark is the step that was
- * opened last. Once that step is done, the bookmark moves to the next step.
+ * Updates the step at which the student resumes each of the `tourTracks`: the step that was opened last or, if that
+ * step is done, the next one.
  */
 function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
   if (now === null) return reached;
@@ -67,7 +67,7 @@ export const withTourProgress = (entries: readonly HomeEntry[], reached: readonl
   });
 
 /**
- * Checks whether the task is done. A completed step stays completed. If the student has made the task impossible,
+ * Checks whether the current step is done. A done step stays done. If the student can no longer complete the step,
  * `offTrackReason` says how to get back on track.
  */
 export function updateTour(now: Tour, seen: Omit<TourScreenState, 'answer' | 'film'>): Tour {
@@ -79,7 +79,7 @@ export function updateTour(now: Tour, seen: Omit<TourScreenState, 'answer' | 'fi
   return offTrackReason === now.offTrackReason ? now : { ...now, offTrackReason };
 }
 
-/** Starts a step of the tour. If `name` is null, ends the tour, which frees its rows on the screen. */
+/** Starts the tour step `name`. If `name` is null, ends the tour and gives the tour's rows back to the panes. */
 export function withTourStep(state: State, name: string | null, film = defaultFilm): State {
   const step = name === null ? null : findStep(name);
   if (step === null) {
@@ -116,11 +116,11 @@ export function nextStepTarget(
 
 const otherFilms: readonly string[] = ['Barbie', 'Casablanca'];
 
-/** Whether step `name` keeps the current state of the playground instead of starting afresh. */
+/** Whether the tour step `name` continues the playground run of the previous step instead of starting afresh. */
 export const continuesGame = ({ tour, screen }: State, name: string): boolean =>
   screen === 'play' && tour?.isDone === true && findStep(name)?.continues === true;
 
-/** Sets the size of the screen. `rows` is its whole height, including the rows of the tour or guide. */
+/** Sets the size of the screen. `rows` is its whole height, including `tourRows`. */
 export function withScreenSize(state: State, columns: number, rows: number): State {
   const guide = state.evidence ?? state.guide;
   const guideRows = guide === null ? 0 : guideHeight(guide, columns, rows);
@@ -164,10 +164,7 @@ export function formatTour(
   return { label, texts: rowsBesideLabel(label, `${text}${count}`, columns, rows) };
 }
 
-/**
- * Opens a walkthrough at its current step. Also opens the space-time diagram, where most of the explained events can be
- * seen.
- */
+/** Opens `guide` at its current step. If the step has an event, also opens the space-time diagram at that event. */
 export function withGuide(before: State, guide: Guide): State {
   const state = withScreenSize({ ...before, guide }, before.columns, before.rows + before.tourRows);
   const event = guide.steps[guide.index]?.event ?? null;
@@ -228,7 +225,7 @@ export function showEvidence(before: State, { verdict, events }: RunFacts, index
   );
 }
 
-/** The events that prove the violation on the screen; undefined while no violation is shown. */
+/** The events that prove the currently shown violation; undefined if no violation is shown. */
 export const shownEvidence = ({ evidence }: State): GuideStep['evidence'] => evidence?.steps[evidence.index]?.evidence;
 
 export function leaveEvidence(before: State): State {
@@ -254,7 +251,7 @@ const guideLabel = ({ title, steps, index }: Guide): string =>
     ? ` ${title} `
     : ` ${title}${/^Step$|\?$/.test(title) ? '' : ','} ${index + 1} of ${steps.length} `;
 
-/** The rows of the guide as text. The first row begins after the label. */
+/** Returns the guide's label, such as "Step 2 of 5", and the current step's text, wrapped to follow the label. */
 export function formatGuide(guide: Guide, columns: number, rows: number): LabelledRows {
   const label = guideLabel(guide);
   return { label, texts: rowsBesideLabel(label, guide.steps[guide.index]?.text ?? '', columns, rows) };
@@ -262,7 +259,7 @@ export function formatGuide(guide: Guide, columns: number, rows: number): Labell
 
 type LabelledRows = { readonly label: string; readonly texts: readonly string[] };
 
-/** Wraps the text into exactly `rows` rows. The first row is shorter, to leave room for the label. */
+/** Wraps `text` into exactly `rows` rows. The first row leaves room for `label` on its left. */
 function rowsBesideLabel(label: string, text: string, columns: number, rows: number): readonly string[] {
   const indent = widthOf(label) + 1;
   const lines = wrapBesideLabel(label, text, columns);

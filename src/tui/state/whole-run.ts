@@ -4,13 +4,13 @@
  */
 import type { Timeline } from '../../timeline/timeline.js';
 
-/** Rebuilds the event log lines or the messages between two events. Yields them in batches, oldest first. */
+/** Rebuilds the items (event log lines or messages) of the events from `begin` to `end`, in batches, oldest first. */
 export type ReadItems<Item> = (begin: number, end: number) => Iterable<readonly Item[]>;
 
 /** The timeline to search, and the functions that cancel the search and report its progress. */
 export type RunSearch = {
   readonly timeline: Pick<Timeline, 'first' | 'checkpointEventBefore'>;
-  /** Whether the search should continue. It is called several times a second. */
+  /** Returns false to cancel the search. Polled several times a second. */
   isWanted(): boolean;
   /** Receives the fraction searched so far, from 0 to 1. */
   onProgress(share: number): void;
@@ -72,7 +72,7 @@ async function* searchBackwards<Item>(
   }
 }
 
-/** Passes the items of each event to `take` until `take` returns false. Resolves to true if all items were passed. */
+/** Passes each batch from `tell` to `take`, until `take` returns false. Resolves to true if all were passed. */
 export async function readForwards<Item>(
   look: RunSearch,
   tell: ReadItems<Item>,
@@ -82,8 +82,7 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // We estimate the progress by assuming one batch of items per event. A search for messages can yield extra batches,
-    // so we cap the progress at 1.
+    // `tell` normally yields once per event. It can yield more often for messages, so cap the progress at 1.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });
@@ -94,7 +93,7 @@ async function processInSlices<Item>(
   items: Iterable<Item>,
   take: (item: Item) => boolean,
 ): Promise<boolean> {
-  // Starts at 0 so that the loop yields right after the first item, which may be slow to produce.
+  // The end of the time slice. 0 lets the event loop run right after the first item, which may be slow to produce.
   let until = 0;
   for (const item of items) {
     if (!take(item)) return false;
@@ -131,7 +130,7 @@ type OlderItemsQuery<Item> = {
   readonly isPast: boolean;
 };
 
-/** A running search, and the values on which it depends. */
+/** A running search for older items. It is valid only for this timeline and filter. */
 type OlderItemsSearch = {
   readonly timeline: Timeline;
   readonly filterKey: string;

@@ -44,8 +44,8 @@ const pasteLengthMax = 4_096;
  */
 const escTimeoutMs = 40;
 /**
- * Time to wait for the rest of a longer escape sequence. A slow connection may split a sequence, and half of a
- * bracketed-paste marker must not be read as key presses.
+ * Time to wait for the rest of an escape sequence once more than ESC has arrived. A slow connection may split a
+ * sequence, and half of a bracketed-paste marker must not be read as key presses.
  */
 const sequenceTimeoutMs = 500;
 /** An unfinished escape sequence that reaches this length is discarded. */
@@ -199,7 +199,7 @@ function parseLegacyMouse(whole: string): readonly KeyPress[] {
     : [{ type: 'mouse', mouseAction, column: column - 1, row: row - 1 }];
 }
 
-/** Parses a single character. Control characters may arrive in the same chunk as text if the user types fast. */
+/** Parses a single character, which may be a control character such as Enter or Ctrl-C. */
 function parseCharacter(character: string): readonly KeyPress[] {
   if (character === '\r' || character === '\n') return keyPress('enter');
   if (character === '\t') return keyPress('tab');

@@ -1,7 +1,8 @@
 /**
- * Text styles ("looks"), named by their meaning. Each look exists in two forms: as props for Ink, as in `<Text
- * {...looks.warn}>paused</Text>`, and as a function for rows that are painted without Ink. The colours are readable on
- * white and on black. No information is shown by colour alone.
+ * Text styles ("looks"), named by their meaning. Each look exists as Ink props, as in `<Text {...looks.warn}>`, and as
+ * a function that styles a string.
+ *
+ * The colours are readable on white and on black. No information is shown by colour alone.
  */
 import type { Outcome } from '../../views/cluster/outcome.js';
 import chalk from 'chalk';

@@ -309,7 +309,7 @@ const canLearnDecision = (node: NodeView): boolean =>
 
 // Updates a node's row when its process starts, exits or otherwise changes state.
 
-/** Applies a process event. `announced` is 'stop' or 'kill' while the supervisor is ending the process. */
+/** Applies a process event. `announced` says if the supervisor is stopping or killing the process; null if neither. */
 function applyProcessEvent(
   node: MutableNode,
   { event, subjectIncarnation }: ProcessRecord,

@@ -119,7 +119,7 @@ export function notLearnedReason(view: ClusterView): string | null {
   const { learnedValues } = view;
   if (learnedValues === null) return 'this cluster runs no atomic broadcast, so nothing was learned';
   const nodes = [...view.nodes.values()];
-  // Waits only for clients whose values the preset lists. Any other client submits only what a user types.
+  // We wait for every node except clients that the preset does not list. Those submit only what a user types.
   const isAwaited = ({ node, roles }: NodeView): boolean =>
     !roles.includes('client') || view.preset?.clients.some((client) => client.node === node) === true;
   const late = nodes.filter((node) => node.processState === 'later' && isAwaited(node));

@@ -112,10 +112,7 @@ export function learnedViewOf({ cluster: { learnedValues } }: ShownRun): Learned
   return learnedValues;
 }
 
-/**
- * Whether the node has priority for a full row when the node table is short of space. Other nodes shrink to a small
- * cell first.
- */
+/** Whether the node keeps a full row of the node table for as long as possible when space is short. */
 export const prefersWholeRow = (node: NodeView): boolean =>
   node.roles.some((role) => role === 'proposer' || role === 'acceptor' || role === 'replica' || role === 'guest');
 
@@ -166,10 +163,7 @@ function lagText(node: NodeView, facts: ShownRun): string {
   return lag === 0 ? '' : formatThousands(lag);
 }
 
-/**
- * Maximum length of a client's last answer in the node table. The limit deliberately exceeds any row width, since the
- * table does its own truncation.
- */
+/** Avoids formatting huge answers. Wider than any row, so that the table does the visible truncation itself. */
 const answerLengthMax = 400;
 
 /** Returns a text such as "16 pending, 1,204 answered, last answer ok". */
@@ -187,8 +181,8 @@ function clientProgressText({ client }: NodeView): string {
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
 
 /**
- * Returns answered/invoked operations, as in "1/2 done". From 1,000 operations on, the total is left out: "1,204 done".
- * `word` comes last, so that truncation spares the numbers.
+ * Returns a text such as "1/2 done": 1 of 2 operations was answered, and `word` is "done". From 1,000 operations on,
+ * the total is left out: "1,204 done". The numbers come first, so that truncation spares them.
  */
 function answeredShareText({ answeredOperations, invokedOperations }: LogClientView, word: string): string {
   if (invokedOperations === 0) return '';
@@ -205,7 +199,7 @@ function logCellText(node: NodeView, facts: ShownRun): string {
   const lagging = lagText(node, facts);
   const slot = replica?.lastAppliedSlot ?? null;
   const role = logRoleText(node, facts);
-  // For members, the last applied slot is more useful than the role. The table marks the leader separately.
+  // Show the last applied slot, except for joining or removed replicas. The table marks the leader separately.
   if (slot === null || role === 'joiner' || role === 'removed') return role;
   return lagging === '' ? `${slot}` : `${slot} lag ${lagging}`;
 }
@@ -247,8 +241,8 @@ function answeredCountText({ hostedNode, client }: NodeView): string {
 }
 
 /**
- * Returns the text of a hosted program or its client for the compact node table: the number of answered requests, or
- * else the number of received messages. The cell has only five characters, so the total of requests is left out.
+ * Returns the cell text for a node that runs a user's program, or for its client: the number of answered requests, or
+ * else the number of received messages. The cell has only five characters.
  */
 function hostedCellText(node: NodeView): string {
   return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;
@@ -262,7 +256,7 @@ export function valueCountText({ node }: NodeView, { cluster }: ShownRun): strin
   return learned === 0 ? '' : `${formatThousands(learned)} learned`;
 }
 
-/** Returns the count that the compact node table shows for a node that runs a student's program. */
+/** Returns the cell text for a student's program: the number of values given or learned, or of messages received. */
 function courseCellText(node: NodeView, { cluster }: ShownRun): string {
   if (node.client !== null) return formatThousands(node.client.invokedOperations);
   return node.roles.includes('learner')

@@ -93,10 +93,10 @@ export function applyPersist(node: MutableNode, record: PersistRecord, decree: D
 }
 
 /**
- * Updates the node's row from a `promise` or `accepted` message that the node sends. This matters only for deliberately
- * broken nodes. A correct node persists before it sends, so its row is already up to date.
+ * Updates the node's promised ballot and accepted proposal from a `promise` or `accepted` message that it sends. This
+ * matters only for deliberately broken nodes: a correct node persists first, and that has already updated these fields.
  *
- * An `accepted` message below the promised ballot is ignored, since the node has not really accepted that proposal.
+ * A broken node may send `accepted` below its promised ballot without storing the proposal. We ignore that message.
  */
 export function applySentAnswer(node: MutableNode, message: Message, decree: Decree): void {
   if ((message.type !== 'promise' && message.type !== 'accepted') || message.decree !== decree) return;
@@ -141,7 +141,7 @@ export const sentCopiesCount = ({ to }: SendEffect, self: NodeId): number =>
 
 const emptyHostedNode: HostedNodeView = { requestCount: 0, answeredCount: 0, lastPrintedLine: '', lastAskedNode: null };
 
-/** Adds the fields of a hosted program to a new row. */
+/** Initializes the fields of `node` for a run of hosted programs. */
 export function addHostedState(node: MutableNode): MutableNode {
   if (node.roles.includes('guest')) node.hostedNode = emptyHostedNode;
   if (node.roles.includes('client')) node.client = emptyClientView;
@@ -188,7 +188,7 @@ function updateHostedNode(node: MutableNode, news: Partial<HostedNodeView>): voi
 
 // Row updates for nodes that run a student's implementation of atomic broadcast.
 
-/** Adds the fields of a student's program to a new row. */
+/** Initializes the fields of `node` for a run of students' programs. */
 export function addStudentProgramState(node: MutableNode): MutableNode {
   node.hostedNode = emptyHostedNode;
   if (node.roles.includes('client')) node.client = emptyClientView;

@@ -35,7 +35,7 @@ export const outcomesByProtocol: { readonly [Name in Protocol]: (run: DecidingRu
   course: courseOutcome,
 };
 
-/** Returns the decided value, and the number of nodes that know it. */
+/** Returns the outcome of the decree as text, such as "decided A, known to 2 of 3". */
 export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
   const { cluster, chosenProposal: unlearned } = run;
   const { chosenProposal } = cluster;
@@ -49,7 +49,7 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
     ({ decidedProposal }) => decidedProposal !== null && decidedProposal.value !== chosenProposal.value,
   );
   if (rival !== undefined) {
-    // We say "a node" if no node holds the first value any more, as can happen after a restart.
+    // After a restart, no node may remember deciding `chosenProposal`. We then say "a node".
     const first =
       nodes.find(({ decidedProposal }) => decidedProposal?.value === chosenProposal.value)?.label ?? 'a node';
     const text = `${first} decided ${chosenProposal.value}, but ${rival.label} decided ${rival.decidedProposal?.value}`;
@@ -61,8 +61,8 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
 }
 
 /**
- * Counts the live learners and clients that know the decision. If no node is alive, as at the end of a recording, all
- * learners and clients count.
+ * Counts the live learners and clients, and how many of them know the decision. If none is alive, as at the end of a
+ * recording, counts the dead ones instead.
  */
 function countDecidedNodes(cluster: ClusterView): { readonly decidedCount: number; readonly totalCount: number } {
   if (cluster.decisionReceiversCount > 0)
@@ -107,8 +107,8 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  // Warns if a split brain would become possible once one more acceptor loses its data. The header has room only for
-  // this short text; each acceptor's page explains the danger.
+  // The warning for when no further acceptor may lose its data (see `couldStartSecondBroadcast`). The header has room
+  // only for this short text; each acceptor's page explains the danger.
   const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'unsafe to restart an acceptor';
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
@@ -150,8 +150,8 @@ function courseOutcome(run: ShownRun): readonly Outcome[] {
 // acceptors make up a quorum, they could start a second, independent broadcast and decide other values.
 
 /**
- * Returns how many more acceptors of an atomic broadcast can safely lose their disks. The danger is that a quorum of
- * acceptors with empty disks could form a second cluster. Null if the number is unknown, and for other protocols.
+ * Returns how many more acceptors of an atomic broadcast can lose their disks without risking a split brain (see
+ * `couldStartSecondBroadcast`). Null if the number is unknown, and for other protocols.
  */
 export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
   const unconfigured = acceptorsWithoutConfiguration(cluster);
@@ -159,8 +159,8 @@ export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
 }
 
 /**
- * Whether wiping this acceptor's disk risks a split brain. The risk exists if the wipe leaves a quorum of acceptors
- * without the configuration: that quorum could start a second, independent broadcast.
+ * Whether wiping this acceptor's disk risks a split brain. A wiped acceptor forgets the membership configuration. If a
+ * quorum of acceptors has no configuration, that quorum could start a second, independent broadcast.
  */
 export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): boolean {
   const unconfigured = acceptorsWithoutConfiguration(cluster);
@@ -170,8 +170,8 @@ export function couldStartSecondBroadcast(cluster: ClusterView, node: NodeId): b
 const phase1QuorumSize = ({ logView }: ClusterView): number => logView?.settings.quorums.phase1 ?? 1;
 
 /**
- * Returns the acceptors that do not hold the latest configuration, or null if that is unknown. All ids up to
- * `acceptorsMax` count, including acceptors that were never started.
+ * Returns the acceptors that do not hold the latest configuration, or null if that is unknown. Checks every possible
+ * acceptor, from 1 to `acceptorsMax`, even if it was never started.
  */
 function acceptorsWithoutConfiguration({ logView, nodes, preset }: ClusterView): Set<NodeId> | null {
   const multicast = preset?.configuration.multicast;

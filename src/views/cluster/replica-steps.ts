@@ -27,8 +27,8 @@ export function addReplicaState(node: MutableNode, log: LogClusterFold): Mutable
 }
 
 /**
- * Sets the node's message and operation counters to the totals that the node reports since its last start. Nodes send
- * these totals when the trace does not record every step.
+ * Sets the node's message and operation counters from `counts`, which has the totals of the current incarnation. Nodes
+ * report such totals when the trace does not record every step.
  */
 export function applyCounts(node: MutableNode, counts: ActivityCountsRecord, log: LogClusterFold | null): void {
   const {
@@ -49,8 +49,8 @@ type MutableReplica = { -readonly [field in keyof typeof emptyReplicaView]: (typ
 type MutableClient = { -readonly [field in keyof typeof emptyClientView]: (typeof emptyClientView)[field] };
 
 /**
- * Number of membership configurations to keep: enough for the current one and all that are not yet in effect. Few are
- * pending at once, since a change in slot s takes effect at slot s + `window`.
+ * Number of membership configurations to keep: enough for the current one and all pending ones. A change decided in
+ * slot s is pending only until slot s + `window`.
  */
 const configurationsMax = 16;
 
@@ -87,7 +87,7 @@ export class LogClusterFold implements LogClusterView {
     }
     if (node.replica === null) return this.leader;
     if (input.type === 'boot') this.#boot(node, input.disk ?? null, input.recovered);
-    // Earlier views share the old row, so change a copy. Here `Object.assign` is several times faster than a spread.
+    // Copy on write: earlier copies of the node share `node.replica`. `Object.assign` is much faster than a spread.
     const replica: MutableReplica = Object.assign({}, node.replica);
     node.replica = replica;
     for (const effect of effects) this.#foldEffect(node, replica, effect);
@@ -154,7 +154,7 @@ export class LogClusterFold implements LogClusterView {
         this.#decide(replica, effect.decree);
         break;
       case 'blocked':
-        // This effect also reports delayed membership changes, which we do not show here.
+        // If `leaving` or `change` is set, the node is waiting to change the membership, not waiting to start.
         if (effect.leaving === undefined && effect.change === undefined) replica.nodesBlockingStart = effect.nodes;
         break;
       case 'send':
@@ -169,7 +169,7 @@ export class LogClusterFold implements LogClusterView {
     }
   }
 
-  /** Updates the row from a sent message, since some messages reveal the state of their sender. */
+  /** Updates `replica` from a message that it sends, since some messages reveal their sender's state. */
   #foldSend(replica: MutableReplica, message: Message): void {
     if (message.type === 'catch-up' || message.type === 'snapshot-request') replica.isCatchingUp = true;
     if (message.type === 'acceptor-status')
@@ -233,7 +233,7 @@ export class LogClusterFold implements LogClusterView {
         for (const each of record.records) this.#foldPersist(node, replica, each);
         break;
       case 'log-round':
-        break; // Nothing to do: the 'scout' effect (the start of phase 1) reports the same round.
+        break; // The node's new round is taken from the 'scout' effect (the start of phase 1) instead.
     }
   }
 
@@ -254,7 +254,7 @@ export class LogClusterFold implements LogClusterView {
   }
 
   #preempt(node: MutableNode, replica: MutableReplica, ballot: Ballot): void {
-    // Ignores the pre-emption of an old ballot: the node has already moved on to a higher ballot.
+    // The node's current ballot is higher than `ballot`, so this pre-emption is out of date.
     if (node.ballot !== null && compareBallots(ballot, node.ballot) < 0) return;
     this.#stepDown(node, replica);
   }

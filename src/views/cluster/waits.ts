@@ -50,16 +50,13 @@ const isSameTimer = (one: Timer, other: Timer): boolean =>
   one === other || (one.type === other.type && JSON.stringify(one) === JSON.stringify(other));
 
 /**
- * Whether this is a periodic resend timer. A tick resends only messages that were already outstanding at the previous
- * tick, so the first resend can take up to two periods.
+ * Whether this is a periodic resend timer. When it fires, it resends only messages that were already outstanding when
+ * it last fired. So the first resend can take up to two periods.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
 
-/**
- * Whether the timer belongs to the token-ring leader election. Any message to the node ends the countdown of such a
- * timer.
- */
+/** Whether the timer belongs to the token-ring election. We hide its countdown once the node receives any message. */
 const isRingTimer = ({ type }: Timer): boolean => type === 'election-silence' || type === 'token-resend';
 
 /** Whether the timer is one of those that start an election or a search for a leader. */
@@ -71,8 +68,8 @@ const isPreVote = (effect: Effect): boolean => effect.type === 'send' && effect.
 export const preVoteWords = 'pre-vote';
 
 /**
- * Returns the text in front of a timer's countdown, such as "retries in", or null to hide the timer. Some resend timers
- * are hidden on the first attempt, since the answer usually arrives in time.
+ * Returns the label of a timer's countdown, such as "retries in", or null to hide the timer. Some resend timers are
+ * hidden on the first attempt, when they rarely fire because the answer arrives first.
  */
 function timerWords(timer: Timer, effects: readonly Effect[], configuration: ClusterLayout): string | null {
   switch (timer.type) {
@@ -160,8 +157,8 @@ export const formatWaitTime = (leftMs: number): string =>
   `${leftMs > 1_000 ? Math.ceil(leftMs / 1_000) : Math.ceil(leftMs / 100) / 10} s`;
 
 /**
- * Formats a countdown, such as "retries in 6 s". If the text exceeds `lengthMax`, returns a short form: "retry 6s" or
- * "wait 12s". "asks in 6 s" is shortened to "in 6 s", since the client's row already contains "asks".
+ * Formats a countdown, such as "retries in 6 s". If that exceeds `lengthMax`, tries "retry 6s" for a retry timer. The
+ * last resort is "wait 6s", or "in 6 s" for "asks in 6 s", since the client's row already contains "asks".
  */
 export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: number): string {
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];

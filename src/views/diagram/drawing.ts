@@ -19,7 +19,7 @@ export type DiagramColumns = {
 
 /**
  * Returns the nodes in the order in which messages travel: clients, proposers, acceptors, learners. In a replicated
- * log, the replicas follow the clients. A node with several roles is placed by its first role.
+ * log, the order is clients, then replicas. A node with several roles is placed by its first role.
  */
 export function lifelineOrder(configuration: ClusterLayout): readonly NodeId[] {
   const { clients, proposers, acceptors, learners } = configuration;
@@ -27,8 +27,8 @@ export function lifelineOrder(configuration: ClusterLayout): readonly NodeId[] {
 }
 
 /**
- * Returns the nodes that need a column. `listedNodes` are the configured nodes, without unused service nodes.
- * `otherNodes` act in the diagram but are not configured, such as clients started by hand.
+ * Returns the nodes that need a column. `listedNodes` are in `configuration`; a node with the role 'service' is
+ * included only if `rows` involve it. `otherNodes` are not in `configuration`, such as clients started by hand.
  */
 export function nodesInDiagram(
   rows: readonly DiagramRow[],
@@ -49,8 +49,8 @@ const separateColumnsMax = 3;
  */
 const foldableRoles: readonly Role[] = ['client', 'learner'];
 /**
- * Fallbacks for when the user asks for one column per node but the diagram is too narrow. Each entry lists the roles
- * that get a shared column. The first entry that fits is used.
+ * The layouts to try, in order, when the user asks for one column per node. Each entry lists the roles whose nodes may
+ * share a column. We use the first layout that fits the width.
  */
 const foldableRoleSets: readonly (readonly Role[])[] = [[], ['client'], ['learner'], foldableRoles];
 const columnWidthMin = 4;
@@ -84,8 +84,8 @@ export function createDiagramColumns(options: {
 }
 
 /**
- * Returns one column per node, except that more than `separateColumnsMax` clients share one column. The same goes for
- * learners.
+ * Returns one column per node. But if there are more than `separateColumnsMax` clients, all clients share one column.
+ * The same goes for learners.
  */
 export const foldedColumns = (nodes: readonly NodeId[], configuration: ClusterLayout): readonly DiagramColumn[] =>
   groupByRole(nodes, configuration, foldableRoles, separateColumnsMax);

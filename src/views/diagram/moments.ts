@@ -9,7 +9,7 @@ import { createEventLog } from '../sentences/event-log.js';
 export const momentExamples =
   'a time (2.0s), a slot (slot 7), a ballot (1.p2), an event (event 92) or text from the event log';
 
-/** Like `momentExamples`, but with the slot and ballot of the run's first proposal, if it has one. */
+/** Returns examples of how to name an event to jump to. Any slot and ballot are from the run's first proposal. */
 export function momentExamplesOf(records: Iterable<TraceRecord>): string {
   const others = 'an event (event 92) or text from the event log';
   let configuration: ClusterLayout | null = null;
@@ -85,6 +85,6 @@ function firstEventWithWords(records: Iterable<TraceRecord>, words: string, afte
   return null;
 }
 
-/** The searches in this file need only the latest events, so their buffers can be small. */
+/** Limits on the turning points and log lines kept during a search. A search needs only the latest ones. */
 const turningPointsMax = 20;
 const linesMax = 100;

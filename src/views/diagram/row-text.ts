@@ -170,8 +170,8 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Extends the description of a diagram row (`told`) with phrases for the messages sent, such as "promises 1.r0". If the
- * row already reports something important (`isNews`), only replies to clients are added.
+ * Takes `told`, the phrases that describe a diagram row, and adds phrases for the messages sent, such as "promises
+ * 1.r0". If `told` already has important news (`isNews`), only replies to clients are added.
  */
 function addSentMessages(
   messages: readonly MessageView[],

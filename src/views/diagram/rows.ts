@@ -82,8 +82,8 @@ export class DiagramRows {
 
   /**
    * Builds rows from the new log lines, messages and turning points (chosen values, new leaders). All three sources
-   * must have processed the trace up to the same event. If more than `eventsMax` events are new, skips the oldest and
-   * returns true.
+   * must have processed the trace up to the same event. Only the newest `eventsMax` events get rows. Returns true if
+   * older events were skipped.
    */
   addNewRows({ log, messages, turningPoints }: RowSources, eventsMax = Number.POSITIVE_INFINITY): boolean {
     const since = Math.max(
@@ -174,8 +174,8 @@ export class DiagramRows {
 
   /**
    * Finds an earlier row in which other nodes did the same thing, so that `row` can be merged into that row. Merging
-   * moves the event upwards. So the node of `row` must not have acted or received a message between the two rows, or an
-   * effect could appear above its cause.
+   * moves the event upwards, which must not put an effect above its cause. So the search stops at a row in which the
+   * node of `row` acted or received a message.
    */
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;
@@ -206,8 +206,8 @@ const textWithoutDebugLines = ({ lines }: DiagramRow): string =>
   lines.map(({ level, text }) => (level === 'debug' ? '' : text)).join(' ');
 
 /**
- * Returns the first event that certainly still has all its entries in `items`. The list drops old entries one by one,
- * so the oldest remaining event may be incomplete.
+ * Returns the first event whose items are certainly all still in `items`. One event can have several items, and old
+ * items are dropped one by one, so the oldest remaining event may be incomplete.
  */
 const firstCompleteEvent = (items: readonly NumberedItem[], { dropped }: { readonly dropped: number }): number =>
   dropped === 0 ? 0 : (items[0]?.event ?? 0) + 1;

@@ -55,7 +55,7 @@ export function explainClusterRoles(
   ];
 }
 
-/** Explains a record. The list is empty if there is nothing to say. `statusBefore` is the state before the record. */
+/** Returns the sentences that explain a record, if any. `statusBefore` is the state before the record. */
 export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, naming: Naming): readonly string[] {
   switch (record.kind) {
     case 'step':

@@ -37,8 +37,8 @@ export function valueWithSubmitter(step: StepToExplain, value: string, speaker: 
 }
 
 /**
- * Returns the start of a sentence about the chosen values: "A is", or "A and B are" if a broken run has chosen two. The
- * values are derived from the votes of all acceptors, which no single node can see.
+ * Returns the start of a sentence about the chosen values: "A is", or "A and B are" if a broken run has chosen two. We
+ * know these values from the votes of all acceptors; the nodes themselves may not know them yet.
  */
 export const chosenValuesText = ({ chosenProposals }: VotingStatus): string =>
   `${formatList(chosenProposals.map(({ value }) => value))} ${chosenProposals.length === 1 ? 'is' : 'are'}`;

@@ -28,7 +28,7 @@ export function explainSubmit(step: StepToExplain, value: string, proposer: Node
   return [`${self} wants ${value} to be chosen${to}.${late}`];
 }
 
-/** Explains that a proposer receives the value of a client. */
+/** Explains what a proposer does when a client asks it to propose `value`. */
 export function explainRequest(step: StepToExplain, from: NodeId, value: string): string[] {
   const { record, statusBefore } = step;
   const self = step.label(record.node);

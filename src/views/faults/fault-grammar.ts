@@ -1,5 +1,6 @@
 /**
- * Parses and writes the links and message types of a fault: "p0 -> a3", "a4", "acceptors -> all", "of promise accept".
+ * Parses and formats the part of a fault that selects messages: by link ("p0 -> a3", "acceptors -> all"), by node
+ * ("a4"), or by type ("of promise accept").
  */
 import { type PaceName, paces } from '../../faults/pace.js';
 import type { RuleMessageType } from '../../faults/settings.js';

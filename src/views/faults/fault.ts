@@ -64,8 +64,8 @@ export function hasNoEffect(harm: FaultEffect): boolean {
   }
 }
 
-// Converts network faults to rules for links, and back. A rule of a preset may have several effects. Each effect
-// becomes a separate fault, so that the user can remove the effects one by one.
+// Converts between faults, which the user sees, and the `FaultRule`s that the network applies. A rule may have several
+// effects, such as loss and delay. Each effect becomes its own fault, so that the user can remove it separately.
 
 type Link = Pick<FaultRule, 'from' | 'to'>;
 
@@ -93,8 +93,8 @@ export function withoutFault(rules: readonly FaultRule[], fault: LinkFault): rea
 }
 
 /**
- * Converts rules to faults, in the order of the rules. The same loss on p0->a3 and on p0->a4 becomes one fault.
- * In general, rules with the same effect are merged if they cover every link from one group of nodes to another.
+ * Converts rules to faults, in the order of the rules. Rules with the same effect are merged if their links can be
+ * written as "these senders -> these receivers". For example, the same loss on p0->a3 and p0->a4 becomes one fault.
  */
 export function faultsFromRules(rules: readonly FaultRule[]): readonly LinkFault[] {
   const alike = new Map<

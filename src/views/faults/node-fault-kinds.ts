@@ -109,7 +109,7 @@ type FaultState<Name extends NodeFaultName> = {
   readonly effect: string;
 };
 
-/** Whether every field of `state` has the same value in `fault`. `fault` may have further fields. */
+/** Whether `fault` matches the pattern `state`. Only the fields present in `state` are compared. */
 const hasState = <Name extends NodeFaultName>(fault: NodeFault<Name>, state: NodeFault<Name>): boolean =>
   isEqual(fault, { ...fault, ...state });
 
@@ -324,7 +324,7 @@ const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => stri
   'before-send': (which) => `just before sending ${which}`,
 };
 
-/** Puts the crash point of a recorded exit into words: "torn-persist", or "torn-persist of accept number 2". */
+/** Turns a recorded crash point, such as "torn-persist of accept number 2", into "crashed as planned ...". */
 export function crashedText(recorded: string): string {
   const [, word = '', on] = /^(?:planned crash: )?(\S+)(?: of (\S+) (?:number )?\d+)?$/.exec(recorded) ?? [];
   const point = crashPointByWord[word];

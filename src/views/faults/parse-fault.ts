@@ -28,7 +28,7 @@ import {
   toArrowSyntax,
 } from './fault-grammar.js';
 
-/** The syntax of each fault. The verb is its first word. */
+/** The syntax of each fault. The first word of a line is the command's verb, such as "loss". */
 export const faultUsage: readonly string[] = [
   'loss 20% [NODE | FROM -> TO] [of TYPE]',
   'burst 5% [leave 25%] [lose 100%] [FROM -> TO] [of TYPE]',

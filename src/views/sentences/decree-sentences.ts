@@ -60,8 +60,8 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
     case 'boot':
       return bootSentence(input, context.canVoteOrPropose?.(node) ?? true, context);
     case 'timer':
-      // The `election-silence` timer often just sets itself again, because the election is still in progress or already
-      // over. If the step has any further effect, the node has restarted the election.
+      // Usually the `election-silence` timer only sets itself again, which needs no sentence. If the step has an effect
+      // that is not silent, the node has restarted the election.
       return input.timer.type === 'election-silence' && !effects.every(isSilentEffect)
         ? info('has received no election message for a while, so it restarts the election')
         : null;
@@ -368,10 +368,9 @@ function promiseSentence(
 }
 
 /**
- * Whether the node is resending this promise or vote. Two conditions must hold:
- * - The step does not persist the promise or vote. A correct node persists it before the first send only.
- * - `voteTracker` has seen the message before. Without this check, every send of a broken node that never persists
- *   would look like a resend.
+ * Whether the node is resending this promise or vote. A correct node persists before the first send, so a send without
+ * a write suggests a resend. But a broken node may never persist, so we also ask `voteTracker` whether the message was
+ * sent before.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

@@ -28,7 +28,7 @@ const sentVotesMax = 16;
 
 export class VoteTracker {
   private readonly tallies = new Map<NodeId, VoteTally[]>();
-  /** Promises and votes that each node has sent, the latest one last. */
+  /** For each node, the `voteKey` of each promise and vote that it has recently sent, oldest first. */
   private readonly sentVotes = new Map<NodeId, readonly string[]>();
 
   fork(): VoteTracker {
@@ -53,8 +53,8 @@ export class VoteTracker {
   }
 
   /**
-   * Remembers the promises and votes that the step sends. Call this after the event log has described the step, or a
-   * first send could look like a resend.
+   * Remembers the promises and votes that the step sends. Call this after the event log has described the step.
+   * Otherwise a new message could be described as resent.
    */
   recordSentVotes({ node, effects }: StepRecord): void {
     for (const effect of effects) {

@@ -31,8 +31,8 @@ export type LogSentenceContext = {
 };
 
 /**
- * Whether the input is a prepare message. Callers use this to tell a candidate from a leader: a replica follows the
- * sender of a prepare, although that sender has not won phase 1 yet.
+ * Whether the input is a prepare message. A replica that starts to follow a node because of a prepare is following a
+ * candidate: that node has not won phase 1 yet, so we must not call it the leader.
  */
 export const isPrepareInput = (input: Input): boolean =>
   input.type === 'message' && input.message.type === 'slot-prepare';
@@ -226,8 +226,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
   return sentences;
 }
 
-// Sentences about decisions. Each step with decisions has one sentence, with the values and the acceptors that voted
-// for them.
+// Sentences about decisions. They name the decided values and the acceptors that voted for them.
 
 type DecideEffect = Extract<Effect, { type: 'decide' }>;
 
@@ -301,9 +300,7 @@ function slotValueText(
 
 // Sentences about members and snapshots.
 
-/**
- * Describes a new configuration. Every replica reports the configuration, but only the first report is at level info.
- */
+/** Describes a new configuration. Every replica reports it, so all reports but the first are debug lines. */
 export function membersSentence(
   { number, from, members, quorums }: MemberConfiguration,
   { label, logTracker }: Pick<LogSentenceContext, 'label' | 'logTracker'>,
@@ -366,11 +363,11 @@ const snapshotText = ({
   `${installed ? 'installs' : 'takes'} a snapshot of all slots below ${slot} ` +
   `(log checksum: ${formatDigest(history)})`;
 
-// Sentences for less detailed traces, in which nodes report only protocol events and counters instead of every step.
+// Sentences for traces that record only protocol events and counters, instead of every step of a node.
 
 /**
- * Describes protocol events. Proposed, accepted and applied slots are logged at level debug, because they are frequent
- * and their events do not include the values.
+ * Describes protocol events. Proposed, accepted and applied slots become debug lines: they are frequent, and say little
+ * because the events omit the values.
  */
 export function protocolEventSentences(
   record: ProtocolEventsRecord,

@@ -110,15 +110,12 @@ export class LogTracker {
     return known !== undefined && known < slot ? known : null;
   }
 
-  /** Whether any slot above `slot` has a proposal. If so, a no-op in `slot` fills a hole in the log. */
+  /** Whether any slot above `slot` has a proposal. If so, `slot` is a hole in the log, not the log's end. */
   hasProposalAbove(slot: Slot): boolean {
     return slot < this.highestProposedSlot;
   }
 
-  /**
-   * Whether this is news for the event log: `key` is new, or `text` differs from the last call with this `key`.
-   * Remembers `text` for the next call.
-   */
+  /** Remembers `text` under `key`. Returns true unless the same text was already stored under that key. */
   isFirstMention(key: string, text = ''): boolean {
     if (this.mentions.get(key) === text) return false;
     this.mentions.delete(key);

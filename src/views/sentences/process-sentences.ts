@@ -136,7 +136,7 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
   );
 }
 
-// The exit of a process: the node's resulting state, and a text for the screen.
+// Describes how a process exited.
 
 type ExitEvent = Extract<ProcessEvent, { type: 'exited' }>;
 

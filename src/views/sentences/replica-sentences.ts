@@ -143,8 +143,7 @@ function waitingSlotSentence({ record, logTracker }: LogSentenceContext): Senten
 
 function preVoteSentence({ record, label, logTracker }: LogSentenceContext): Sentence | null {
   const asked = receiversOf(record, 'pre-vote');
-  // The only member of a cluster has nobody to ask for a pre-vote. It goes straight to phase 1, which gets its own
-  // sentence.
+  // In a one-member cluster there is nobody to ask. The node goes straight to phase 1, which is logged separately.
   if (asked.length === 0) return null;
   const text =
     'has not heard from a leader for a while; before it tries to lead, ' +

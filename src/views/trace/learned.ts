@@ -37,10 +37,7 @@ export type LearnedValuesView = {
   readonly unproposedValues: ValueCount;
   /** Values that were submitted and that no learner has printed yet. */
   readonly unlearnedValues: ValueCount;
-  /**
-   * Whether the trace contains the lines that learners print. This is true only at the trace level `steps`. At other
-   * levels, the trace has only the number of submitted values.
-   */
+  /** Whether the trace contains the lines that learners print. True only at the trace level `steps`. */
   readonly hasLearnedLines: boolean;
   /** Number of values that were acknowledged to live clients. */
   readonly acknowledgedCount: number;
@@ -60,7 +57,7 @@ export class LearnedValuesFold implements LearnedValuesView {
   abandonedSubmissions = 0;
   orderViolation: OrderViolation | null = null;
   isHistoryPartial = false;
-  /** The position in the learners' output at which the trace begins; null until a line is reported. */
+  /** The index of the first output line that the trace contains; null until a line is reported. */
   private first: number | null = null;
   private order = new CopyOnWriteLines();
   private learned = new Map<NodeId, number>();
@@ -75,8 +72,8 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Whether clients exit on their own after their last value, as students' programs do. After such an exit, we still
-     * expect the client's unacknowledged values to be learned.
+     * Whether a client may exit on its own once it has sent its last value, as students' programs do. After such an
+     * exit, we still expect the client's unacknowledged values to be learned.
      */
     private readonly mayEnd = false,
   ) {
@@ -172,7 +169,7 @@ export class LearnedValuesFold implements LearnedValuesView {
     update(client, { invokedCount: 0, answeredCount: 0, isGone: false });
   }
 
-  /** Handles the end of a client. Its values without an acknowledgement may be lost. */
+  /** Marks a client as gone. We no longer expect its unacknowledged values to be learned. */
   #end(node: NodeId): void {
     const client = this.clients.get(node);
     if (client === undefined || client.isGone) return;
@@ -197,7 +194,7 @@ export class LearnedValuesFold implements LearnedValuesView {
     this.first ??= this.isHistoryPartial ? from : 0;
     for (const [index, value] of lines.entries()) {
       const line = from + index - this.first;
-      if (line < 0) continue; // The line was printed before the trace began, and repeated after a restart.
+      if (line < 0) continue; // A restarted learner reprints lines from before `first`, where the trace begins.
       // Stops if the trace lacks earlier lines of this learner. Lines after a gap have no known position.
       if (line > this.order.length) return;
       if (line === this.order.length) {
@@ -223,8 +220,8 @@ const plannedValueCount = ({ values }: ClientPlan): number =>
   values === undefined ? 0 : values.given.length + values.count;
 
 /**
- * A copy-on-write list of lines that only grows. All forks (copies) share one array, and each fork has its own length.
- * A fork gets a private array only when it appends a line that differs from the shared line at that position.
+ * An append-only, copy-on-write list of lines. All forks (copies) share one array, and each fork has its own length. If
+ * two forks append different lines at the same index, the second fork first makes a private copy of the array.
  */
 class CopyOnWriteLines {
   private lines: string[] = [];

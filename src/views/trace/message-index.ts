@@ -34,8 +34,8 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // If the same step appears twice in the trace, index the later occurrence. We notice the repeat by a jump in `id`,
-    // since the messages of one step have consecutive ids.
+    // The messages of one step have consecutive ids. A larger gap between `first` and `id` means that the trace
+    // contains this step a second time. The index then points to the second occurrence.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 
@@ -43,8 +43,8 @@ export class MessageIndex<Message extends IndexedMessage> {
     const first = this.#incarnationOf(key).firstIdByStep.get(key.step);
     if (first === undefined) return undefined;
     const start = first - (this.messages[0]?.id ?? 0);
-    // The message is normally at `start + key.part`, but may be earlier, so the search goes backwards. The reason:
-    // `key.part` also counts a node's messages to itself, and the list omits those.
+    // `key.part` is the message's position among those that its step sent. It also counts the node's messages to
+    // itself, which the list omits. So the message is at `start + key.part` or earlier.
     for (let at = Math.min(start + key.part, this.messages.length - 1); at >= Math.max(0, start); at--) {
       const message = this.messages[at];
       if (message !== undefined && isSameMessageKey(message.key, key)) return message;
@@ -126,7 +126,7 @@ export class HeldMessageView {
     return this.#placeOf(node, key) >= 0;
   }
 
-  /** Fills in the content of a message's held copies. Called when the sender's step is reported. */
+  /** Fills in `message` in the copies held at `node`. The trace may report a hold before it reports the send. */
   attachMessage(node: NodeId, key: MessageKey, message: Message): void {
     for (const copy of this.copies) if (copy.node === node && isSameMessageKey(copy.key, key)) copy.message = message;
   }
@@ -141,7 +141,7 @@ export class HeldMessageView {
     if (place >= 0) this.copies.splice(place, 1);
   }
 
-  /** Removes the messages that were held at this node. Held messages are lost when the node's process ends. */
+  /** Forgets the messages that wait at `node` for the user to release them. They are lost when its process ends. */
   #forget(node: NodeId): void {
     const others = this.copies.filter((copy) => copy.node !== node);
     if (others.length < this.copies.length) this.copies.splice(0, this.copies.length, ...others);

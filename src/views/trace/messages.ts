@@ -264,8 +264,8 @@ class MessageFold implements MessagesView {
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const isSettled = message.endedAtMs !== null;
-  // The network may deliver several copies of a message. We show what happened to the first copy that arrived or was
-  // lost. But a duplicated message is shown as 'duplicated' rather than as 'delivered'.
+  // The network may duplicate a message. The first copy to arrive or be lost decides the state that we show. The
+  // delivery of a copy does not overwrite the state 'duplicated'.
   if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
   if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
   if (outcome.isFinal) message.endedAtMs = outcome.atMs;
@@ -289,7 +289,7 @@ function refusedDatagramOutcome(record: RefusedDatagramRecord): MessageOutcome {
   return { state: 'refused', atMs: record.atMs, isFinal: true, stateDetail };
 }
 
-/** Returns the ballot that a promise, rejected or accepted message answers; null for other message types. */
+/** Returns the ballot of a reply of type 'promise', 'rejected' or 'accepted'; null for other message types. */
 function answeredBallot(message: Message): Ballot | null {
   if (message.type === 'promise' || message.type === 'rejected') return message.ballot;
   return message.type === 'accepted' ? message.proposal.ballot : null;

@@ -25,14 +25,11 @@ export type NodeView = {
   /** The node's name on the screen: the letter of its role and its id, such as "a3" for acceptor 3. */
   readonly label: string;
   readonly roles: readonly Role[];
-  /**
-   * Whether the node has learned its role since it last started. The election winner announces the roles in `role` and
-   * `start` messages.
-   */
+  /** Whether the election winner has told the node its role since the node's last boot. */
   readonly hasAssignedRole: boolean;
   /**
-   * The candidate in the last ring-election token that the node sent; null if the node has sent no token since it last
-   * started.
+   * The token-ring election passes a token that names a candidate. This is the candidate that the node last passed on;
+   * null if the node has sent no token since it last started.
    */
   readonly passedToken: NodeId | null;
   readonly isLeader: boolean;
@@ -41,10 +38,7 @@ export type NodeView = {
   /** Number of starts so far. */
   readonly incarnation: number;
   readonly hasOriginalDisk: boolean;
-  /**
-   * The proposer's current ballot. Like `ballotPhase`, `promisedBallot` and `acceptedProposal`, this field refers to
-   * the current decree.
-   */
+  /** The proposer's ballot in the current decree (Paxos instance). The next three fields also refer to that decree. */
   readonly ballot: Ballot | null;
   /** The ballot's phase: 'preparing', 'accepting', 'backing off', 'chosen', 'given up' (another won), or empty. */
   readonly ballotPhase: string;
@@ -72,8 +66,8 @@ export type NodeView = {
   /** Whether the node has lost its disk. Then the node neither votes nor proposes. */
   readonly mustAbstain: boolean;
   /**
-   * Set for log replicas, and for the proposers, acceptors and learners of an atomic broadcast; otherwise null. If it
-   * is not null, `ballot` is the ballot at which the node leads, campaigns or follows.
+   * The state of a log replica, or of a proposer, acceptor or learner of an atomic broadcast; null for other nodes. For
+   * a node with this state, the field `ballot` above is the ballot at which it leads, campaigns or follows.
    */
   readonly replica: ReplicaView | null;
   /** The state of a client of a replicated log; null for all other nodes. */
@@ -111,7 +105,7 @@ export type ClusterView = {
   readonly preset: Preset | null;
   /** Whether users start the nodes by hand, each in its own terminal. */
   readonly isManuallyStarted: boolean;
-  /** The protocol of the run. It is 'decrees' until the run is known. */
+  /** The protocol of the run. It is 'decrees' until the trace has supplied `preset`. */
   readonly protocol: Protocol;
   readonly clusterId: string;
   readonly url: string | null;
@@ -194,7 +188,7 @@ export type LogClientView = {
 /** The state of the log as a whole. Each replica's own state is in its `NodeView`. */
 export type LogClusterView = {
   readonly settings: LogSettings;
-  /** The highest ballot at which a node leads or led. */
+  /** The highest ballot at which any node has become leader. */
   readonly ballot: Ballot | null;
   /** The highest slot that any node knows as decided. */
   readonly lastDecidedSlot: Slot | null;

@@ -25,8 +25,8 @@ const valueFields: {
 };
 
 /**
- * Histogram precision: 128 buckets per power of two keep the error below 1 %. The times must be this precise because
- * users compare them with a limit.
+ * Histogram precision: 128 buckets per power of two keep the error below 1 %. Users need this precision to compare the
+ * measured latencies with a target.
  */
 const subBucketBits = 7;
 
@@ -56,8 +56,8 @@ class TimeSamples {
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
   /**
-   * The last time at which a node is known to have lacked this value: the start of the latest read that missed it.
-   * Initially, the time of the acknowledgement.
+   * The start time of the latest read that did not return this value; initially `acknowledgedAtMs`. The difference
+   * between the two fields is the time that the value took to reach all nodes.
    */
   lackedAtMs: number;
   readonly shownBy: Set<NodeId>;
@@ -172,7 +172,7 @@ function parseObject(text: string): { readonly [name: string]: unknown } {
 const titleWidth = 28;
 const columnWidth = 11;
 
-/** Formats the cost as a table of times. `missingCount` is the number of values that never reached all nodes. */
+/** Formats the cost as a table of times. `missingCount` is the number of writes that never reached all nodes. */
 export function runCostLines(
   { messagesPerRequest, answers, shownByAll }: RunCost,
   missingCount: number,

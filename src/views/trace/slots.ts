@@ -18,8 +18,8 @@ export type SlotProposal = {
   readonly value: string | null;
   readonly digest: number;
   /**
-   * The ballot from which the leader had to adopt the value. Null if the leader was free to choose the value, or if the
-   * ballot is unknown.
+   * The earlier ballot whose accepted value the leader had to propose again. Null if the leader was free to choose the
+   * value, or if the ballot is unknown.
    */
   readonly adoptedFrom: Ballot | null;
   /** Acceptors that have persisted the proposal, in the order of their ids. */
@@ -28,7 +28,7 @@ export type SlotProposal = {
 
 export type SlotView = {
   readonly slot: Slot;
-  /** The proposals in the order of their ballots. Only the latest are kept. */
+  /** The last `proposalsMax` proposals for this slot, lowest ballot first. */
   readonly proposals: readonly SlotProposal[];
   /** The decision; null until one is reported. `ballot` is null if the report does not contain it. */
   readonly decision: {
@@ -73,7 +73,7 @@ export function createSlotsView(slotsMax: number): UpdatableSlotsView {
 }
 
 class SlotsFold implements UpdatableSlotsView {
-  /** The kept slots. Entries are replaced and never changed, so that forks can share them. */
+  /** The recent slots. Entries are replaced and never mutated, so that copies of this view can share them. */
   private slots = new Map<number, SlotView>();
   private sessions = new ClientSessions();
   private first = 0;
@@ -202,8 +202,8 @@ class SlotsFold implements UpdatableSlotsView {
 
   #snapshot(node: NodeId, slot: number, atMs: number): void {
     if (slot === 0) return;
-    // If the trace begins with a snapshot, the slots that the snapshot covers are missing from the trace. Those slots
-    // are decided, so `first` skips them. Otherwise they would be shown as holes in the log.
+    // If the trace begins with a snapshot, start the view at the snapshot's last slot, `slot - 1`. The earlier slots
+    // are decided but missing from the trace, and would otherwise be shown as holes in the log.
     if (this.last < 0) this.first = Math.max(this.first, slot - 1);
     this.#updateSlot(slot - 1, atMs, (view) => ({ ...view, nodesWithSnapshot: addNode(view.nodesWithSnapshot, node) }));
   }
@@ -218,8 +218,8 @@ class SlotsFold implements UpdatableSlotsView {
     const known = this.slots.get(slot) ?? emptySlotView(decreeNumber(slot), atMs);
     const changed = change(known);
     this.slots.set(slot, changed);
-    // `last` is the highest slot with a proposal or a decision. A configuration alone must not advance `last`, since a
-    // configuration is announced long before the log reaches its slot.
+    // `last` is the highest slot with a proposal or a decision. A slot may also be updated only to note that a future
+    // configuration takes effect there. The log has not reached such a slot, so `last` must not advance to it.
     const isOpen = changed.proposals.length > 0 || changed.decision !== null;
     if (slot > this.last && isOpen) this.last = slot;
     if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();
@@ -263,8 +263,8 @@ export function currentProposal({ proposals, decision }: SlotView): SlotProposal
 }
 
 /**
- * Returns the node that owns the ballot. `ballot.node` is a member id, and one node can have several over time (3, 103,
- * 203).
+ * Returns the node that owns the ballot. `ballot.node` is a member id, which changes each time a node is added again:
+ * node 3 has the member ids 3, 103, 203 and so on.
  */
 export const leaderOfBallot = (ballot: Ballot): NodeId => nodeOfMemberId(ballot.node);
 

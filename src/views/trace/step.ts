@@ -30,7 +30,7 @@ export const receiversOf = ({ effects }: StepEffects, type: MessageType): readon
 export const askedProgram = ({ effects }: StepEffects): NodeId | null =>
   effects.find((effect) => effect.type === 'send')?.to[0] ?? null;
 
-/** One message to one receiver. Other trace records refer to this copy by its `key`. */
+/** The copy of a message that goes to one receiver. Other trace records refer to it by its `key`. */
 export type SentCopy = {
   readonly key: MessageKey;
   readonly to: NodeId;

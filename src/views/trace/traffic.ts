@@ -32,11 +32,11 @@ export type TrafficView = {
   lastSeconds(atMs: number, count: number): readonly TrafficSecond[];
   /** Returns throughput and latency over the last few seconds, including the current, incomplete second. */
   currentTraffic(atMs: number): CurrentTraffic;
-  /** Returns the message count and response times if the nodes are users' own programs; else null. */
+  /** Returns the message count and response times. Measured only if users' own programs run as the nodes; else null. */
   cost(): RunCost | null;
   /**
-   * Whether any fault was injected so far. This is tracked only when the nodes are users' own programs. For all other
-   * runs, the field is always true.
+   * False if the run is known to have had no injected faults so far. We track this only if users' own programs run as
+   * the nodes, and assume true for all other runs.
    */
   readonly hadFaults: boolean;
 };
@@ -135,8 +135,8 @@ class TrafficFold implements UpdatableTrafficView {
   }
 
   /**
-   * Processes a client's counts. If the trace level is not `steps`, clients report counts instead of steps. The counts
-   * are totals since the client's last start.
+   * Processes a client's totals of invoked and answered operations since its last start. Clients report these totals
+   * when the trace does not record every step.
    */
   #foldCounts({ node, incarnation, invoked, answered, latencies, atMs }: ActivityCountsRecord): void {
     const known = this.totals.get(node);

@@ -14,7 +14,7 @@ import { forkInto } from './fork.js';
 /** The state of each node. A node without an entry has not started yet, or does not report. */
 export type PresenceByNode = ReadonlyMap<NodeId, 'here' | 'gone' | 'paused'>;
 
-/** One chosen decree, or `count` consecutive chosen slots. `proposal` and `voters` belong to the first slot. */
+/** The choice of a value in `count` consecutive decrees (log slots). The other fields describe the first decree. */
 export type ChosenValue = {
   readonly type: 'chosen';
   readonly decree: Decree;
@@ -27,7 +27,7 @@ export type ClusterChange = ChosenValue | { readonly type: 'leads'; readonly nod
 
 export type TurningPointEvent =
   | ClusterChange
-  /** Only the set of running nodes changed. The event log already describes this change. */
+  /** A node went up or down. No details are needed here, since the event log has a line for the change. */
   | { readonly type: 'presence' };
 
 export type TurningPoint = {
@@ -48,7 +48,7 @@ export type TurningPoints = {
   fold(record: TraceRecord): void;
   /** The turning points and the votes as plain data, so that a checkpoint can store them on disk. */
   readonly savedState: SavedTurningPoints;
-  /** Returns an independent copy. Pass an earlier `savedState` as `kept` to restore that state in the copy. */
+  /** Returns an independent copy. If an earlier `savedState` is passed, the result has that state instead. */
   fork(kept?: SavedTurningPoints): TurningPoints;
 };
 

@@ -1,6 +1,6 @@
 /**
- * The terms that the screens use. Each term has an explanation in one or two plain sentences, and a place where the
- * dashboard shows it.
+ * The glossary of the terms on the screens. Each entry explains its term in one or two plain sentences, and says where
+ * the term appears in the dashboard.
  */
 export type GlossaryTerm = {
   readonly word: string;
@@ -8,9 +8,7 @@ export type GlossaryTerm = {
   readonly screenLocation: string;
   /** Questions that a user might type into the search to find this term. */
   readonly searchWords?: string;
-  /**
-   * Keywords for finding the demo that illustrates this term. By default, we search with the term and its definition.
-   */
+  /** Keywords for finding an example run that illustrates this term. The default is `word` plus `text`. */
   readonly runWords?: string;
 };
 

@@ -239,8 +239,8 @@ export function recoveredLogWords(records: readonly LogRecord[], ballotText: Bal
 }
 
 /**
- * Describes a workload, as in "16 at a time, 64 bytes each, 20 % reads" or "4 operations in 2 sequences". The
- * operations of a sequence (a lane) run one after another.
+ * Describes a workload, as in "16 at a time, 64 bytes each, 20 % reads" or "4 operations in 2 sequences". "Sequence" is
+ * the screen's word for a lane: a list of operations that run one after another.
  */
 export function workloadWords(workload: Workload): string {
   if (workload.type === 'lanes') {
@@ -252,7 +252,7 @@ export function workloadWords(workload: Workload): string {
   return `${many}${outstanding} at a time, ${bytes} bytes each, ${readsPercent} % reads`;
 }
 
-/** Maps member ids to node ids, without duplicates. For example, the member ids 3 and 103 both belong to node 3. */
+/** Maps member ids to node ids, without duplicates. A node that is added again gets a new member id: 3, 103, 203. */
 export const nodesOfMemberIds = (seats: readonly NodeId[]): readonly NodeId[] => [
   ...new Set(seats.map(nodeOfMemberId)),
 ];

@@ -152,7 +152,7 @@ export function slotMessageParts(
   message: SlotMessage,
   ballotText: BallotFormatter,
 ): { readonly ballot: string; readonly value: string } {
-  // A pre-vote reply only says whether there is a leader, so its ballot is not worth showing.
+  // A pre-vote reply carries the sender's promised ballot, but the point is whether the sender hears a leader.
   const ballot = message.type === 'pre-vote-reply' ? null : ballotOf(message);
   return { ballot: ballot === null ? '' : ballotText(ballot), value: slotMessageValue(message, ballotText) };
 }
@@ -225,7 +225,7 @@ function slotMessageValue(message: SlotMessage, ballotText: BallotFormatter): st
   }
 }
 
-/** Returns an operation's result, such as "ok". If there are several, each has its sequence number: "3: ok, 4: 17". */
+/** Formats a client reply: "ok" for one operation, or "3: ok, 4: 17" (by sequence number) for several. */
 function clientReplyWords(text: string): string {
   const answers = answersOf(text);
   if (answers === null) return 'invalid answers';

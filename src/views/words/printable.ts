@@ -8,7 +8,7 @@ const namedEscapes: { readonly [character: string]: string } = { '\t': '\\t', '\
 
 /**
  * Escapes control characters, as in \x1b[31m, and characters that reverse or hide text. The result is a single line
- * that is safe to print. Texts that differ only in such characters then look different.
+ * that is safe to print, and in which such characters are visible.
  */
 export const printable = (text: string): string =>
   unprintableCharacter.test(text) ? text.replace(unprintableCharacters, escapeCharacter) : text;

@@ -1,15 +1,12 @@
 /**
- * Rewords two kinds of strings for display, because the protocol code must never change their original wording:
+ * Rewords two kinds of strings for display. We cannot reword them in the protocol code, where they must never change:
  * - results of the state machine, which must be identical on all replicas
  * - reasons for ignoring a message, which a replay compares with the recording
  *
  * Strings that are not listed here are shown unchanged.
  */
 
-/**
- * A regular expression that matches a whole string, and the text to show instead. Rewording that text a second time
- * must leave it unchanged.
- */
+/** A regular expression that matches a whole string, and the text to show instead. Rewording must be idempotent. */
 type Rewording = readonly [recorded: RegExp, shown: string];
 
 function reword(text: string, rewordings: readonly Rewording[]): string {
@@ -88,9 +85,9 @@ export const plainResult = (result: string): string =>
 const stopped = 'so this replica stops; its disk must not be used again';
 
 /**
- * Take care when you edit the texts in this table. Users have scenario files that contain the old texts as expected
- * output. The comparison ignores the wording, but not node names, numbers or text in quotes. So do not add, remove or
- * change any of those three. See src/sim/scenario/released-wording.ts.
+ * When you edit a text in this table, do not add, remove or change node names, numbers or quoted text. Users' scenario
+ * files contain these texts as expected output, and a scenario passes only if those parts still match. See
+ * src/sim/scenario/released-wording.ts.
  */
 const ignoredReasons: readonly Rewording[] = [
   [

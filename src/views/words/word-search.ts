@@ -58,8 +58,8 @@ export function searchByWords<Item extends object>(
 }
 
 /**
- * An item must match at least this fraction of the query's total word weight. This excludes items that match only
- * filler words like "what".
+ * An item must match at least this fraction of the query, with rare words weighing more (see `createWeights`). This
+ * excludes items that match only filler words like "what".
  */
 const shareMin = 0.1;
 const fittingShareMin = 0.4;
