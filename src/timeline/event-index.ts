@@ -11,7 +11,7 @@ import { keepNewest } from '../paxos/update.js';
 
 /** Number of events between two index entries. */
 const defaultIndexSpacing = 8_000;
-/** How many recent decrees to read when the user asks for the explanation of a decision without naming a decree. */
+/** Number of recent decrees to search when the user asks "why was this decided?" without naming a decree. */
 const latestDecreesMax = 512;
 /** Maximum number of remembered events that changed the cluster's state. Bounds memory in a run of several days. */
 const clusterStateEventsMax = 10_000;
@@ -52,8 +52,8 @@ export class DecreeIndex {
   }
 
   /**
-   * Drops the index entries before `event`. Returns the events up to `event` that changed the cluster's state, such as
-   * node starts. The caller must keep the records of these events.
+   * Drops the index entries for the oldest `event` events. Returns those of the events that later events depend on,
+   * such as node starts. The caller must keep their records.
    */
   discardUpTo(event: number): readonly number[] {
     this.#entries = this.#entries.filter((mark) => mark.event >= event);
@@ -65,8 +65,8 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns an event shortly before the decree began. If `decree` is null, the result is early enough for all recent
-   * decrees. `marksBefore` adds a margin, counted in entries of this index.
+   * Returns the event from which to read the trace in order to see all of `decree`. A null `decree` means the last
+   * `latestDecreesMax` decrees as of `event`. The result is moved back by a margin of `marksBefore` index entries.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -81,10 +81,9 @@ export class DecreeIndex {
   }
 
   /**
-   * A caller that starts reading the trace after event `begin` still needs some earlier events. This function returns
-   * them:
-   * - every change of the cluster's state up to `begin`
-   * - the latest event of each running process, provided that `begin` came from `indexedEventBefore`
+   * Returns the earlier events that a caller needs if it starts reading the trace after event `begin`:
+   * - all events up to `begin` that later events depend on, such as node starts
+   * - the latest event of each running process. These are missing unless `begin` came from `indexedEventBefore`.
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);

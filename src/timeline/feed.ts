@@ -26,8 +26,8 @@ export type FeedOptions = TimelineOptions & {
   /** Whether records arrive in the order of time. If so, no record has to wait for earlier ones. */
   readonly isTimeOrdered: boolean;
   /**
-   * Whether a pause in the incoming records means that no older record is still on its way. False for a file, where a
-   * pause may only mean that reading is slow.
+   * Whether to flush the reorder buffer when no record has arrived for a while. False for a file: reading may just be
+   * slow, and out-of-order records can still follow.
    */
   readonly isCompleteWhenQuiet: boolean;
   /** Number of log lines, messages, turning points and violations that are kept. */
@@ -42,7 +42,8 @@ const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpoint
 export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOptions } = {
   /**
    * A live cluster keeps only its newest records in memory. To let the user jump back in time, we also save copies of
-   * the state ("checkpoints"), about 400 MB in total. We do so rarely, since copying slows a busy dashboard.
+   * the state ("checkpoints"). Together they take about 400 MB. They are far apart, since copying slows a busy
+   * dashboard.
    */
   live: { isTimeOrdered: false, isCompleteWhenQuiet: true, recordsMax: 200_000, checkpointSpacing: 8_000 },
   recorded: { ...keepAllRecordsOptions, isTimeOrdered: false, isCompleteWhenQuiet: false },
@@ -63,7 +64,8 @@ export class RecordFeed {
   /** This view processes records as they arrive, so that the present is shown without delay. */
   readonly cluster: UpdatableClusterView = createClusterView();
   /**
-   * These views get the records sorted by time, so that a late record does not shift the rows that are already shown.
+   * These views get the records after a short delay, sorted by time. Late records then need no insertion above rows
+   * that are already shown.
    */
   readonly messages: MessagesView;
   readonly eventLog: EventLog;
@@ -73,7 +75,7 @@ export class RecordFeed {
   readonly judge: Judge;
   readonly timeline: Timeline;
   readonly #reorder = new ReorderBuffer();
-  /** For each record that waits to be sorted, its position in the session. */
+  /** For each record in `#reorder`, its index in the order of arrival. */
   readonly #places = new Map<TraceRecord, number>();
   #folded = 0;
   #quietTimer: NodeJS.Timeout | null = null;
@@ -99,7 +101,7 @@ export class RecordFeed {
     this.timeline = new Timeline(this, options);
   }
 
-  /** Adds records. If too many records wait, returns a promise that resolves when more can be added. */
+  /** Queues records for processing. If the queue is too long, returns a promise that resolves when there is room. */
   addRecords(records: readonly TraceRecord[]): void | Promise<void> {
     if (this.#closed || records.length === 0) return;
     this.receivedCount += records.length;
@@ -221,7 +223,7 @@ export class RecordFeed {
       this.cluster.fold(record);
       if (isShelved) this.#places.set(record, this.#folded++);
       this.#reorder.add(record);
-      // Runs after every record, not once per batch, so that the resulting order does not depend on the batch sizes.
+      // Release sorted records after each record, not each batch, so that their order does not depend on batch sizes.
       this.#foldInOrder(isFirstOrLastRecord(record));
     }
     this.pendingRecordCount = Math.max(0, this.pendingRecordCount - recordsPerClockCheck);
@@ -236,20 +238,20 @@ export class RecordFeed {
 // the record that says "message sent".
 
 /**
- * Minimum time that a record waits to be sorted. Workers send their records every 50 ms. So after this wait, all
- * earlier records should have arrived.
+ * Minimum time that the reorder buffer holds a record, so that earlier records can still arrive. This is three times
+ * the interval at which workers send their records.
  */
 const windowMinMs = 150;
 /**
- * Maximum time that a record waits to be sorted. When records arrive late, as on a busy machine, the wait grows up to
- * this limit, and then shrinks again.
+ * Maximum time that the reorder buffer holds a record. The time grows when records arrive late, as on a busy machine,
+ * and shrinks a little at each scan of the buffer.
  */
 const windowMaxMs = 1_500;
 const windowGrowth = 1.5;
 const windowDecay = 0.98;
 /**
- * Minimum time between two scans of the reorder buffer, measured by the records' timestamps. Each worker sends its own
- * batches, and a scan after every batch would be wasteful.
+ * Minimum time, by the records' timestamps, between two scans of `ReorderBuffer` for records to release. Batches arrive
+ * from many workers, and a scan after each batch would be wasteful.
  */
 const releaseIntervalMs = 40;
 

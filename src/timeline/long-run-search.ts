@@ -8,7 +8,7 @@ type SearchedTimeline = Pick<
   'total' | 'discarded' | 'timeOf' | 'eventOf' | 'recordsUntil' | 'recordsOfDecree' | 'clusterStateRecords'
 >;
 
-/** Limits the search for a slot. A slot is normally decided within this many events. */
+/** Limits the number of events that a search such as "slot 7" reads. A slot is normally decided within this many. */
 const slotEventsMax = 25_000;
 
 /**

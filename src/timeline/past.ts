@@ -12,16 +12,13 @@ import type { MessagesView } from '../views/trace/messages.js';
 import type { UpdatableSlotsView } from '../views/trace/slots.js';
 import type { UpdatableTrafficView } from '../views/trace/traffic.js';
 
-/** The records of a run, looked up by event number. The first record is event 1. */
+/** The records of a run, looked up by event number. Events are numbered from 1, after sorting the records by time. */
 export type PastRecords = {
-  /** Adds the record of the next event. `place` is its position in the session, from 0. */
+  /** Adds the record of the next event. `place` is its index before sorting, from 0. */
   add(record: TraceRecord, place: number): void;
   /** Returns a record. The result is null if the record was dropped, or does not exist yet. */
   recordAt(event: number): TraceRecord | null;
-  /**
-   * Returns a record without loading a whole page from disk. Also finds the few old records that we keep after dropping
-   * the rest.
-   */
+  /** Like `recordAt`, but reads only a small part of the file. Also finds the `lasting` events of `discardUpTo`. */
   singleRecordAt(event: number): TraceRecord | null;
   /** Returns the first event after this time, or null if there is none. */
   firstEventAfter(atMs: number): number | null;
@@ -30,15 +27,15 @@ export type PastRecords = {
 };
 
 /**
- * When old records are dropped, we keep those that later events depend on, such as node starts. This is the maximum
- * number of such records, not counting the first record of the run.
+ * Maximum number of old records, such as node starts, that `discardUpTo` keeps because later events depend on them. The
+ * first record of the run is kept in addition.
  */
 const clusterStateRecordsMax = 2_000;
 
 export class MemoryRecords implements PastRecords {
   #records: TraceRecord[] = [];
   #discarded = 0;
-  /** Records that are kept although the records around them were dropped. */
+  /** Old records that `discardUpTo` kept because later events depend on them, by event number. */
   readonly #lasting = new Map<number, TraceRecord>();
 
   add(record: TraceRecord): void {
@@ -82,9 +79,9 @@ type RecordPage = { readonly index: number; readonly records: readonly TraceReco
 
 /** Records on disk. Only their positions in the file are kept in memory. */
 export class DiskRecords implements PastRecords {
-  /** The position of each event's record in the file, with one array for each page of `pageEvents` events. */
+  /** Each event's position in the file. There is one array per page; a page is `pageEvents` consecutive events. */
   readonly #places: Uint32Array[] = [];
-  /** For each page, the latest time of any record up to the end of that page. */
+  /** For each page, the highest timestamp in that page and all earlier pages. */
   readonly #latestMs: number[] = [];
   #total = 0;
   #pages: readonly RecordPage[] = [];
@@ -140,8 +137,8 @@ export class DiskRecords implements PastRecords {
   }
 
   /**
-   * Reads a page of records from the file. Pages are sorted by time, but the file is only roughly in that order. So we
-   * read the whole range that the page spans, and pick out the page's records.
+   * Reads the records of one page. Events are sorted by time, but the file is only roughly in that order. So we read
+   * the file from the page's lowest position to its highest, and pick out the page's records.
    */
   #read(index: number, length: number): readonly TraceRecord[] {
     const places = this.#places[index]?.subarray(0, length) ?? new Uint32Array();
@@ -156,22 +153,17 @@ export class DiskRecords implements PastRecords {
   }
 }
 
-// Stores the checker's verdict for each event. A verdict includes the number of pending records, which the checker
-// cannot check until other records arrive. On a live cluster, this number changes with almost every event, so it is
-// stored separately from the rest of the verdict.
+// Stores the checker's verdict for each event. To save memory, a verdict is stored only when it changes. Its count of
+// records that still wait to be checked (`pending`) changes with almost every event on a live cluster, so that count is
+// stored separately.
 
 /** A verdict, and the first event to which it applies. */
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 
 export class PastVerdicts {
-  /**
-   * One entry for each change of the verdict. The fields `pending` and `pendingSinceMs` are stored separately, below.
-   */
+  /** One entry for each change of the verdict, ignoring the verdict's fields `pending` and `pendingSinceMs`. */
   #changes: VerdictChange[] = [];
-  /**
-   * Three parallel arrays: the event, the number of records that were then waiting to be checked, and the timestamp of
-   * the oldest waiting record.
-   */
+  /** Three parallel arrays with one entry per call of `add`: the event, and its `pending` and `pendingSinceMs`. */
   #events: number[] = [];
   #pending: number[] = [];
   #sinceMs: number[] = [];
@@ -259,8 +251,8 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 }
 
 /**
- * Creates a checkpoint that stores its lists (event log lines, messages, slots) on disk. Each list has thousands of
- * rows, and checkpoints that are far apart have no rows in common, so the lists would take too much memory.
+ * Creates a checkpoint that stores its lists (event log lines, messages, slots) on disk. In memory, the lists would
+ * take too much room: each has thousands of rows, and only checkpoints that are close together can share rows.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

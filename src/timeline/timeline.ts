@@ -60,24 +60,24 @@ export type TimelineOptions = {
   /** Number of records that are kept. The user can go back to any of them. */
   readonly recordsMax: number;
   /**
-   * Number of events between two checkpoints. A jump has to process up to this number of events. If there are too many
-   * checkpoints, every second one is dropped.
+   * Number of events between two checkpoints. To show a past event, the timeline replays the records since the previous
+   * checkpoint. If there are too many checkpoints, half of them are dropped.
    */
   readonly checkpointSpacing: number;
   /** The file of the records; null if they are kept in memory. */
   readonly recordStore?: StoredRecords | null;
   readonly decreeIndexSpacing?: number;
   /**
-   * Whether the event log and the messages are needed for past events. If not, checkpoints skip copying these long
-   * lists.
+   * Whether the caller will ask for the event log and the messages as of past events. If not, the timeline saves no
+   * copies of these long lists.
    */
   readonly hasPastLists?: boolean;
 };
 
 const checkpointsMax = { held: 128, shelved: 192 } as const;
 /**
- * Users often step back one event at a time. To make this fast, the timeline keeps an extra checkpoint this many events
- * before the last requested event.
+ * The timeline keeps an extra checkpoint this many events before the last requested event. When the user steps back by
+ * one event, only the few events since that checkpoint are replayed.
  */
 const nearCheckpointDistance = 100;
 const nearCheckpointSpacing = 4_000;
@@ -163,7 +163,7 @@ export class Timeline {
     if (total % this.#spacing === 0) this.#keepCheckpoint();
   }
 
-  /** Returns the newest event, which is the event that the views show. */
+  /** Returns the number and the record of the newest event, and the current event log. */
   newestMoment(): Pick<PastMoment, 'event' | 'record' | 'firstLineId' | 'eventLog'> {
     const { eventLog } = this.#folds;
     return { event: this.total, record: this.#newest, firstLineId: this.#firstLineId, eventLog };
@@ -173,7 +173,7 @@ export class Timeline {
     const event = Math.max(this.discarded, Math.min(this.total, wanted));
     // Starts from a checkpoint before `event`, so that `event` itself is replayed and its changes can be highlighted.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
-    // These checkpoints take much memory, and help only near the event viewed last. Drop them when the user jumps
+    // `#nearCheckpoints` take much memory, and help only near the event viewed last. Drop them when the user jumps
     // elsewhere.
     if (!this.#nearCheckpoints.includes(start)) this.#nearCheckpoints = [];
     const folds = start.restoreViews();
@@ -214,8 +214,8 @@ export class Timeline {
   }
 
   /**
-   * Finds the first event with a time after `atMs`, and returns the event before it. Records can arrive out of order:
-   * for the times 10, 30, 20 and an `atMs` of 25, the result is the event at time 10.
+   * Returns the last event up to which no timestamp is later than `atMs`. Timestamps can be out of order: for the times
+   * 10, 30, 20 and an `atMs` of 25, the result is the event at time 10.
    */
   eventAtTime(atMs: number): number {
     const later = this.#records.firstEventAfter(atMs);
@@ -310,7 +310,7 @@ export class Timeline {
     return this.#records.recordAt(event)?.atMs ?? 0;
   }
 
-  /** Returns the event number of the nearest earlier checkpoint, from which records can be replayed. */
+  /** Returns the event number of the last checkpoint before `event`. */
   checkpointEventBefore(event: number): number {
     return this.#checkpointBefore(Math.max(this.discarded, event - 1)).event;
   }
@@ -364,8 +364,8 @@ export class Timeline {
    * Returns the records that show how a decree was decided, up to `event`. A null `decree` means the latest decrees.
    * The result begins with any older records that are needed as background, such as node starts.
    *
-   * The range of events starts shortly before the decree; a larger `marks` makes it start earlier. If the range has
-   * more than 2 * `eventsMax` events, it is truncated and `isComplete` is false.
+   * `marks` is the margin to read before the decree began, in entries of `DecreeIndex`. At most 2 * `eventsMax` events
+   * are read; `isComplete` is false if more were needed.
    */
   recordsOfDecree(
     decree: Decree | null,
@@ -374,7 +374,7 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // If the range is too long, we keep its beginning when `decree` is given, and its end when `decree` is null.
+    // For the latest decrees, the newest events matter most. So start only about `eventsMax` events before `event`.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);
@@ -382,8 +382,8 @@ export class Timeline {
   }
 
   /**
-   * Returns the records from `fromMs` to `toMs` with a margin on both sides, and the earlier records on which they
-   * depend.
+   * Returns the records from somewhat before `fromMs` to somewhat after `toMs`. The result begins with any older
+   * records that are needed as background, such as node starts.
    */
   recordsAround(fromMs: number, toMs: number): Iterable<TraceRecord> {
     const begin = Math.max(
@@ -393,7 +393,7 @@ export class Timeline {
     return this.#recordsBetween(begin, this.eventAtTime(toMs + lateReportMaxMs));
   }
 
-  /** Returns the records that say which nodes run, at which pace and under which faults, up to the present. */
+  /** Returns the history of the cluster's state: records such as node starts, changes of pace, and fault settings. */
   clusterStateRecords(): Iterable<TraceRecord> {
     return this.#recordsBetween(this.total, this.total);
   }

@@ -8,8 +8,8 @@ import type { Timeline } from './timeline.js';
 export type DecisionReasons = {
   readonly decree: Decree;
   /**
-   * One certificate for each decided value. A value that a quorum has accepted also gets one, even if no node has
-   * learned it.
+   * One certificate for each value that a node has learned as decided. If there is no such value, one certificate for
+   * each value that a quorum has accepted.
    */
   readonly certificates: readonly Certificate[];
   /**
@@ -22,14 +22,14 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * To explain a decision, we also need some events from before the decree began, such as the client's request. We first
- * look back by 1 block of events, and by 12 blocks if a record is still missing. By default, a block has 8,000 events.
+ * To explain a decision, we also need events from before the decree began, such as the client's request. We look back
+ * by 1 entry of `DecreeIndex`, and by 12 if an event is still missing. By default, entries are 8,000 events apart.
  */
 const lookBackIndexEntries = [1, 12] as const;
 
 /**
- * Computes the certificates. If `decree` is null, chooses the first decree with two decided values, or else the last
- * decided decree.
+ * Finds the promises and votes that decided `decree`. If `decree` is null, explains the first decree that violates
+ * agreement, or else the last decided decree.
  */
 export function whyDecided(
   timeline: Timeline,
@@ -67,7 +67,7 @@ function certificatesOf(
   return { decree: asked, certificates: decided.length > 0 ? decided : certifier.certificatesFromVotes(asked) };
 }
 
-/** Whether the records contained the client's request for every value in the certificates. */
+/** Whether every value in the certificates is linked to the client request that submitted it. */
 const hasAllRequests = ({ certificates }: DecreeCertificates): boolean =>
   certificates.every(({ submission, commands }) =>
     commands === undefined ? submission !== null : commands.every(({ call }) => call !== null),

@@ -16,8 +16,8 @@ import { truncate, widthOf } from './terminal/width.js';
 type Props = { readonly state: State; readonly facts: RunFacts };
 
 /**
- * The bottom rows of the screen. The available keys may change with every decree, and hints that changed so fast would
- * be unreadable. So the footer is redrawn only when `state` changes: after a key press, and once a second.
+ * The bottom rows of the screen. The key hints can change with every decree, too fast to read. So the footer is redrawn
+ * only when `state` changes, which happens at each key press and at a clock tick once a second.
  */
 export function Footer({ state, facts }: Props) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: `facts` is left out so that the hints stay readable.
@@ -51,16 +51,16 @@ function FooterContent({ state, facts }: Props) {
 }
 
 /**
- * Selects the key hints that fit into the footer, in order of priority. Room is reserved for "help", and on beginners'
- * screens for a few more hints.
+ * Selects the key hints that fit into the footer, in order of priority. "help" is always shown. In a guide or the
+ * playground, so are a few hints that beginners need, such as "home".
  */
 function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   const bindings = availableBindings(state, facts);
-  // The hints for moving through time come first if the user views a past event or a simulation. An open list page is
-  // the exception, since it needs the room for its own hints.
+  // The keys that step through events come first if the user views a past event or a simulation. They do not if a page
+  // such as the faults panel is open, since its own hints need the room.
   const goesOver = currentListPage(state) === null && (facts.viewedEvent !== null || facts.kind === 'simulated');
   const ofTime = !goesOver ? [] : bindings.filter(({ heading }) => heading === timeKeys.heading);
-  // After a decision, the keys that explain it or open the next decree move to the front.
+  // After a decision, the hints for "why" and for moving on come early in the footer.
   const isDecided =
     currentListPage(state) === null &&
     facts.viewedEvent === null &&

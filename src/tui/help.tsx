@@ -372,8 +372,8 @@ export function helpLines(
 }
 
 /**
- * The groups of keys that each screen's help lists. Two things are left out on purpose:
- * - The group 'pages' in the playground, because it reuses many of the playground's keys.
+ * The key scopes that each screen's help lists. Two things are left out on purpose:
+ * - The scope 'pages' in the playground's help, since many keys have a meaning both on pages and in the playground.
  * - The keys of yes/no prompts, because each prompt shows its own keys.
  */
 const keyScopesByScreen = {
@@ -405,7 +405,7 @@ const typingHelp: HelpSection = {
   ],
 };
 
-/** The help's labels for the views in which some keys have a different meaning than on the main screen of a run. */
+/** Some keys have a different meaning in these scopes. The help puts the scope's label before that meaning. */
 const viewNames: { readonly [Scope in KeyScope]?: string } = {
   faults: 'In the faults panel',
   held: 'In the list of held messages',
@@ -415,8 +415,8 @@ const viewNames: { readonly [Scope in KeyScope]?: string } = {
 };
 
 /**
- * Builds the help lines for a screen's keys, one line per binding. If a key has other meanings in other views, its line
- * lists those meanings too. The keys of the views in `first` come first.
+ * Builds the help lines for a screen's keys, one line per binding. If a key has other meanings in other scopes, its
+ * line lists those meanings too. `first` names the scopes to list at the top.
  */
 function keySections(screen: State['screen'], first: readonly KeyScope[]): readonly HelpSection[] {
   const scopes: readonly KeyScope[] = keyScopesByScreen[screen === 'home' || screen === 'play' ? screen : 'run'];
@@ -448,7 +448,7 @@ function keySections(screen: State['screen'], first: readonly KeyScope[]): reado
   }));
 }
 
-/** Sections of the help. On the home screen the terms come first, on other screens the keys. */
+/** The sections of the help. The glossary comes first on the home screen; elsewhere the keys come first. */
 function helpSections(screen: State['screen'], first: readonly KeyScope[]): readonly HelpSection[] {
   const keys = keySections(screen, first);
   const terms = {

@@ -54,8 +54,8 @@ export class PersistedConfigurations {
   /**
    * Whether the cluster can continue without the nodes in `gone`. Two conditions must hold:
    * - The remaining members of the latest active configuration form a quorum.
-   * - Fewer than a quorum of acceptors are unaware of that configuration. A quorum of unaware acceptors could bootstrap
-   *   a second cluster.
+   * - Fewer than a quorum of acceptors are unaware of that configuration. Otherwise they could conclude that no cluster
+   *   exists yet, and bootstrap a second one.
    */
   canLoseNodes(gone: readonly NodeId[]): boolean {
     const configuration = this.#latestActive();
@@ -88,8 +88,8 @@ export class PersistedConfigurations {
   }
 
   /**
-   * Counts the acceptors that are unaware that `configuration` is active. `lost` is an acceptor whose disk is about to
-   * be wiped, so it counts as unaware too.
+   * Counts the acceptors that have not persisted `configuration` as active. Acceptor `lost` always counts, since the
+   * caller is about to wipe its disk.
    */
   #countUnaware(configuration: MemberConfiguration, lost: NodeId | null): number {
     const aware = this.#membersOnTheirDisk(configuration).filter(

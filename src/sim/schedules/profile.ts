@@ -15,8 +15,8 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   /** With a value of n, one run in n allows faults that destroy the quorum for good. */
   readonly runsPerQuorumLoss: number;
   /**
-   * Random faults stop opening new decrees once this many exist. A long run may still have more, since every round of
-   * the test also opens a decree.
+   * The random 'decree' action, which opens the next decree, does nothing once this many decrees exist. A long run may
+   * still have more, since every round of the test also opens a decree.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];
@@ -39,7 +39,7 @@ export type NetworkFaultProfile = {
   readonly delayMaxMsChoices: readonly number[];
   /** Possible values for the maximum delay of a message that no fault affects. */
   readonly baseDelayMaxMsChoices: readonly number[];
-  /** With a value of n, one run in n slows down every message, as if the nodes were far apart. 0 means never. */
+  /** One run in this many slows down every message, as if the nodes were far apart. 0 means never. */
   readonly runsPerDistantNodes: number;
   readonly syncMaxMs: number;
   /** Rules that apply in every phase with random faults, in addition to the random rules. */

@@ -36,8 +36,8 @@ export type ScheduleOutcome = WorkReport & {
 };
 
 /**
- * Returns `work` with the event count and the elapsed time added. `sinceMs` is the time at which the faults stopped.
- * `gone` lists the nodes that are permanently down.
+ * Builds the outcome from the report `work`, the world's event count, and the time since the faults stopped at
+ * `sinceMs`. `gone` lists the nodes that are permanently down.
  */
 export function phaseOutcome(
   world: World,
@@ -89,9 +89,8 @@ export type FinalPhase<Context extends FaultContext> = {
 export const eventsMax = 200_000;
 
 /**
- * Returns the time and event limits for the recovery after the faults. If the cluster is expected to finish its work
- * (`canFinish`), the time limit is several times longer than any protocol timeout. Otherwise only safety is checked,
- * and a few seconds are enough.
+ * Returns the time and the event count at which the test stops waiting for recovery. If the cluster must finish its
+ * work (`canFinish`), it gets 60 s, several times any protocol timeout. Otherwise only safety is checked, for 5 s.
  */
 export const recoveryLimits = (
   world: World,
@@ -102,9 +101,8 @@ export const recoveryLimits = (
 });
 
 /**
- * Whether this run ends by stopping all nodes but a bare quorum. One run in `runsPerMinimalQuorum` does; 0 means never.
- * The choice comes from a hash of the seed, not from the shared random generator, so the run's other random choices
- * stay the same.
+ * Whether this run ends by stopping all nodes but a bare quorum. True for one run in `runsPerMinimalQuorum`, and never
+ * if that is 0. Hashes the seed, since a draw from the shared random generator would change all later draws.
  */
 export const endsWithMinimalQuorum = (seed: number, runsPerMinimalQuorum: number): boolean =>
   runsPerMinimalQuorum > 0 && hashNumbers(seed, 0x5ba2) % runsPerMinimalQuorum === 0;
@@ -136,8 +134,8 @@ export function runFaultRounds<Context extends FaultContext>(
     onExit = schedule.restartsDuringFaults ? (node) => scheduleRestart(faultContext, node) : () => {};
     injectFaults(faultContext, schedule.injectFault);
     const healthyNodes = schedule.drawHealthyNodes(faultContext);
-    // A crash that was planned during the faults may trigger only now, after the healing. If the node is meant to be
-    // healthy, restart it.
+    // A crash that was planned during the faults can still happen after the healing. Restart the node if it is meant to
+    // be healthy.
     onExit = (node) => {
       if (healthyNodes.has(node)) scheduleRestart(faultContext, node);
     };
@@ -160,9 +158,7 @@ export function runFaultRounds<Context extends FaultContext>(
   }
 }
 
-/**
- * Chooses random delays for the network. In some schedules all nodes are far apart, even after the cluster has healed.
- */
+/** Chooses the network's base delays, which remain after the cluster has healed. In some runs, all links are slow. */
 function drawPace(
   seed: number,
   random: Random,

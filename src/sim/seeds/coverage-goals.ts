@@ -195,7 +195,7 @@ const commonCoverageGoals = [
   'a pre-emption',
 ] as const;
 
-/** Goals of single decrees, in the order of the report. */
+/** The coverage goals for single-decree Paxos, in the order of the report. */
 export const singleDecreeCoverageGoals = [
   ...commonCoverageGoals,
   'a restarted acceptor that answered',
@@ -211,7 +211,7 @@ export const singleDecreeCoverageGoals = [
 
 export const logCoverageGoals = [...commonCoverageGoals, 'a value adopted', ...logOnlyCoverageGoals] as const;
 
-/** Goals of an atomic broadcast. A broadcast compacts nothing, and has no pre-vote. */
+/** The coverage goals for an atomic broadcast. It has no compaction and no pre-vote, so no goal covers those. */
 const broadcastCoverageGoals = [
   ...commonCoverageGoals.filter((name) => name !== 'a datagram refused by a new disk'),
   'a value adopted',
@@ -325,7 +325,7 @@ class TraceCoverageCounter implements CoverageCounter {
   /** Proposers that a higher ballot has pre-empted in the current decree. Two or more count as duelling proposers. */
   readonly #preempted = new Set<NodeId>();
   #decree = 0;
-  /** Nodes whose disk was replaced, so they may not vote. */
+  /** Nodes that have lost the right to vote, because their disk was replaced. */
   readonly #wipedNodes = new Set<NodeId>();
   /**
    * Whether consecutive message losses count towards the coverage goal for burst loss. True while a fault rule drops

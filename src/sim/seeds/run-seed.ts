@@ -40,10 +40,7 @@ export type SeedResult = {
   /** Number of decrees, or of slots of a log. */
   readonly decrees: number;
   readonly verdict: Verdict;
-  /**
-   * Whether the run met its expectation. That is normally `preset.expect`. With random faults, the expectation is that
-   * everything gets decided.
-   */
+  /** Whether the run met `preset.expect`. A run with random faults is instead expected to decide everything. */
   readonly outcome: ExpectationState;
   /** The reason why nothing is decided. Null if something is decided, or if `findsBlockedReason` is false. */
   readonly stuck: string | null;
@@ -66,13 +63,13 @@ const allDetails: SeedRunDetails = { isHashed: true, findsBlockedReason: true };
 /** Minimum number of events in a random-fault run of single-decree Paxos. */
 export const singleDecreeEventsMin = 2_000;
 /**
- * Minimum number of events in a random-fault run of a replicated log. This covers one phase of faults and the recovery.
- * Further events would mostly be heartbeats.
+ * A random-fault run of a replicated log continues until it has this many events. The number is low: it covers one
+ * period of faults and the recovery, and a longer run would mostly add heartbeats.
  */
 const logEventsMin = 600;
 /**
- * Minimum number of events in a random-fault run of an atomic broadcast. A broadcast needs more events than a
- * replicated log, since each multicast counts once per receiver.
+ * A random-fault run of an atomic broadcast continues until it has this many events. The number is higher than for a
+ * replicated log, since the same work takes more events: a multicast is one event per receiver.
  */
 const broadcastEventsMin = 3_000;
 const eventsMax = 1_000_000;
@@ -141,7 +138,7 @@ function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   return { state: 'held', text };
 }
 
-/** Runs a random walk with the full checker. The walk continues after a violation, to show the consequences too. */
+/** Runs a random walk and checks all properties. The walk continues after a violation, to show the consequences. */
 export function runJudgedWalk({ onRecord, ...options }: SeedRunOptions, parts = allDetails): SeedResult {
   const recordConsumer = new TraceJudge(parts, onRecord);
   const walk = runRandomWalk({
@@ -197,8 +194,8 @@ function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): Expec
 }
 
 /**
- * Returns the verdict of a random walk. The full checker cannot handle two processes running as the same node. For such
- * a walk, the verdict rests on `QuickChecker` alone.
+ * Combines the verdict of the full checker (`heard`) with the finding of `QuickChecker`. `heard` is ignored if the full
+ * checker cannot judge the walk, for example because one node ran as two processes.
  */
 function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict): Verdict {
   if (canRunFullChecker && heard.state === 'violated') return heard;
@@ -295,7 +292,7 @@ function createTraceHash(): TraceHash {
   return { fold: (record) => hash.addValue(toReleasedRecord(withoutBuildId(record))), digest: () => hash.digest() };
 }
 
-/** Removes `core`, which identifies the build. So two versions of the program give the same hash for the same run. */
+/** Removes the build id (`core`), so that the trace hash of a run is the same in every build of the program. */
 function withoutBuildId(record: TraceRecord): TraceRecord {
   if (record.kind !== 'run') return record;
   const { core: _core, ...rest } = record;

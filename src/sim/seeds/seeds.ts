@@ -1,4 +1,4 @@
-/** Runs seeds one at a time and adds up their results. A seed can be repeated to check that it is deterministic. */
+/** Runs seeds one at a time and adds up their results. Can run a seed twice to check determinism. */
 import type { TraceRecord } from '../../schema/trace.js';
 import type { SeedRunOptions } from './run-seed.js';
 import { hashRandomRun, runJudgedWalk, runQuickWalk, runWithRandomFaults, type SeedResult } from './run-seed.js';
@@ -7,10 +7,7 @@ import { createCoverageCounter } from './coverage-goals.js';
 export type SeedFailure = {
   readonly seed: number;
   readonly trial: SeedResult;
-  /**
-   * Set if the seed was not deterministic: the trace hash of the second run, which differs from that of the first run.
-   * Otherwise null.
-   */
+  /** If two runs of the seed gave different traces, the trace hash of the second run. Otherwise null. */
   readonly otherHash: string | null;
 };
 
@@ -24,8 +21,8 @@ export type SeedsReport = {
   /** Failures in ascending order of the seeds. */
   readonly failures: readonly SeedFailure[];
   /**
-   * Coverage counts, by name. With random faults, a count says how often one coverage goal was reached. With random
-   * walks, it says how often one type of message reached one kind of receiver.
+   * Coverage counts, by name. `runSeed` counts how often each coverage goal was reached. A random walk counts how often
+   * each type of message reached each kind of receiver.
    */
   readonly sightings: { readonly [name: string]: number };
 };
@@ -75,8 +72,8 @@ export function runSeedWalk(options: Omit<SeedRunOptions, 'onRecord'>, isRepeate
 }
 
 /**
- * Finds out why a seed decided nothing, by running it again with the slow analysis turned on. The second run is
- * affordable, since few seeds end without a decision.
+ * Finds out why a seed decided nothing, by running it again with `findsBlockedReason`. That option is slow, but few
+ * seeds need it.
  */
 const findBlockedReason = (options: Omit<SeedRunOptions, 'onRecord'>): string | null =>
   runWithRandomFaults({ ...options, onRecord: () => {} }, { isHashed: false, findsBlockedReason: true }).stuck;

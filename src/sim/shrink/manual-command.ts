@@ -10,7 +10,7 @@ import { formatMessage, formatTimer, type NodeLabel } from '../scenario/words.js
 
 export type ManualCommand = {
   readonly action: ManualAction;
-  /** The ballot that this command made a proposer start in the latest replay, or null. */
+  /** If a proposer started a ballot during this command in the latest replay, that ballot. Otherwise null. */
   readonly openedBallot: Ballot | null;
   /** Selects the n-th match, counting from 1, if several messages or timers have the same description. */
   readonly nth: number;
@@ -132,8 +132,8 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 }
 
 /**
- * Renames the decree, ballots and value in a message. For a replicated log, renaming the ballot is enough: the result
- * is used only to find the matching message during a replay.
+ * Renames the decree, ballots and value in a message. A message of a replicated log gets only its ballot renamed, since
+ * a replay can find the matching message in flight without comparing values.
  */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;

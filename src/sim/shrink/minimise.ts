@@ -184,7 +184,7 @@ class ScriptSearch {
 
   /**
    * Replays the script with fuzzy matching: if a command's message or timer does not exist, a similar one from another
-   * ballot takes its place. This is slow, so long scripts just return null.
+   * ballot takes its place. Returns null for a long script, since fuzzy matching is slow.
    */
   #playLoosely(script: ShrinkScript): PlayedScript | null {
     return script.commands.length > lenientReplayCommandsMax ? null : this.player.play(script, true);

@@ -104,8 +104,8 @@ class TraceReader {
     const opens = ballotsOpenedBy(record).at(-1) ?? null;
     if (input.type === 'message') this.#delivery(record, input.from, input.message, opens);
     const isTimer = input.type === 'timer' && this.#isTimerNeeded(input.timer, effects);
-    // In an atomic broadcast, a client batches values and sends the batch when a timer fires. The script's `submit`
-    // command does both at once, so that timer needs no command.
+    // In an atomic broadcast, a client sends its values in batches. For such a step, we add a `propose` command for
+    // each value, and then fire the `submit-due` timer. These commands replace the timer that caused the step.
     const isGathered =
       multicastGroupOf(this.configuration, node) !== null && effects.some(({ type }) => type === 'invoke');
     if (isTimer && !isGathered) this.#addCommand({ type: 'timer', node, timer: input.timer }, opens);
@@ -143,7 +143,7 @@ class TraceReader {
     return this.#isSelected('decree' in timer ? timer.decree : null);
   }
 
-  /** Adds a `propose` command for a submitted value. In a script, clients never submit values by themselves. */
+  /** Adds a `propose` command, which makes the client submit the value. In a replay, clients have no workload. */
   #propose(client: NodeId, { decree, value, proposer }: Extract<Effect, { type: 'submit' }>): void {
     const message = { type: 'request', decree, session: 0, sequence: 0, value } as const;
     this.#requests.push({ from: client, to: proposer, message });
@@ -176,12 +176,12 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // The node may have written to disk and then crashed before it could report the write. The replay must reproduce
-    // that write. So just before the crash, we deliver a duplicate of each message that could have caused the write.
+    // The node may have written to disk and then crashed before it could report the write. To reproduce that write, we
+    // insert, just before the crash, commands for each input that could have caused it.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
-    // The crash may have lost records that the node had reported as written. To reproduce that loss, insert a
-    // `hold-disk` command before the first lost write, so that the writes from there on are not synced.
+    // The crash may have lost writes that the trace shows, but that were not synced yet. To reproduce that loss, insert
+    // a `hold-disk` command before the first lost write. The command blocks all further syncs.
     const lost = written
       .slice(recovered.length)
       .find(({ record }) => this.#isSelected(isSingleDecreeRecord(record) ? record.decree : null));
@@ -203,10 +203,7 @@ class TraceReader {
     this.#commands.push(manualCommand(action, opens));
   }
 
-  /**
-   * Whether the script should include a step. Pass null for a step of the election, or for a step that covers several
-   * slots.
-   */
+  /** Whether the script includes this decree's steps. Null stands for the election, and for steps of several slots. */
   #isSelected(decree: Decree | null): boolean {
     if (decree === null) return this.selection.includesElection;
     return this.selection.decree === null || decree === this.selection.decree;
@@ -216,9 +213,9 @@ class TraceReader {
 /**
  * Adds the `sync` commands that a node needs after a crash.
  *
- * To make a crash lose a node's writes, the script suspends the node's disk before the crash. The disk is still
- * suspended after the restart, and a write then finishes only on a `sync` command. So we add a `sync` after each
- * command that delivers a message to that node or fires one of its timers.
+ * To make a crash lose a node's writes, the script blocks the node's syncs with `hold-disk`. The hold outlasts the
+ * restart, so each later write needs a `sync` command. We add one after each command that delivers a message to that
+ * node or fires one of its timers.
  */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();
@@ -264,8 +261,8 @@ type ClientRequest = {
  * A node wrote `record` to disk and then crashed. We do not know which input caused the write, so this function returns
  * commands for every input that could have.
  *
- * A wrong guess does no harm. The replay skips impossible commands, and the crash erases the node's memory. Messages
- * are delivered as copies, so the originals stay in flight.
+ * Wrong guesses are harmless. The replay skips a command whose message or timer does not exist. The crash then undoes
+ * any change to the node's memory. Only copies of messages are delivered, so later commands still find the originals.
  */
 function commandsCausingWrite(
   node: NodeId,
@@ -299,10 +296,9 @@ function commandsCausingWrite(
 }
 
 /**
- * A replica wrote this record just before a crash. Returns commands that make the replica write the record again in a
- * replay.
+ * Like `commandsCausingWrite`, for a replicated log: returns commands that make the replica write `record` to disk.
  *
- * We do this only for promises and votes. The data of any other record, such as a decision, is already in the trace or
+ * Handles only promises and votes. The data of any other disk record, such as a decision, is already in the trace or
  * can be learned again after the restart.
  */
 function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {

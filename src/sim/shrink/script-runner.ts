@@ -47,8 +47,8 @@ export type PlayedScript = {
 
 export type ScriptRunner = {
   /**
-   * Plays the script. Returns null if the property is not violated. With `isLoose`, a command whose message or timer
-   * does not exist may use a similar one, with another ballot or sender.
+   * Plays the script. Returns null if the property is not violated. With `isLoose`, a missing message or timer is
+   * replaced by a similar one, with another ballot or sender.
    */
   play(script: ShrinkScript, isLoose?: boolean): PlayedScript | null;
   /** Number of all commands that were replayed so far. */
@@ -70,8 +70,8 @@ export function createScriptRunner(
     play(script, isLoose = false) {
       const whole = playAll(script, isLoose);
       if (whole === null) return null;
-      // The violation cites two trace records as evidence. Commands that come after both records are usually
-      // irrelevant, so try the script again without those commands.
+      // Find the commands that produced the violation's evidence. Later commands are usually irrelevant, so try the
+      // script again without them.
       const places = whole.violation.evidence.map(
         (each) => whole.causalIndex.commandIndexOfStep.get(stepKey(each)) ?? Infinity,
       );
@@ -173,8 +173,8 @@ function performAction(
       return expireMatchingTimer(world, wanted, isLoose);
     case 'crash':
       if (isDown(nodes, wanted.node)) return null;
-      // The script may have suspended this node's disk in the middle of a sync. That sync must not finish after the
-      // crash. Calling `holdDisk` again discards the sync and leaves the disk suspended.
+      // A held disk may have a sync pending, which must not complete once we kill the node. `holdDisk` forgets any
+      // pending sync, and the disk stays held.
       if (world.heldDisks.has(wanted.node)) holdDisk(world, wanted.node);
       endNode(nodes, wanted.node, 'kill', false);
       return performedAsRequested(wanted);
@@ -263,8 +263,8 @@ function matchingDatagram(inFlight: readonly Datagram[], { from, to, message }: 
   if (candidates.length < 2) return candidates[0] ?? null;
   const words = formatMessage(message);
   const isAlike = (datagram: Datagram): boolean => formatMessage(datagram.message) === words;
-  // In a replicated log or an atomic broadcast, a node resends a request until it gets an answer, and ignores replies
-  // to earlier attempts. So pick the latest attempt.
+  // Several messages match. In a replicated log or an atomic broadcast, pick the newest: a node resends a request until
+  // it gets an answer, and ignores replies to earlier attempts.
   if (isLogMessage(message) || isBroadcastMessage(message))
     return candidates.findLast(isAlike) ?? candidates.at(-1) ?? null;
   return candidates.find(isAlike) ?? candidates[0] ?? null;
@@ -325,7 +325,7 @@ export function causalPast(
     const place = commandIndexOfStep.get(stepKey(each));
     if (place !== undefined) needed.add(place);
   }
-  /** The loop runs backwards. Once we keep a command that changes a node, we keep all earlier commands on that node. */
+  /** Nodes that a needed command changes. The loop runs backwards, and marks their earlier commands as needed too. */
   const nodes = new Set<NodeId>();
   for (let place = commands.length - 1; place >= 0; place--) {
     const act = commands[place]?.action;

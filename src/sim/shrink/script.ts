@@ -37,13 +37,13 @@ export type ShrinkScript = {
   readonly counts: RoleCounts;
   /** The settings of the replicated log; null for other protocols. */
   readonly log: LogClusterSpec | null;
-  /** The atomic broadcast; absent for other protocols. */
+  /** The settings of the atomic broadcast; absent for other protocols. */
   readonly broadcast?: BroadcastClusterSpec;
   /** The bugs that every node has. */
   readonly quirks: readonly BugName[];
   /**
-   * Whether the script includes the initial leader election. If false, the script's commands begin on a cluster that is
-   * already set up: every node knows the election's result or, in a replicated log, the initial members.
+   * Whether the script includes the initial leader election. If false, the script begins with every node knowing the
+   * election's result. In a replicated log, every node then knows the initial members.
    */
   readonly hasElection: boolean;
   readonly commands: readonly ManualCommand[];
@@ -136,8 +136,8 @@ export function withPlainValues(script: ShrinkScript): ShrinkScript {
   return { ...script, commands };
 }
 
-// Functions that write a shrunk script as a scenario: a comment about its origin, the commands with their answers, and
-// the verdict.
+// Functions that write a shrunk script as a scenario: a comment about its origin, each command with its output, and the
+// verdict.
 
 const commentColumnsMax = 96;
 

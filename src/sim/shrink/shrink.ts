@@ -47,12 +47,12 @@ export type ShrinkOutcome =
   | { readonly type: 'not-by-hand'; readonly property: PropertyName };
 
 /**
- * A scenario with more commands than this is too hard to follow. So if the seed violates several properties, we look
- * for a shorter scenario among the other violations.
+ * A scenario with more commands than this is hard to follow. If shrinking one violation leaves more commands, we also
+ * shrink the seed's violations of other properties, which may give a shorter scenario.
  */
 const commandsMax = 40;
 
-/** Shrinks a seed. `run` replays it with the faults under which it fails. */
+/** Shrinks a seed's failing run to a short scenario. `run` must run the seed with the faults that make it fail. */
 export function shrinkSeed(options: ShrinkOptions, run: (options: SeedRunOptions) => SeedResult): ShrinkOutcome {
   const trace: TraceRecord[] = [];
   const seedResult = run({ ...options, onRecord: (record) => trace.push(record) });
@@ -122,10 +122,10 @@ function reproduceViolation(
 }
 
 /**
- * Reproduces a violation with as few decrees as possible. Tries these parts of the trace, in order:
+ * Reproduces a violation of single-decree Paxos from as little of the trace as possible. Tries, in this order:
  * - a single decree, for each decree that the violation's evidence mentions
- * - all decrees
- * - all decrees and the election
+ * - all decrees, without the leader election that precedes them
+ * - the whole trace
  */
 function reproduceSingleDecreeViolation(
   trace: readonly TraceRecord[],
@@ -154,8 +154,8 @@ function reproduceSingleDecreeViolation(
 }
 
 /**
- * Reproduces a violation in a replicated log. All slots are kept, since they depend on each other. The first attempt
- * leaves out everything after the violation.
+ * Reproduces a violation in a replicated log. Tries the trace up to the violation, and then the whole trace. We cannot
+ * pick out a single slot, since slots depend on each other.
  */
 function reproduceLogViolation(
   trace: readonly TraceRecord[],
@@ -172,8 +172,8 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // A scenario file cannot express every value. In an atomic broadcast the content of a value does not matter, so we
-    // substitute short names. In a replicated log the content does matter, so we give up on such a script.
+    // Some values cannot be written in a scenario file. In an atomic broadcast, we replace them with short names. In a
+    // replicated log their content matters, so a script with such a value is not played.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script

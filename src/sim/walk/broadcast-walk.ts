@@ -21,8 +21,8 @@ export type BroadcastWalk = {
   readonly learners: readonly ManualProcess[];
   readonly clients: readonly ManualProcess[];
   /**
-   * The acceptor whose disk the walk may wipe, or null if there is none. The walk waits with the wipe until all
-   * acceptors have persisted the configuration.
+   * The acceptor whose disk the walk may wipe, or null if there is none. The wipe happens only after every acceptor has
+   * persisted the full list of acceptors.
    */
   readonly acceptorLosingDisk: ManualProcess | null;
   /**
@@ -33,7 +33,7 @@ export type BroadcastWalk = {
   /** Average number of steps between changes of the connectivity. */
   readonly stepsPerConnectivityChange: number;
   submittedValueCount: number;
-  /** Whether the walk may wipe the disks of so many acceptors that the cluster bootstraps again. */
+  /** Whether this test may wipe most disks, which makes the cluster bootstrap again. */
   mayStartNewRun: boolean;
   hasStartedNewRun: boolean;
 };
@@ -234,8 +234,8 @@ const resendSubmission: BroadcastWalkStep = ({ walk, clients }) => {
 };
 
 /**
- * Restarts a random node. A learner always gets an empty disk, and a proposer half of the time. An acceptor sometimes
- * gets one, if the cluster can safely lose that acceptor's data.
+ * Restarts a random node. Always wipes the disk of a learner. Wipes the disk of a proposer with probability 1/2.
+ * Sometimes wipes the disk of an acceptor, if the cluster can safely lose its data.
  */
 const restartNode: BroadcastWalkStep = ({ walk, proposers, acceptors, learners, acceptorLosingDisk, mayLoseDisk }) => {
   const node = walk.pick([...proposers, ...acceptors, ...acceptors, ...learners]);
@@ -273,9 +273,9 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // Choose who keeps their data: the old leader, and perhaps a minority of the acceptors. We take only acceptors that
-  // have not promised the old leader's ballot, so that the old leader keeps resending its prepare while the new cluster
-  // runs.
+  // All disks are wiped, except those of the old leader and perhaps a minority of the acceptors. These acceptors must
+  // not have promised the old leader's ballot. The old leader then keeps resending its prepare to them while the new
+  // cluster runs.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -367,7 +367,7 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
-  // The order is reversed, so that acceptors that started late answer first.
+  // Reversed, so that `late` below holds the cluster's first acceptors, which are the first to answer.
   const acceptors = broadcastWalk.acceptors.toReversed();
   const leader = walk.pick(proposers);
   const quorum = Math.floor(acceptors.length / 2) + 1;
@@ -435,11 +435,11 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
 const isActiveAcceptorStatus = (message: Message): boolean => message.type === 'acceptor-status' && message.isActive;
 
 /**
- * Sets up a case in which a new leader wrongly assumes that the acceptors know the latest decisions:
+ * Tests that a new leader does not assume that the acceptors know the latest decisions:
  *
  * 1. The old leader decides some slots, but its heartbeats, which announce the decisions, are lost.
- * 2. A new leader takes over.
- * 3. All acceptors restart.
+ * 2. A new leader takes over. Its heartbeats and accepts are lost too.
+ * 3. All acceptors restart, and keep only what is on their disks.
  */
 const restartAfterFailover: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -448,7 +448,7 @@ const restartAfterFailover: RareSituation = (broadcastWalk) => {
   runCampaignOf(broadcastWalk, leader, {}, true);
   const first = walk.statusOf(leader)?.appliedBelow ?? 0;
   for (const client of broadcastWalk.clients) submitFromClient(broadcastWalk, client);
-  // Delivers only the votes for the first slot, so that the acceptors do not learn that the later slots are decided.
+  // Drops the heartbeats, and the votes for slots after `first`. So the acceptors never learn that those are decided.
   walk.deliverAll({
     lostTypes: ['heartbeat'],
     isDelivered: ({ message }) => message.type !== 'broadcast-accepted' || message.first <= first,
@@ -490,8 +490,7 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   // All disks were just wiped, and a new cluster has formed. The learner now receives delayed proposals and votes from
   // the old cluster, and must not mix them up with those of the new cluster.
   //
-  // Status messages from the old acceptors would help the learner to tell the clusters apart. So we deliver them only
-  // half of the time.
+  // Half of the time we make this harder: we withhold the old status messages, which help to tell the clusters apart.
   if (walk.chanceOneIn(2)) hearPast(['acceptor-status']);
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);
@@ -506,8 +505,8 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
 
 /**
  * Mixes the acceptors of an old and a new cluster. The cluster is bootstrapped anew, but a few acceptors keep their old
- * disks, which hold higher ballots than the new cluster uses. Then all acceptors restart, so that they forget who the
- * leader was.
+ * disks, which hold higher ballots than the new cluster uses. Then all acceptors restart and forget who the leader was,
+ * and a proposer campaigns among both kinds of acceptors.
  */
 const mixAcceptorsOfTwoRuns: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -544,8 +543,8 @@ const rareSituations: readonly RareSituation[] = [
 ];
 
 /**
- * With probability 1/2, sets up a random rare situation and returns true. Pass true for `isFirstRun` to exclude the
- * situations in which the cluster bootstraps a second time.
+ * With probability 1/2, sets up a random rare situation and returns true. `isFirstRun` excludes the situations that
+ * wipe the cluster and bootstrap a new one.
  */
 export function startBroadcastInRareSituation(broadcastWalk: BroadcastWalk, isFirstRun = false): boolean {
   const { walk } = broadcastWalk;

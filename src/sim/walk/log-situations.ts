@@ -57,8 +57,8 @@ function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
 }
 
 /**
- * Wipes the disks of all initial members, so that they bootstrap a new log. A replica that had joined the old log keeps
- * running. The danger is that a member of the new log asks that replica for decisions, and gets those of the old log.
+ * Wipes the disks of all initial members, so that they bootstrap a new cluster. The other replicas keep the old
+ * cluster's log. Tests that a member of the new cluster does not adopt decisions from those replicas.
  */
 function bootstrapSecondLog(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -157,11 +157,11 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
 
 /**
  * Stages a race between a read and two membership changes:
- * 1. The leader is elected with the promise of just one other member, and begins to remove that member.
- * 2. The leader receives a read.
+ * 1. The leader is elected with the promise of just one other member, and is asked to remove that member.
+ * 2. The leader receives a read. Then the removal completes.
  * 3. Before a quorum has confirmed the leadership for the read, the removed member is added again with its old disk.
  *
- * In the new configuration, the leader then needs promises from more members.
+ * Step 3 also changes the quorum sizes, so the promises from step 1 may no longer form a phase-1 quorum.
  */
 function removeAndAddMember(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -170,8 +170,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // The read must still be waiting after the membership change. Both wait for heartbeat replies. With fewer than five
-  // members, enough replies for the change would also be enough for the read.
+  // Below, a membership change must complete while a read keeps waiting, though both need heartbeat replies. That takes
+  // at least five members.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /**
    * Makes the client send a request, and delivers all resulting messages except the heartbeat replies. Returns those
@@ -207,10 +207,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // The read that we sent above is still waiting at the leader. Now we add the removed member again.
-  //
-  // The membership change and the read both need heartbeat replies. We deliver enough replies for the change, but too
-  // few for the read.
+  // The read is still waiting at the leader. Add `leaver` again, and deliver only some of the heartbeat replies: enough
+  // for the membership change, but too few for the read.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));
@@ -222,8 +220,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
 }
 
 /**
- * Stages a stale catch-up reply. A leader requests the decisions that it lacks, and the reply is held back. The leader
- * crashes, forgets what it had learned, and campaigns again. The old reply then arrives before the promises.
+ * Stages a late catch-up reply. A leader's catch-up request is held back. The leader restarts and campaigns again.
+ * Meanwhile another replica becomes leader and answers the old request. That reply arrives before the promises.
  */
 function delayCatchUpReply(logWalk: LogWalk): boolean {
   const { walk, replicas, clients } = logWalk;
@@ -250,7 +248,7 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
       proposer: node.node,
     });
   }
-  // A quorum accepts the first value. Only one replica accepts the values after it.
+  // The accept for slot 0 reaches every replica. The accepts for later slots reach only `node` and `friend`.
   walk.deliverAll({
     isDelivered: ({ message, to }) =>
       message.type !== 'slot-accept' ||

@@ -3,7 +3,7 @@
  * request for decisions, or a restart. Several ballots can be active at once, since a leader that is cut off does not
  * notice its successor.
  *
- * The walk also wipes disks, but only if every result that clients have received survives (see `VoterTracker`).
+ * The walk also wipes disks, but never loses a result that a client has received (see `VoterTracker`).
  */
 import { firstDecree } from '../../schema/preset.js';
 import type { MessageType } from '../../paxos/message.js';
@@ -44,8 +44,8 @@ const connectedReplicas = ({ walk, replicas }: LogWalk, node: ManualProcess): re
 export const electLeader: LogWalkStep = (logWalk, node) => {
   const { walk } = logWalk;
   const voters = connectedReplicas(logWalk, node);
-  // A voter supports a campaign only if it has no leader, so we first fire the voters' election timeouts. We drop the
-  // pre-vote requests that the voters send as a result, so that only `node` campaigns.
+  // A voter supports a campaign only if it has no leader. Firing its election timeout makes it forget its leader. We
+  // drop the pre-vote requests that the voters send as a result, so that only `node` campaigns.
   for (const voter of voters) {
     if (!walk.isLeader(voter)) for (let turn = 0; turn < 3; turn++) walk.expireTimer(voter, 'election-timeout', true);
   }
@@ -125,11 +125,11 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
   return `${node.name} asks for any decisions that it missed${note}`;
 };
 
-/** Makes a replica ask every other replica for decisions, ignoring cut links. */
+/** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // A follower that has a leader asks for decisions only if it knows that it is missing a slot. To make it ask
-  // regardless, the walk fires election timeouts until the follower forgets its leader.
+  // Election timeouts make the replica forget its leader. Without a leader, it asks for decisions even if it does not
+  // know that it is missing a slot.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });
@@ -179,11 +179,11 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Requests a random membership change. If a member has lost its disk, the change adds that member again.
+ * Requests a random membership change. If a member has lost its disk, the change removes and re-adds that member.
  *
- * Sometimes we request a second change while the first is still pending. Either change might then be decided much
- * later. If a disk is lost too, that late change could leave the cluster without a quorum. So we overlap changes only
- * while all members have their disks.
+ * Sometimes we request a second change while the first is pending, but only while all members have their disks. One of
+ * two overlapping changes may be decided much later. If a member had no disk, the late change could leave too few
+ * members with disks for a quorum.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
@@ -245,8 +245,8 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Sets up a hard case before the replicas in `gone` stop for good. We elect one of the other replicas as leader,
- * usually with promises from `gone`. The leader will then have to continue without the replicas that elected it.
+ * Runs before the replicas in `gone` stop for good. Elects one of the other replicas as leader, usually with the help
+ * of those in `gone`. The leader must then continue without the replicas that elected it.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;
@@ -257,7 +257,7 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
   for (let turn = walk.random.between(knowsAlone ? 0 : 1, 2); turn > 0; turn--) {
     const leader = walk.pick(staying);
     const side = [leader, ...gone, ...staying.filter((node) => node !== leader && walk.chanceOneIn(4))];
-    // Two times out of three, catch-up messages are lost as well, so no replica can fetch decisions that it missed.
+    // Partition `side` from the rest. Two times out of three, also drop all catch-up messages.
     walk.setConnectivity(
       (from, to) => side.includes(from) !== side.includes(to),
       walk.chanceOneIn(3) ? [] : catchUpTypes,
@@ -278,8 +278,8 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
 }
 
 /**
- * Ends the session of a random client, and drops the reply half of the time. A client needs a session to send requests,
- * so if the chosen client has already ended its session, this step restarts the client instead.
+ * Ends the session of a random client. With probability 1/2, the reply to that request is lost. If the client has
+ * already ended its session, restarts the client instead, which gives it a new session.
  */
 const endSession: LogWalkStep = ({ walk, clients, clientsWithoutSession }, node) => {
   const [, ...others] = clients;
@@ -355,8 +355,7 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
   }
   const { phase1, phase2 } = logSettings.quorums;
   const leaders = replicas.filter((node) => walk.isLeader(node));
-  // The largest number of members that can be cut off, including the leader, while the rest still form a phase-1 and a
-  // phase-2 quorum.
+  // The largest number of members that can be cut off while the rest still form both quorums.
   const few = logSettings.members.length - Math.max(phase1, phase2);
   const isCutOff = draw <= 8 && leaders.length > 0 && few > 0;
   const count = isCutOff ? few : walk.random.between(1, replicas.length);
@@ -366,8 +365,8 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
   return `a partition separates ${processNamesOf([...side])} from the others`;
 }
 
-// Tracks the voters of a log, to tell which disks a test may wipe. A wipe is allowed only if no client is waiting for
-// the answer to a membership change, and the members with intact disks still form quorums.
+// Tracks which members still have their disks, to tell which disks a test may wipe. A wipe is allowed only if no
+// membership change is pending, and the members with intact disks still form quorums.
 
 export class VoterTracker {
   /** The latest configuration that any node reported; null before there is one. */

@@ -40,8 +40,8 @@ export type InFlightMessage = {
   readonly message: Message;
   readonly key: MessageKey;
   /**
-   * `senderDisk` is the sender's disk. `receiverDisk` is the disk that the sender expects the receiver to have, or null
-   * if nodes do not know each other's disks.
+   * Disk ids. `receiverDisk` is the id that the sender expects the receiver to have, or null if nodes do not know each
+   * other's disk ids.
    */
   readonly senderDisk: string;
   readonly receiverDisk: string | null;
@@ -57,8 +57,8 @@ export type ManualClusterOptions = {
   /** Called when a broken invariant ends a process. */
   readonly onFailure: (manualProcess: ManualProcess, reason: string) => void;
   /**
-   * Whether to simulate nodes that a user starts by hand. Nobody tells such nodes which disk belongs to which node. So
-   * a node may try to vote even after its disk was replaced.
+   * Whether to simulate nodes that a user starts by hand. Normally a supervisor bars a node with a replaced disk from
+   * voting. These nodes have no supervisor, so they may try to vote.
    */
   readonly isStandalone: boolean;
   /** Nodes that may have a second process at the same time. */
@@ -178,7 +178,7 @@ export class ManualCluster {
     return true;
   }
 
-  /** Completes the pending sync. After this call, writes are durable at once. */
+  /** Completes the pending sync, and makes all future syncs of this process complete immediately. */
   syncDisk(manualProcess: ManualProcess): void {
     manualProcess.hasSlowDisk = false;
     const { onDiskSynced } = manualProcess;

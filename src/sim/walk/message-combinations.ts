@@ -30,8 +30,8 @@ const messageTypeCodes = new Map<string, number>(messageTypes.map((type, code) =
 export type ProcessStatus = {
   role: ReceiverRole;
   /**
-   * The ballot with which the process campaigns or leads. If it does neither, the highest ballot that it has promised
-   * or followed.
+   * The process's own ballot while it is a candidate or the leader. Otherwise the highest ballot that it has promised,
+   * or whose leader it has followed.
    */
   ballot: Ballot | null;
   /** The process has reported that it applied every slot below this one. */
@@ -88,8 +88,8 @@ const isOwnBallot = ({ ballot }: ProcessStatus, other: Ballot): boolean =>
   ballot !== null && compareBallots(ballot, other) === 0;
 
 /**
- * Counts how often each combination of message type, receiver's role and ballot order was seen. Combinations are stored
- * as numbers, and get names only in reports.
+ * Counts messages by three things: the message type, the receiver's role, and whether the message's ballot is older
+ * than, equal to or newer than the receiver's. Combinations are stored as numbers, and get names only in reports.
  */
 export class MessageCombinations {
   readonly #counts = new Uint32Array(messageTypes.length * receiverRoles.length * ballotOrderTexts.length);
@@ -99,7 +99,7 @@ export class MessageCombinations {
     this.#counts[code] = this.countOfCombinationCode(code) + 1;
   }
 
-  /** Returns how often the combination of this message and receiver was seen before. */
+  /** Returns how often a message of this kind has reached a receiver whose status was like `status`. */
   combinationCountOf(message: Message, status: ProcessStatus): number {
     return this.countOfCombinationCode(combinationCodeOf(message, status));
   }
@@ -138,11 +138,10 @@ function newestBallotOf(message: Message): Ballot | null {
 const newerBallot = (before: Ballot | null, { ballot }: Proposal): Ballot =>
   before === null || compareBallots(ballot, before) > 0 ? ballot : before;
 
-// The combinations of message type, receiver's role and ballot order that the walks are expected to reach. At least one
-// seed in fifty reaches each of them. If a combination is still missing after many seeds, either the protocol has
-// changed or the walks have lost coverage.
+// The combinations that the walks are expected to reach. Each occurs in at least 2% of the seeds. If one is still
+// missing after many seeds, either the protocol has changed or the walks have lost coverage.
 
-/** Maps a message type and a ballot order (the message's ballot versus the receiver's) to the receivers' roles. */
+/** Lists the expected receiver roles, by message type and by how the message's ballot compares to the receiver's. */
 type ExpectedCombinations = {
   readonly [type in MessageType]?: { readonly [order in keyof typeof ballotOrders]?: readonly ReceiverRole[] };
 };

@@ -61,7 +61,7 @@ export class QuickChecker {
   readonly #slotsByCommand = new Map<string, Slot>();
   readonly #answers = new Map<string, string>();
   readonly #answeredBeforeRead = new Map<string, Slot>();
-  /** For each disk, the slot below which its replica has applied everything, according to its reports. */
+  /** By disk id: the replica on that disk has reported that it applied every slot below this one. */
   readonly #appliedByDisk = new Map<string, Slot>();
   /** End of the answered slots: one above the highest slot of an answered command. */
   #answeredBelow = 0 as Slot;
@@ -73,8 +73,8 @@ export class QuickChecker {
     /** Whether the cluster runs an atomic broadcast rather than a replicated log. */
     private readonly isBroadcast: boolean,
     /**
-     * Ids of the disks that are left over from before the cluster bootstrapped again. The checker ignores the processes
-     * that use these disks.
+     * If the walk has wiped the cluster and bootstrapped a new one: the ids of the old cluster's remaining disks. The
+     * checker ignores the processes that use these disks.
      */
     private readonly disksOfEarlierRun: ReadonlySet<string> = new Set(),
   ) {
@@ -258,9 +258,8 @@ export class QuickChecker {
   }
 
   /**
-   * Checks a leader's claim that all slots below `decided` are decided. On this claim, a follower commits every value
-   * in those slots that it accepted with the leader's ballot. So each value that the leader proposed in those slots
-   * must be the chosen one.
+   * Checks a leader's claim that all slots below `decided` are decided. A follower then treats the values that it
+   * accepted from this leader in those slots as chosen. So the leader must have proposed the chosen value in each.
    */
   #checkDecidedBelow({ ballot, decided }: { readonly ballot: Ballot; readonly decided: Slot }): FindingInStep | null {
     for (const [slot, value] of this.#proposed.get(formatBallot(ballot)) ?? []) {
@@ -308,8 +307,8 @@ export class QuickChecker {
   #checkAnswers({ session, answers }: { readonly session: number; readonly answers: string }): FindingInStep | null {
     for (const { sequence, result } of answersOf(answers) ?? []) {
       const key = commandKeyOf({ session, sequence });
-      // A retried request that was decided in a slot must always get the same result. Reads are exempt, since a read's
-      // result depends on how many slots the replica has applied by then.
+      // A request that went through the log must get the same result at every retry. Reads bypass the log, so a retried
+      // read may see newer data.
       const before = this.#slotsByCommand.has(key) ? (this.#answers.get(key) ?? result) : result;
       if (before !== result)
         return {
@@ -323,7 +322,7 @@ export class QuickChecker {
 
   /**
    * Records who may vote, and the size of a quorum. In a replicated log, also checks that the nodes agree on the
-   * members. Once the members of a log change, this checker no longer counts votes.
+   * members. This checker can count a log's votes only for the first configuration, so a change turns counting off.
    */
   #checkConfiguration({ number, members, quorums }: MemberConfiguration): FindingInStep | null {
     if (!this.isBroadcast) {

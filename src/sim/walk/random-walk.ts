@@ -138,7 +138,7 @@ export class RandomWalk {
     }
   }
 
-  /** Delivers all messages sent since the last step, and the replies to them, where the links allow it. */
+  /** Delivers all messages in flight, and the replies to them, where the links allow it. */
   deliverAll(deliveryFilter: DeliveryFilter = {}): void {
     const { inFlightMessages } = this.cluster;
     for (let at = 0; at < inFlightMessages.length && at < deliveriesPerStepMax && !this.isOver; at++) {

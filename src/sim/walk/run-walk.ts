@@ -32,9 +32,9 @@ export type WalkRunOptions = {
   readonly onRecord: (record: TraceRecord) => void;
   /** Whether to continue after the first violation. */
   readonly continuesAfterFinding?: boolean;
-  /** Whether the walk ends by stopping all nodes that the cluster can spare. By default, half of the walks do. */
+  /** Whether the walk ends by stopping all nodes that a quorum does not need. By default, half of the walks do. */
   readonly losesNodes?: boolean;
-  /** Maximum number of random steps. Recovery is tested at the end of a walk, so a low limit tests it more often. */
+  /** Maximum number of random steps. Each walk ends with a recovery test, so shorter walks give more such tests. */
   readonly stepsMax?: number;
 };
 
@@ -84,8 +84,7 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   const isLosing = shouldLoseNodes(options);
   const changesMembership = random.between(1, 3) === 1;
   const isStandalone = changesMembership && random.between(0, 1) === 1;
-  // Nodes that are started by hand have no common supervisor, so a replica can be started twice. Each process then has
-  // its own disk.
+  // Without a supervisor, a user can start one replica as two processes at once, each with its own disk.
   const duplicateNodes =
     isStandalone && random.between(0, 1) === 1 && !isLosing ? [pick(random, replicasOf(logSettings))] : [];
   const voterTracker = new VoterTracker(isStandalone, (node, disk) =>
@@ -121,12 +120,11 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // Keep copies of the first messages, to deliver them much later, perhaps after the receiver's disk was wiped.
-  // Hand-started nodes cannot recognise such a message as stale, because their messages do not name the receiver's
-  // disk.
+  // Keep copies of the first messages, to deliver them much later, perhaps after the receiver's disk was wiped. This
+  // case is dangerous only for hand-started nodes. Other nodes reject a message that names their old disk.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
-  // Some nodes run as two processes. The second process starts only now, after the log exists. If the two processes
+  // If a replica is in `duplicateNodes`, its second process starts only now, after the log exists. If the two processes
   // bootstrapped together, each might create a log.
   for (const manualProcess of manualProcesses)
     if (manualProcess.runner === null) walk.cluster.startProcess(manualProcess);
@@ -135,8 +133,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
     ? random.between(0, isLosing ? stepsBeforeLossMax : stepsAfterSituationMax)
     : Math.min(logStepsMax, options.stepsMax ?? logStepsMax);
   for (let count = 0; count < strokes && !walk.isOver; count++) makeLogStep(logWalk);
-  // The walk may have wiped the members and bootstrapped a second log. A replica left over from the first log could
-  // then wait forever. In that case we skip the usual ending: we stop no nodes, and send no final requests.
+  // If the walk has bootstrapped a second cluster, a replica left over from the first might never finish its work. So
+  // after a second bootstrap, we stop no nodes and send no final requests.
   const isFirstRun = !logWalk.hasStartedNewRun;
   const lostProcesses = isLosing && isFirstRun && !walk.isOver ? pickLostReplicas(logWalk) : [];
   if (lostProcesses.length > 0) prepareNodeLoss(logWalk, lostProcesses);
@@ -148,8 +146,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
 }
 
 /**
- * Whether the walk ends by stopping all nodes that the cluster can spare. The choice uses a separate hash of the seed,
- * so it does not shift the other random choices.
+ * Whether the walk ends by stopping all nodes that a quorum does not need. Hashes the seed, since a draw from the
+ * walk's random generator would change all later draws.
  */
 const shouldLoseNodes = ({ seed, losesNodes: isSaid }: WalkRunOptions): boolean =>
   isSaid ?? hashNumbers(seed, 0x5ba2) % 2 === 0;
@@ -201,8 +199,8 @@ const withIdleClients = (preset: Preset): Preset => ({
 function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome {
   const preset = withIdleClients(options.preset);
   const { acceptors, proposers, learners, clients } = preset.configuration;
-  // A walk may run one node as two processes, or stop nodes for good, but not both. With a duplicated node, the walk
-  // could not tell how many nodes must keep running.
+  // A walk may run one node as two processes, or stop nodes for good, but not both. The choice of the nodes to stop
+  // assumes one process per node.
   const isLosing = shouldLoseNodes(options);
   const duplicateNodes = random.between(0, 1) === 1 && !isLosing ? proposers.slice(0, 1) : [];
   const seating = new PersistedConfigurations(preset);
@@ -233,19 +231,20 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     hasStartedNewRun: false,
     stepsPerConnectivityChange: pick(random, [2, 4, 8]),
   };
-  // Starts only a random subset of the nodes, so that the cluster may bootstrap without the rest.
+  // Starts only a random subset of the nodes, to test a bootstrap in which some nodes are absent.
   const lateOneIn = pick(random, [2, 4, 100]);
   for (const manualProcess of manualProcesses)
     if (random.between(1, lateOneIn) > 1) walk.cluster.startProcess(manualProcess);
   walk.deliverAll();
-  // Only a few random steps follow a staged situation, so that the walk ends before the nodes have recovered from it.
+  // If the walk begins with a rare situation, only a few random steps follow. The final recovery test should start
+  // while the situation still has an effect.
   const most = Math.min(broadcastStepsMax, options.stepsMax ?? broadcastStepsMax);
   const strokes = startBroadcastInRareSituation(broadcastWalk, isLosing)
     ? random.between(0, stepsAfterSituationMax)
     : most;
   for (let count = 0; count < strokes && !walk.isOver; count++) makeBroadcastStep(broadcastWalk);
-  // The test may have wiped most disks, so that a new cluster formed. A surviving proposer of the old cluster can block
-  // the new cluster. In that case we do not require progress.
+  // If the walk has bootstrapped a second cluster, we do not require progress: a proposer left over from the first
+  // cluster can block the second.
   const isFirstRun = !broadcastWalk.hasStartedNewRun;
   if (isLosing && !walk.isOver && walk.chanceOneIn(2)) underreplicateConfigurations(broadcastWalk);
   const gone =
@@ -298,9 +297,9 @@ function finishWalk(
   };
 }
 
-// The end of a walk: every node is up, every link works, timers fire in order, and messages take no time. Every node
-// must become quiescent: all requests are answered, all nodes know the same decisions, and no queue or counter contains
-// pending work.
+// The recovery test that ends a random walk: every node is up, every link works, timers fire in order, and messages
+// take no time. Every node must become quiescent: all requests are answered, all nodes know the same decisions, and no
+// node has pending work.
 
 /**
  * Maximum virtual time until all nodes are quiescent. It is enough for several elections, and for every retransmission
@@ -321,8 +320,8 @@ const quiescenceCheckIntervalMs = 50;
 /**
  * Runs until all nodes are quiescent. Returns null on success. On a timeout, returns a description of the unfinished
  * work.
- * - `ask`: sends one more client request at the start.
- * - `gone`: the nodes that stay down. If there are any, a random subset of the other nodes is restarted.
+ * - `ask`: sends more client requests at the start.
+ * - `gone`: the nodes that stay down. To make their loss harder, a random subset of the other nodes is restarted.
  * - `lacks`: an extra condition. The run continues as long as `lacks` reports something missing.
  */
 function runUntilQuiescent(

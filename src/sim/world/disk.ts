@@ -1,9 +1,8 @@
 /**
- * A simulated disk: an append-only log of batches. A checkpoint replaces the whole log. If a batch was written but not
- * synced, it may or may not survive a crash. If the disk lies, it reports a sync, but keeps the data only in memory.
+ * A simulated disk: an append-only log of batches. A checkpoint replaces the whole log. An unsynced batch may or may
+ * not survive a crash. A "lying" disk reports a sync, but keeps the data only in a volatile cache.
  *
- * If the simulation encodes messages, the disk contains the same bytes as the disk of a worker. Otherwise it contains
- * the records themselves.
+ * With the wire format 'bytes', records are encoded as on a real disk. Otherwise they are stored as objects.
  */
 import { type PersistRecord, diskWriteOf } from '../../paxos/effect.js';
 import { decodeDiskRecord, encodeDiskRecord } from '../../schema/disk-records.js';
@@ -55,7 +54,7 @@ export function syncBatch(disk: Disk): void {
   else disk.falselySyncedBatches.push(unsyncedBatch);
 }
 
-/** Sets whether the disk lies. A disk that becomes honest again writes what it still has in memory. */
+/** Sets whether the disk reports syncs that it has not done. Turning this off makes the affected batches durable. */
 export function setDiskLying(disk: Disk, isLying: boolean): void {
   disk.isLying = isLying;
   if (isLying) return;
@@ -64,8 +63,8 @@ export function setDiskLying(disk: Disk, isLying: boolean): void {
 }
 
 /**
- * Simulates a crash of the process. An unsynced batch survives completely or not at all, since real recovery would
- * discard a partly written batch. A checkpoint replaces the file atomically.
+ * Simulates a crash of the process. An unsynced batch survives completely or not at all, as on a real disk: recovery
+ * discards a partly written batch, and a checkpoint replaces the file atomically.
  */
 export function crashDisk(disk: Disk, keepsUnsynced: boolean): void {
   if (keepsUnsynced) syncBatch(disk);
@@ -91,7 +90,7 @@ function applyBatch({ syncedRecords }: Disk, { replacesContent, records }: DiskB
 // Ids of simulated clusters and disks: 16 hexadecimal digits that depend only on the given numbers.
 
 export function hexId(seed: number, node: number, count: number): string {
-  // `join` creates a flat string. V8 would have to flatten a concatenated string again at each comparison.
+  // `join` is faster than `+` here: V8 stores `a + b` as two linked pieces, which makes comparisons slower.
   return [hexWord(hashNumbers(seed, node, count, 1)), hexWord(hashNumbers(seed, node, count, 2))].join('');
 }
 

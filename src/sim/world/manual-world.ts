@@ -58,7 +58,7 @@ export type ManualWorld = {
   readonly heldMessages: Datagram[];
   /** The clock of this world: one millisecond for each command so far. */
   clockMs: number;
-  /** Number of forged messages so far. Each forged message gets a key from this number. */
+  /** Number of forged messages so far. Used to give each forged message a unique `MessageKey`. */
   injectedMessageCount: number;
 };
 
@@ -72,8 +72,8 @@ const firstInjectedStep = 1_000_000;
 export const isInjectedMessage = ({ step }: MessageKey): boolean => step >= firstInjectedStep;
 
 /**
- * Normally, a message from a node to itself skips the network. The messages selected here go through the network
- * anyway, so that a scenario can choose when they arrive.
+ * Whether this message, if a node sends it to itself, goes through the network instead of arriving at once. A scenario
+ * can then choose when the message arrives.
  */
 const isSentToSelf = (message: Message): boolean => hasDecree(message) && message.type !== 'request';
 
@@ -147,8 +147,8 @@ export function bootstrapCluster(world: ManualWorld): void {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // A sole initial member waits to hear from the other nodes before it creates the cluster. No answer will come here,
-  // so we fire its timer until it stops waiting.
+  // If there is only one initial member, it first asks the non-members whether a cluster exists. This function does not
+  // deliver those messages, so we fire the member's timer until it stops waiting.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
   for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
     removeItem(world.timers, next);
@@ -221,8 +221,8 @@ export function releaseMessage(world: ManualWorld, datagram: Datagram, how: Rele
 }
 
 /**
- * An injected fault can make messages wait inside the receiving process. Such messages are lost when the process exits.
- * So this function discards them for every node that is down, and for the node `restarted`.
+ * Discards the messages that an injected fault holds inside a receiving process, if that process has exited. This
+ * applies to every node that is down. It also applies to `restarted`, a node that is already up again.
  */
 export function discardHeldMessages(world: ManualWorld, restarted: NodeId | null = null): void {
   retainItems(world.heldMessages, ({ to }) => to !== restarted && !isDown(world.nodes, to));
@@ -232,7 +232,7 @@ export function dropMessage(world: ManualWorld, datagram: Datagram): void {
   removeItem(world.inFlight, datagram);
 }
 
-/** Like `dropMessage`, but a running receiver also records the loss in the trace. */
+/** Like `dropMessage`, but also writes the loss to the receiver's trace, if the receiver is running. */
 export function loseMessage(world: ManualWorld, datagram: Datagram): void {
   removeItem(world.inFlight, datagram);
   deliverDatagram(world.nodes, datagram, { fate: 'lost', delayMs: 0 });

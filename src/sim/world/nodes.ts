@@ -1,6 +1,6 @@
 /**
  * The nodes of a simulated world: processes that start, exit, pause and restart, and their disks. This file does what
- * the supervisor does for real processes. The `SimulatedEnvironment` decides on time, order and chance.
+ * the supervisor does for real processes. The `SimulatedEnvironment` controls the clock, event order and randomness.
  */
 import { nodeIdLimit, type Decree, type NodeId } from '../../paxos/ballot.js';
 import { allNodes, layoutDigest, type Protocol, protocolOf, messagesCarryDiskIds } from '../../paxos/configuration.js';
@@ -58,8 +58,8 @@ export type WorldOptions = {
   /** Whether a node's messages to itself go over the network like all others. See `SharedSettings`. */
   readonly isSentToSelf?: (message: Message) => boolean;
   /**
-   * Whether to simulate nodes that users start by hand, without a supervisor. Nobody tells such a node that its disk
-   * was replaced, so it is not barred from voting.
+   * Whether to simulate nodes that users start by hand. Normally the supervisor bars a node with a replaced disk from
+   * voting. These nodes have no supervisor, so nothing bars them.
    */
   readonly isStandalone?: boolean;
   /**
@@ -89,7 +89,7 @@ export type SimulatedNode = {
   process: SimulatedProcess | null;
   /** The pending sync: when it began, and what to call when it is done. */
   pendingSync: { readonly startedAtMs: number; readonly onDurable: (durationMs: number) => void } | null;
-  /** Actions that wait while the process is paused: completed syncs, datagrams in the socket, requests. */
+  /** Callbacks to run when the paused process resumes. Each handles a completed sync, a datagram or another input. */
   readonly deferredActions: (() => void)[];
   /** Timers that fired while the process was paused. They are handled after the datagrams in the socket. */
   readonly deferredTimers: Timer[];
@@ -103,8 +103,8 @@ export type SimulatedNodes = {
   /**
    * All processes. The key is normally the node's id.
    *
-   * If a node is started twice, its second process gets a different key. To address that process, pass its key in place
-   * of a node id to the functions in this file.
+   * If a node runs as two processes at once, the second gets a different key. To address that process, pass its key in
+   * place of a node id to the functions in this file.
    */
   readonly byProcessKey: Map<NodeId, SimulatedNode>;
   /** The second processes of nodes that were started twice. */
@@ -162,10 +162,7 @@ export function createNodes(options: WorldOptions, simulatedEnvironment: Simulat
   };
 }
 
-/**
- * Whether a datagram's header has the receiver's disk id. A multicast datagram has none, since it has several
- * receivers.
- */
+/** Whether a datagram's header names the receiver's disk. A multicast cannot, since it has several receivers. */
 const receiverDiskInHeader: { readonly [Name in Protocol]: boolean } = {
   decrees: true,
   log: true,
@@ -202,8 +199,8 @@ export function startNode(nodes: SimulatedNodes, node: NodeId): void {
 }
 
 /**
- * Starts a second process of a running node. The new process gets its own disk. Both processes receive the messages to
- * the node's group. Returns the key of the new process.
+ * Starts a second process of a running node, with its own disk. Both processes receive every message to the node.
+ * Returns the new process's key in `byProcessKey`.
  */
 export function startSecondProcess(nodes: SimulatedNodes, node: NodeId): NodeId {
   const count = nodes.secondProcesses.filter((secondProcess) => secondProcess.node === node).length + 1;
@@ -231,10 +228,7 @@ export function diskOf(nodes: SimulatedNodes, node: NodeId): Disk {
   return simulatedNodeOf(nodes, node).disk;
 }
 
-/**
- * Whether the node has this disk. Returns false if the node does not exist, which can happen because a membership
- * change may add any id.
- */
+/** Whether the node has this disk. Also false for an unknown node, since a membership change can add any node id. */
 export const hasDisk = ({ byProcessKey }: SimulatedNodes, node: NodeId, disk: string): boolean =>
   byProcessKey.get(node)?.disk.id === disk;
 
@@ -361,7 +355,7 @@ function spawnProcess(nodes: SimulatedNodes, simulatedNode: SimulatedNode): void
   recordProcessEvent(nodes, simulatedNode, { type: 'ready', port, disk, canVote: hasVotingDisk(nodes, processKey) });
 }
 
-/** Counts how often the node has started, summed over its processes. */
+/** Counts how often the node has started. Includes the starts made by `startSecondProcess`. */
 function countIncarnations({ byProcessKey, secondProcesses }: SimulatedNodes, node: NodeId): number {
   const first = byProcessKey.get(node)?.incarnations.length ?? 0;
   return secondProcesses.reduce(
@@ -403,9 +397,8 @@ function bootProcess(nodes: SimulatedNodes, simulatedNode: SimulatedNode): void 
 }
 
 /**
- * Sends a message to a node. If the node was started twice, each of its processes gets a copy, since the sender cannot
- * tell them apart. A membership change can add a node that does not exist. Messages to that node are dropped, as a real
- * worker would have no address for it.
+ * Sends a datagram to every process of the receiving node. Drops the datagram if that node does not exist, as a real
+ * worker would. This can happen, since a membership change can add any node id.
  */
 function sendToProcesses(
   { simulatedEnvironment, byProcessKey, secondProcesses }: SimulatedNodes,
@@ -462,7 +455,7 @@ function simulatedNodeOf(nodes: SimulatedNodes, node: NodeId): SimulatedNode {
   return simulatedNode;
 }
 
-// Faults of single nodes: releasing held messages, planning crashes at run time, and lying disks.
+// Faults in a single node: held messages, crashes planned at run time, and disks that only pretend to sync.
 
 /**
  * Releases one copy of a message that is held at `node`. Returns false if the node does not hold the message or is not

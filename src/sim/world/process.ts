@@ -28,8 +28,8 @@ import { type Disk, readDisk, writeBatch } from './disk.js';
 /** A message on its way from one process to another. */
 export type Datagram = {
   /**
-   * `from` and `to` identify processes. They are plain node ids, except when one node runs as two processes: the second
-   * process then has a number of its own.
+   * `from` and `to` are process keys. A process key is the node id, except for the second process of a node that a test
+   * runs twice at once (see `secondProcessKey`).
    */
   readonly from: NodeId;
   readonly to: NodeId;
@@ -46,9 +46,9 @@ export type Datagram = {
 /** What the network does to one datagram instead of delivering it normally. */
 export type DeliveryFault = { readonly fate: DeliveryFaultRecord['fate']; readonly delayMs: number };
 /**
- * The form in which datagrams are delivered: as the bytes that workers send, or as objects ('handed-on'). Objects halve
- * the time of a simulation, and give the same trace. To prove this, the determinism check runs a seed once with bytes
- * and once with objects, and compares the traces.
+ * How datagrams are delivered: 'bytes' encodes them as a real node does, and 'handed-on' passes the objects.
+ * 'handed-on' is twice as fast and gives the same trace. The determinism check verifies this by running a seed in both
+ * formats.
  */
 export type WireFormat = 'bytes' | 'handed-on';
 
@@ -67,7 +67,7 @@ export type SharedSettings = {
   readonly wireFormat: WireFormat;
   readonly createMachine: (options: MachineOptions) => Machine;
   readonly bugs: Bugs;
-  /** Returns whether a node's message to itself goes through the network. By default, it arrives at once. */
+  /** Selects the messages from a node to itself that go through the network. All others arrive at once. */
   readonly isSentToSelf?: (message: Message) => boolean;
   /** Merges the outgoing messages of several steps (see `WorldOptions.joinSends`). */
   readonly joinSends?: typeof joinSends;
@@ -142,8 +142,7 @@ export function createProcess(sharedSettings: SharedSettings, options: ProcessOp
       ...(joinSends === undefined
         ? {}
         : { joinsMessages: () => true, afterReceived: (call) => options.afterReceived(call) }),
-      // For a crash during a write, the runner also passes the partly written batch. We ignore that argument, since
-      // real recovery would discard such a batch anyway.
+      // `crash` ignores its second argument, a partly written batch, since real recovery would discard that batch.
       crash: (crash) => options.crash(crash),
     },
   });

@@ -154,8 +154,8 @@ export function createWorld(options: WorldOptions & { readonly pace: Pace; reado
 }
 
 /**
- * Makes the running nodes report their counters periodically. A trace that omits steps shows activity only through
- * these reports.
+ * Makes the running nodes report their counters periodically. If the trace level is too low to record each step, these
+ * reports are the only sign of activity.
  */
 function scheduleCountReports(nodes: SimulatedNodes, heap: Heap<DueEvent>, atMs: number): void {
   const call = (): void => {
@@ -166,8 +166,8 @@ function scheduleCountReports(nodes: SimulatedNodes, heap: Heap<DueEvent>, atMs:
 }
 
 /**
- * Decides at random whether a datagram is lost or delayed, and schedules its arrival. A lost datagram is scheduled too,
- * marked as lost, since the receiver is the one that records the loss.
+ * Decides at random whether a datagram is lost or delayed, and schedules its arrival. A lost datagram also "arrives",
+ * marked as lost, so that the receiver can write the loss to its trace.
  */
 function scheduleDelivery(
   heap: Heap<DueEvent>,
@@ -242,7 +242,7 @@ const hasHoldRule = ({ rules }: FaultSettings): boolean => rules.some(({ isHeld 
 type SingleNodeAction = Exclude<NodeAction, { type: 'loss' | 'cut' | 'partition' }>;
 
 function performNodeAction(nodes: SimulatedNodes, random: Random, action: SingleNodeAction): void {
-  // Decides whether a write with a pending sync survives if the process ends now. Half of the time, it does.
+  // If the action ends the process, an unsynced write survives with probability 1/2.
   const keepsUnsynced = random.between(0, 1) === 1;
   switch (action.type) {
     case 'stop':
@@ -280,10 +280,7 @@ export type Heap<Item> = {
 
 type HeapEntry<Item> = { readonly atMs: number; readonly insertionOrder: number; readonly item: Item };
 
-/**
- * A binary heap in an array. The children of index i are at 2i + 1 and 2i + 2. A parent always leaves the queue before
- * its children.
- */
+/** A binary min-heap in an array. The children of index i are at 2i + 1 and 2i + 2. */
 export function createHeap<Item>(): Heap<Item> {
   const entries: HeapEntry<Item>[] = [];
   let order = 0;

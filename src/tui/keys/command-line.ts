@@ -1,7 +1,4 @@
-/**
- * Parses the commands that the user types after `:`. Their wording follows the key hints and the program's shell
- * commands.
- */
+/** Parses the commands that the user types after `:`. They use the same verbs as the footer and the CLI. */
 import { requestRejected } from '../../schema/session.js';
 import { paceNames } from '../../faults/pace.js';
 import { clockCommandUsage, parseClockCommand } from './time-keys.js';
@@ -379,7 +376,7 @@ function parseNodeCommand(
   return parsedCommands(restartNode(node, verb === 'wipe' || option === 'wiped'));
 }
 
-/** Parses the text of a search, and goes to the newest match. An empty text ends the search. */
+/** Returns a command that sets the search text and goes to the newest match. An empty text ends the search. */
 export function parseSearch(text: string): ParsedCommand {
   const search = text.trim();
   const parsed = { ok: true, commands: [], settings: { search } } as const;

@@ -83,7 +83,7 @@ function showNextViolation(state: State, { verdict }: RunFacts): Transition {
   return transitionTo({ ...state, overlay: { type: 'violation', index } });
 }
 
-/** Checks whether there is a decision to explain. Returns null if there is one, else a sentence that says why not. */
+/** Returns the reason why no decision can be explained now, or null if one can. */
 const mayExplainDecision: Permission = (state, facts) => {
   const { unavailableReasons, openDecree } = protocolScreenOf(facts);
   if (unavailableReasons.whyNoCertificate !== null) return unavailableReasons.whyNoCertificate;
@@ -106,8 +106,8 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (ofRow !== null) return null;
   const node = nodeOf(facts, state.selected);
   if (node === null) return 'No node is selected.';
-  // The decision can be explained as soon as any node has learned it or a quorum has accepted the value, even if the
-  // selected node is still undecided.
+  // Allow the key as soon as any node has learned the decision or a quorum has accepted a value. The selected node need
+  // not know the decision.
   if (node.decidedProposal !== null || facts.cluster.chosenProposal !== null || facts.chosenProposal !== null)
     return null;
   return `${node.label} has not decided ${yetText(facts)}.`;
@@ -137,7 +137,7 @@ export function showCertificate(state: State, facts: RunFacts): Transition {
   return transitionTo({ ...state, overlay });
 }
 
-/** Returns the violation whose page or evidence is open, if any. */
+/** Returns the violation that the user is viewing, either on its own page or in the diagram. */
 function violationToExplain({ overlay, evidence }: State, { verdict }: RunFacts): Violation | undefined {
   const index = overlay?.type === 'violation' ? overlay.index : evidence?.index;
   return index === undefined ? undefined : verdict.violations[index];

@@ -185,7 +185,7 @@ const lossForm = (
   },
 });
 
-/** The input lines of a run and of the home screen. The playground has its own input lines. */
+/** The text prompts of the run screen and the home screen. The playground has its own prompts. */
 export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   propose: {
     prompt: (_state, facts) => protocolScreenOf(facts).inputPrompt,
@@ -352,7 +352,7 @@ function inputCompletions(words: readonly string[], purpose: string, state: Stat
  * - After "crash NODE": the crash points. After the crash point: the message types.
  * - After "of": the message types. After "hold": the message types and the nodes.
  *
- * Returns null everywhere else, since a node's name comes next there.
+ * Returns null everywhere else. The caller then offers its default completions, such as node names.
  */
 function faultWordCompletions(words: readonly string[], facts: RunFacts): readonly string[] | null {
   const configuration = facts.cluster.preset?.configuration;

@@ -14,11 +14,11 @@ import {
 
 /**
  * The place where a key works.
- *
  * - 'run': the dashboard, in every pane.
- * - 'pages': the pages that Enter, v and y open. 'node': the page of a node.
- * - 'faults' and 'held': the two pages with lists.
- * - 'play': the playground. 'friends': its list of nodes. 'in-flight': its other lists.
+ * - 'pages': the pages that Enter, v and y open. 'node' is only the page of a node.
+ * - 'faults': the faults panel. 'held': the list of held messages.
+ * - 'play': the whole playground.
+ * - 'friends': the playground's list of nodes. 'in-flight': the playground's other lists.
  */
 export type KeyScope =
   | 'everywhere'
@@ -61,7 +61,7 @@ export type KeyRow = {
   readonly comesFirstAfterDecision?: boolean;
 };
 
-/** A group of keys with one heading in the help page and in the manual. `scopes` says where these keys work. */
+/** A group of keys that the help page and the manual list under `heading`. `scopes` says where these keys work. */
 export type KeySection = {
   readonly heading: string;
   readonly scopes: readonly KeyScope[];

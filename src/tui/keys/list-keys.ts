@@ -82,8 +82,8 @@ export const detailsKey: KeySection = {
 };
 
 /**
- * Whether a step-by-step guide is open and no diagram row is selected. In that state Enter acts like Space, since a
- * user who opened the guide with Enter is likely to press Enter again to continue.
+ * Whether a step-by-step guide is open and no diagram row is selected. Enter then goes to the guide's next step, since
+ * a user who opened the guide with Enter is likely to press Enter again to continue.
  */
 const isAtGuideStep = (state: State): boolean =>
   state.guide !== null && isDiagramFocused(state) && state.diagram.follow;
@@ -201,7 +201,7 @@ export const filterKeys: readonly KeySection[] = [
   },
 ];
 
-/** Returns the next level for the log. The cycle begins at info; debug comes last, since it is rarely needed. */
+/** Cycles through the event log's levels: info, warning, error, debug. */
 function nextLogLevel(level: SentenceLevel): SentenceLevel {
   return sentenceLevels[(sentenceLevels.indexOf(level) + 1) % sentenceLevels.length] ?? 'info';
 }
@@ -332,8 +332,8 @@ export function move(by: MoveUnit, direction: Direction): KeyEffect {
 }
 
 /**
- * Scrolls the open page, or returns null if the key does not scroll this page. On a page about a single node, line or
- * violation, only PgUp and PgDn scroll. The other movement keys switch to another node, line or violation.
+ * Scrolls the open overlay, or returns null if the key does not scroll it. The details of a node, line or violation
+ * scroll only with PgUp and PgDn, since the other movement keys switch to another node, line or violation.
  */
 function scrollPage(state: State, by: MoveUnit, direction: Direction, facts: RunFacts): State | null {
   const { overlay } = state;

@@ -14,7 +14,7 @@ import {
 } from '../state/state.js';
 import { ask, type KeySection, mayControl, type Permission } from './key-row.js';
 
-// Requests about the selected node. The footer shows `doneText` after the request is accepted.
+// Commands that send a request about one node. The footer shows a command's `doneText` once the request is accepted.
 
 const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): UndoableChange => {
   const undoneText = `Undone: ${label} restarts with the data on its disk.`;

@@ -156,8 +156,8 @@ function leavePage(state: State, facts: RunFacts): Transition {
 }
 
 /**
- * Closes one thing at each press of Esc, in this order: a page, a running search, the search text, the filters, the
- * cursor of a pane, and the diagram. If none of these is open, a notice names the key that opens the home screen.
+ * Each press of Esc does the first of these that applies: close a page, cancel a running search, clear a search text or
+ * filter, make all panes follow new events, hide the diagram. Otherwise a notice names the key for the home screen.
  */
 function closeInnermost(state: State, facts: RunFacts): Transition {
   const { overlay, backgroundSearch, eventLog, messages, diagram, slots } = state;

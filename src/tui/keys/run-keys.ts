@@ -136,8 +136,8 @@ const controlKeys: KeySection = {
 };
 
 /**
- * The keys that open the next or previous run. They also work while a page covers the run, since some tutorial tasks
- * end on such a page.
+ * The keys that open the next or previous run. They also work while a page, such as a node's details, is open. Some
+ * tutorial tasks leave the user on such a page.
  */
 const adjacentTargetKeys: KeySection = {
   heading: 'Run',
@@ -259,8 +259,8 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 }
 
 /**
- * Returns the footer hint for the `]` key. The hint says what comes next: another question about Paxos, or the same
- * demo with one rule of Paxos left out.
+ * Returns the footer hint for the `]` key. The hint says what comes next: another question about Paxos, or the current
+ * question's run again, with one rule of Paxos left out.
  */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
@@ -279,7 +279,7 @@ export function openAdjacentTarget(state: State, facts: RunFacts, direction: Dir
   if (next === null) return transitionTo(state);
   if (next.type === 'step' && direction === 1 && continuesGame(state, next.name))
     return transitionTo(withTourStep({ ...state, openedTarget: next, overlay: null }, next.name, next.film));
-  // A tour step or a challenge is easy to start again, so its processes are ended without asking the user.
+  // Leave a tour step or a challenge without asking for confirmation, since it is easy to start again.
   return openedTarget.type === 'step'
     ? transitionTo(state, { type: 'open', to: next })
     : switchToTarget(state, facts, next);
@@ -292,8 +292,8 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
       state: withFooterNotice(state, 'To leave the lecture, you must quit the program. Press q.', 'info'),
       commands: [],
     };
-  // Warns about unsaved moves, except when the user opens something from a step of the tour or of a challenge. Users
-  // often restart or switch those steps.
+  // Asks before discarding unsaved playground moves. Does not ask when the user goes from a tour step or challenge to
+  // another run: that happens so often that the question would be a nuisance.
   const isLost =
     facts.playState?.isUnsaved === true && !(state.openedTarget?.type === 'step' && command.type === 'open');
   if (isLost) {

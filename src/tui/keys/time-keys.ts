@@ -158,15 +158,15 @@ export const timeKeys: KeySection = {
 /** The event that the screen shows. In the present, this is the newest event. */
 const shownEvent = (state: State, { events }: RunFacts): number => state.atEvent ?? events.total;
 
-/** The starting point for stepping: the event of the selected diagram row if there is one, else the event shown. */
+/** Stepping starts from the event of the selected diagram row. With no row selected, it starts from `shownEvent`. */
 const currentEvent = (state: State, facts: RunFacts): number => selectedEvent(state, facts) ?? shownEvent(state, facts);
 
 const selectedEvent = (state: State, { selectedRow }: RunFacts): number | null =>
   isDiagramFocused(state) && selectedRow !== null ? selectedRow.row.event : null;
 
 /**
- * Returns the command that stops a simulation's clock, if the clock is running. We stop the clock when the user jumps
- * to another event, so that the user misses no new events.
+ * Returns the command that stops a simulation's clock, if the clock is running. Otherwise the user would miss new
+ * events while viewing an old one.
  */
 const stopIfRunning = ({ clockState }: RunFacts): readonly ScreenCommand[] =>
   clockState === 'running' ? [{ type: 'clock', change: 'stop' }] : [];
@@ -174,7 +174,7 @@ const stopIfRunning = ({ clockState }: RunFacts): readonly ScreenCommand[] =>
 export function goToEvent(state: State, facts: RunFacts, wanted: number): Transition {
   const { events, clockState } = facts;
   const event = Math.max(events.first, Math.min(events.total, wanted));
-  // In a simulation, the newest event is the present, which is stored as null.
+  // In a simulation, going to the newest event means returning to the present (`atEvent` is null).
   const at = clockState !== null && event === events.total ? null : event;
   return transitionTo(withShownEvent(state, at), ...stopIfRunning(facts));
 }
@@ -288,7 +288,7 @@ export function parseClockCommand(
       if (rest !== '') return requestRejected(`"${rest}" is not understood.`);
       if (verb === 'now') return unless(mayReturnToPresent, returnToPresent);
       if (facts.clockState === 'running') return requestRejected('The clock is running already.');
-      // Only simulations have a clock. In other sessions, `:run` returns to the present.
+      // `:run` starts a simulation's clock. Other sessions have no clock, so there it jumps back to the newest event.
       return unless(mayToggleClock, facts.clockState === null ? returnToPresent : toggleClock);
     case 'branch':
     case 'compare':

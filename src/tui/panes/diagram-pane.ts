@@ -266,7 +266,7 @@ export function deliveryText({ state, endedAtMs, sentAtMs, stateDetail }: Messag
   return ` (${state}${stateDetail === '' ? '' : `: ${stateDetail}`})`;
 }
 
-/** Returns example filters that name nodes of this run, such as "a3, 1.p0 or decree 0". */
+/** Returns a text with example filters for this run: a node, a ballot and a decree, as in "a3, 1.p0 or decree 0". */
 export function filterExample(facts: RunFacts): string {
   const labelWith = (...roles: readonly Role[]): string =>
     nodesOf(facts).find((node) => node.roles.some((role) => roles.includes(role)))?.label ?? 'a node';

@@ -169,8 +169,8 @@ export class DiagramView {
   }
 
   /**
-   * Whether no event log line and no message arrived in the last second. The check runs once per clock tick; other
-   * calls return false.
+   * Whether no event log line and no message arrived in the last second. Only the first call after each clock tick
+   * checks this. Further calls in the same tick return false.
    */
   #isQuiet({ nowMs }: State): boolean {
     if (nowMs === this.#tick.atMs) return false;
@@ -281,8 +281,8 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
 }
 
 /**
- * Formats a diagram row while the diagram shows the evidence for a violation. Uninvolved nodes are left out. If the row
- * is part of the proof, a line starting with "!!" follows and explains what the row proves.
+ * Formats a diagram row while the diagram shows the evidence for a violation. Uninvolved nodes are left out. If the
+ * checker cites the row's event, a line starting with "!!" follows and explains what the row proves.
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);

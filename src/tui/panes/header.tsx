@@ -221,8 +221,8 @@ function isVerdictLate({ verdict, elapsedMs }: RunFacts): boolean {
 const wideHeaderColumnsMin = 120;
 
 /**
- * Number of extra header rows: 1 if an important sentence does not fit into one row. On a narrow screen, past events
- * always get the extra row, so that the layout does not jump as the user steps through them.
+ * Number of extra header rows: 1 if an important sentence does not fit into one row. On a narrow screen, always 1 while
+ * the user views a past event, so that the layout does not jump from event to event.
  */
 export function extraHeaderRows(state: State, facts: RunFacts): 0 | 1 {
   const { text, isUrgent } = headerSentence(state, facts);
@@ -243,8 +243,7 @@ function fitWholeClauses(text: string, width: number): string {
 /** Whether the first election is still in progress: there is no leader yet, although all nodes are up. */
 function isElecting(facts: RunFacts): boolean {
   const { cluster, verdict, elapsedMs } = facts;
-  // The checker may lag behind the node table. So the election is over only when the table shows a leader and the
-  // checker has stopped reporting a missing leader.
+  // The checker may lag behind the node table. Keep showing "Electing" until both know of a leader.
   const hasLeader =
     cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader') && !isObstacle(verdict.stuck, 'noWinner');
   if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
@@ -292,7 +291,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     const who = protocolScreenOf(facts).decisionUnit === 'decree' ? 'the node that assigns the roles' : 'a leader';
     return { text: `${viewedEventText(facts)}Electing ${who} ...`, look: looks.dim, isUrgent: false };
   }
-  // Nobody can propose a value in a guided recording, so the advice to propose one is left out.
+  // While a guide is open, the user cannot propose a value. So leave out the advice to propose one.
   const isUselessAdvice = state.guide !== null && isObstacle(verdict.stuck, 'noValue');
   if (verdict.stuck !== null && !isUselessAdvice) {
     return { text: `${viewedEventText(facts)}Not decided: ${verdict.stuck}`, look: looks.warn, isUrgent: true };

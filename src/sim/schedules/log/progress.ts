@@ -9,10 +9,7 @@ import type { ClientPlan } from '../../../schema/preset.js';
 import type { ActivityCountsRecord, ProtocolEvent, StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { countOperations } from './small-copy.js';
 
-/**
- * The part of the log that a replica has applied: all slots below `slot`. `historyHash` is null until the replica has
- * reported it in the trace.
- */
+/** A replica has applied all slots below `slot`. `historyHash` is null until the replica reports a hash. */
 export type AppliedHistory = { readonly slot: Slot; readonly historyHash: number | null };
 
 type ClientProgress = {
@@ -24,7 +21,7 @@ type ClientProgress = {
    */
   readonly unansweredOperations: Set<string>;
   startedOperations: number;
-  /** Number of extra operations that the test has told the client to send, and that the client has not sent yet. */
+  /** Number of operations that the test has requested on top of the workload, and the client has not sent yet. */
   requestedOperations: number;
   /**
    * The client's latest report of how many operations it has sent since its last start, and how many were answered.

@@ -1,7 +1,6 @@
 /**
- * Scales down the preset of a replicated log. The small copy is the same kind of cluster, but is thousands of times
- * faster to simulate. It also makes rare cases common: the window has only a few slots, snapshots are frequent, and
- * promises need several messages.
+ * Scales down the preset of a replicated log, so that it is thousands of times faster to simulate. Rare cases become
+ * common too: only a few slots can be in flight, snapshots are frequent, and promises need several messages.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import { logSettingsOf } from '../../../paxos/configuration.js';

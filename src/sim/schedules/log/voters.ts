@@ -9,10 +9,7 @@ import { hasDisk } from '../../world/nodes.js';
 import type { World } from '../../world/world.js';
 import type { LogProgress } from './progress.js';
 
-/**
- * Returns the members that still have the disk with which they joined. A member whose disk was wiped may no longer
- * vote.
- */
+/** Returns the members that still have the disk with which they joined. Only these members can vote. */
 export const membersWithOriginalDisk = ({ nodes }: World, { members }: MemberConfiguration): readonly NodeId[] =>
   members.filter(({ node, disk }) => hasDisk(nodes, node, disk)).map(({ node }) => node);
 
@@ -63,9 +60,8 @@ export function canFormQuorums(
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // A cluster bootstraps only once. After that, a replica can learn the member list only from another replica. If too
-  // few replicas knew the list after the wipe, the log would stall for good. So we count only those that know it
-  // already.
+  // Only replicas that already know the member list count towards the quorums. A cluster bootstraps only once, so a
+  // replica can learn the list only from another replica. If too few knew the list, the log would stall for good.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 
@@ -86,8 +82,7 @@ export function canChangeMembers(
   if (newest === undefined) return false;
   const size = newest.members.length - remove.length + add.length;
   if (size === 0) return false;
-  // Quorum sizes in the request take precedence. Without them, the old sizes stay if the number of members is
-  // unchanged, and majorities apply otherwise.
+  // Precedence: the requested quorum sizes, then the old sizes (if the member count is unchanged), then majorities.
   const { phase1, phase2 } = quorums ?? (size === newest.members.length ? newest.quorums : majorityQuorums(size));
   const stand = membersWithOriginalDisk(world, newest).filter((node) => !remove.includes(node)).length + add.length;
   return stand >= Math.max(phase1, phase2);
