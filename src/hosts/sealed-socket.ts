@@ -42,7 +42,7 @@ export type SealedSocketOptions = {
   readonly hosts: readonly HostPort[];
   /** The index of this node among the replicas; null for a client. */
   readonly ownIndex: number | null;
-  /** The port of this node if it is a client. */
+  /** The port that a client binds. Ignored for a replica, which binds its entry in `hosts`. */
   readonly ownPort: number;
   readonly onDatagram: (arrival: ReceivedDatagram) => void;
   /** Returns the maximum length of a datagram that reaches an address unfragmented. */
@@ -57,14 +57,11 @@ export type SealedSocketOptions = {
 export type SealedSocket = UdpSocket & {
   readonly address: string;
   /**
-   * Sends a notice: a datagram by which nodes and dashboards find each other. Callers must repeat their notices, since
-   * a notice is dropped until the receiver has answered our handshake.
+   * Sends a notice: a datagram by which nodes and dashboards find each other. Callers must repeat their notices: this
+   * socket drops them until it knows the receiver's incarnation id (a random id, new at each start).
    */
   notify(bytes: Uint8Array, place: number): void;
-  /**
-   * Returns the peer indexes of all remembered senders other than the replicas, such as clients. `send` and `notify`
-   * accept these indexes.
-   */
+  /** Returns the recent senders that are not replicas, as indexes that `send` and `notify` accept. */
   unknownSenders(): readonly number[];
 };
 
@@ -77,7 +74,7 @@ const noticePartCount = 255;
 
 /**
  * Limits of each peer's two queues. A full queue drops its oldest datagram.
- * - Waiting: outgoing datagrams. Their header needs the peer's incarnation id, which we do not know yet.
+ * - Waiting: outgoing datagrams, held until the peer sends us its incarnation id (a random id, new at each start).
  * - Partial: incoming datagrams that still lack some of their parts.
  */
 const waitingDatagramsMax = 16;
@@ -106,7 +103,7 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
-  // When the list of peers is full, new senders replace old ones in rotation; `turn` counts these replacements.
+  // `turn` selects the entry of `peers` that a new sender replaces once the list is full.
   // `received` counts incoming datagrams.
   let [turn, received] = [0, 0];
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
@@ -140,8 +137,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   timer.unref();
 
   /**
-   * Returns a sender's index in `peers`. The replicas come first, then all other senders. If there are too many other
-   * senders, a new one replaces the oldest.
+   * Returns a sender's index in `peers`, and adds the sender if it is new. If the list is full, the new sender replaces
+   * the oldest one that is not a replica.
    */
   const placeOf = ({ address, port }: ReceivedDatagram['sender']): number => {
     for (let place = 0; place < hosts.length; place++) {
@@ -189,7 +186,7 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const refuse = (refusal: DatagramRefusalReason): void => onDatagram({ bytes, sender, refusal });
     if (hasOtherProtocolVersion(bytes)) {
       refuse('other version');
-      // Replies with our protocol version, so that the sender can warn its user too.
+      // Replies with our protocol version, so that the sender can also report the version mismatch.
       if (bytes.length > versionHeader.length) socket.send(versionHeader, sender.port, sender.address);
       return;
     }
@@ -200,9 +197,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     }
     if (sealed === 'other key') {
       refuse(sealed);
-      // The sender uses a different cluster key. We still answer a request for our incarnation id: our answer will fail
-      // authentication at the sender, which can then warn its own user about the key. Answering is safe for two
-      // reasons:
+      // The sender uses a different cluster key. If the datagram is a handshake request, we still answer it. Our answer
+      // fails authentication at the sender, which can then also report the key mismatch. Answering is safe:
       // - The answer is no longer than the request, so it cannot amplify an attack.
       // - The answer asks for nothing, so the two nodes cannot keep answering each other.
       const asker = requesterIncarnationId(bytes);
@@ -213,8 +209,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const peer = peers[peerIndex] as Peer;
     const { incarnationId: theirs, recipientIncarnation, sequenceNumber, partIndex, partCount, payload } = sealed;
     if (recipientIncarnation !== 'this') {
-      // A node picks a new random id at each start, and accepts only datagrams addressed to that id. This sender does
-      // not know our current id. So we drop the datagram, and tell the sender our id.
+      // Every datagram must name our incarnation id, a random id that is new at each start. This datagram does not, so
+      // we drop it and send the id to the sender.
       greet({ ...peer, incarnationId: theirs });
       if (recipientIncarnation === 'earlier') refuse('earlier start');
       return;

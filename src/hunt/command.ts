@@ -15,10 +15,7 @@ export type HuntCommand =
   | { readonly type: 'kill' | 'restart'; readonly node: string }
   /** Waits until a program sends a message on its own, for example on a timer. */
   | { readonly type: 'wait' }
-  /**
-   * The final check: restarts all killed nodes, delivers all messages in flight, and then has a client read from each
-   * node.
-   */
+  /** The final check: restarts all killed nodes, delivers all messages in flight, and sends a read to each node. */
   | { readonly type: 'read-all' };
 
 export type PlayedCommand = { readonly command: HuntCommand; readonly answer: readonly string[] };
@@ -64,7 +61,7 @@ export type ParsedSchedule =
 const stepForms =
   '"ask CLIENT->NODE JSON", "deliver FROM->TO", "lose FROM->TO", "kill NODE", "restart NODE", "wait" and "read-all"';
 
-/** Parses the commands of a schedule. Comments and the reactions of the programs are skipped. */
+/** Parses the commands of a schedule. Skips comments, and the recorded output after each `----` line. */
 export function parseSchedule(text: string): ParsedSchedule {
   let setting: HuntSetting | null = null;
   const commands: HuntCommand[] = [];

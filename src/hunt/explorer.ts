@@ -1,7 +1,7 @@
 /**
  * Chooses the next schedule (sequence of commands) to test, as a coverage-guided fuzzer does. Half of the schedules are
- * completely random. The others replay a prefix of an earlier schedule that made a node behave in a new way, and then
- * continue at random. The prefix has a random length, but never extends past the last new behaviour.
+ * completely random. The others replay a prefix of an earlier schedule, and then continue at random. The prefix has a
+ * random length, and ends at the latest with the last command that found new coverage.
  */
 import { hashNumbers, seededRandom } from '../faults/random.js';
 import type { HostedRunPlan } from '../hosted/plan.js';
@@ -17,11 +17,11 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * Maximum number of test runs in parallel.
+ * A schedule reuses commands only from schedules whose number is lower by at least this distance. So at most this many
+ * schedules run in parallel.
  *
- * A new run may reuse commands from an earlier run. Parallel runs finish in any order, but the same seed must always
- * give the same search. So a run builds only on runs that are at least this much older: run 100 waits for the runs up
- * to 84, and uses only those.
+ * Parallel schedules finish in any order. Without the distance, that order would affect the search, and the same seed
+ * would not always give the same result.
  */
 export const scheduleDistance = 16;
 
@@ -35,7 +35,7 @@ export class Explorer {
   readonly #options: ExplorerOptions;
   /**
    * The search's measure of coverage: all behaviours seen so far. A behaviour consists of two successive commands at
-   * one node and the reactions to both. Numbers and string values are ignored.
+   * one node and the reactions to both, each reduced to its shape by `behaviourOf`.
    */
   readonly #behaviours = new Set<string>();
   readonly #beginnings: KnownBeginning[] = [];
@@ -49,8 +49,8 @@ export class Explorer {
   }
 
   /**
-   * Plans the test run with this number. The plan may reuse the beginning of an earlier run. So before planning run n,
-   * pass all runs up to n - `scheduleDistance` to `learn`.
+   * Plans the schedule with this number. The plan may reuse the beginning of an earlier schedule, so `learn` must
+   * already have seen every schedule that is at least `scheduleDistance` older.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;
@@ -67,8 +67,8 @@ export class Explorer {
   }
 
   /**
-   * Learns from a finished test schedule. If a node did something that we have never seen before, we save the commands
-   * up to the last such moment. Later schedules can begin with these commands.
+   * Records the behaviours of a finished schedule. If any are new, saves the commands up to the last new behaviour, so
+   * that later schedules can begin with them.
    */
   learn(schedule: number, played: readonly PlayedCommand[]): void {
     const before = new Map<string, string>();

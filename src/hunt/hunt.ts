@@ -44,9 +44,9 @@ export type Habits = {
   readonly isRepeatable: boolean;
 };
 
-/** How long we wait at most for an idle program to send a message on its own, for example on a timer. */
+/** The longest time that we wait for a program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
-/** The timeout for an idle program's next message, as a multiple of the longest pause that we have measured. */
+/** Once we have measured how long a program's timers keep it quiet, we wait at most this many times as long. */
 const patiencePauses = 4;
 /**
  * Number of clusters for each processor. While one cluster waits for its programs, another one can use the processor.
@@ -73,7 +73,7 @@ export class Hunt {
   #isReusable = false;
   #isClosed = false;
 
-  /** Creates the folder for the programs. If that fails, throws an error with a one-sentence message. */
+  /** Creates the working folder of the programs under test. Throws a one-sentence error if that fails. */
   constructor({ plan, guardPath, programVersion, faults }: HuntOptions) {
     const run = new RecordedRun(guardPath, this.#teardown, 'your programs may keep running');
     const environmentMarker = `PAXOS_TUI_HOSTED=${run.tokens.viewToken.slice(0, 16)}`;
@@ -105,7 +105,7 @@ export class Hunt {
    * 3. Send `init` to processes that were already used, and play it a third time.
    *
    * If the programs react identically all three times, we reuse processes from now on. The reset might still be
-   * incomplete. So a failure is reported only if it also occurs on new processes.
+   * incomplete, so we confirm every failing schedule on new processes before reporting it.
    */
   async watchHabits(): Promise<Habits | { readonly startProblem: string }> {
     let fulfilledRequests = 0;
@@ -179,8 +179,8 @@ export class Hunt {
   /**
    * Plays the commands. Skips an impossible command, such as the delivery of a message that was never sent.
    *
-   * Then delivers the remaining messages, oldest first. These deliveries stop at a failure, or once the whole replay
-   * has `stepsMax` steps.
+   * Then delivers the remaining messages, oldest first, until `stepsMax` commands have been played in total. Stops as
+   * soon as the programs fail a check.
    */
   async replay(commands: readonly HuntCommand[], isFresh = true, stepsMax = 0): Promise<PlayedSchedule> {
     const result = await this.#withCluster(isFresh, async (cluster) => {
@@ -224,7 +224,7 @@ export class Hunt {
       onReplay();
       return isFailing ? commandsOf(best) : null;
     };
-    // Tries to drop the kills first, since restarting a program takes longer than all other commands together.
+    // Tries to remove the kills from the schedule first. Restarting a program is slow, so later replays get faster.
     const kills = commandsOf(first).filter(({ type }) => type === 'kill');
     if (kills.length > 1) await replaceBy(commandsOf(best).filter(({ type }) => type !== 'kill'));
     for (const kill of kills)

@@ -90,8 +90,8 @@ export class HuntedCluster {
   failure: Failure | null = null;
   runCount = 0;
   /**
-   * Requests that were answered recently. `playRandomSchedule` moves them from this list to the workload, so that later
-   * requests can build on the answers.
+   * New answers to client requests. `playRandomSchedule` empties this list and passes each answer to the workload,
+   * which builds later requests on it.
    */
   answered: { readonly client: number; readonly request: MessageBody; readonly answer: MessageBody }[] = [];
   readonly #program: HuntedProgram;
@@ -134,8 +134,8 @@ export class HuntedCluster {
   }
 
   /**
-   * Prepares the cluster for a new schedule. Starting a process takes longer than most schedules, so a running program
-   * is reused: we empty its folder and send another `init`. Returns null, or the reason why a program did not start.
+   * Prepares the cluster for a new schedule. Starting a program is slow, so a running one is reused: we empty its
+   * folder and send another `init`. Returns null, or the reason why a program did not start.
    */
   async start(): Promise<string | null> {
     this.runCount++;
@@ -168,12 +168,12 @@ export class HuntedCluster {
   }
 
   /**
-   * Performs one command of a schedule. Returns the command with the programs' reactions, or null if the command is
-   * impossible.
+   * Performs one command of a schedule. Returns the command as performed and a description of what happened next, or
+   * null if the command is impossible.
    *
-   * A command names a message by sender, receiver and content (`words`), such as "write key 3, value 4". In a replay
-   * the content may differ, because the programs draw random numbers or because earlier commands were removed. So if no
-   * message matches exactly, we take the oldest one with the same sender, receiver and type.
+   * A command names a message by sender, receiver and content (`words`), such as "write key 3, value 4". When a
+   * schedule is played again, the content may differ: the programs may draw random numbers, or earlier commands may
+   * have been removed. If no message matches exactly, we take the oldest one with the same sender, receiver and type.
    */
   async perform(command: HuntCommand): Promise<PlayedCommand | null> {
     this.#commandCount++;
@@ -202,9 +202,8 @@ export class HuntedCluster {
   }
 
   /**
-   * Performs a command of the schedule. Returns the command as it was actually performed, or null if it is impossible.
-   * The two can differ: if the named message does not exist, `deliver` and `lose` take another message of the same
-   * type.
+   * Performs a command of the schedule. If the named message does not exist, `deliver` and `lose` take another message
+   * of the same type. Returns the command as it was actually performed, or null if it is impossible.
    */
   async #carryOut(command: HuntCommand): Promise<HuntCommand | null> {
     switch (command.type) {

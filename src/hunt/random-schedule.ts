@@ -17,7 +17,7 @@ export type SchedulePlan = {
   readonly random: Random;
   readonly workload: HostedWorkload;
   readonly faults: readonly HuntFault[];
-  /** Commands of an earlier schedule. This schedule begins with them. */
+  /** The commands to play first, taken from an earlier schedule. */
   readonly beginning: readonly HuntCommand[];
   /**
    * The seed from which client requests are generated. A schedule that replays the beginning of an earlier one inherits
@@ -47,8 +47,7 @@ const timedScheduleMsMax = 5_000;
 
 /**
  * Plays a random schedule. Set `isTimed` if the programs have timers: the schedule may then wait for them to send
- * something. Returns early once `isOver` returns true, since a single schedule with many kills could exceed the time
- * limit of the whole search.
+ * something. Returns early once `isOver` returns true, so that a slow schedule cannot overrun the search's time limit.
  */
 export async function playRandomSchedule(
   cluster: HuntedCluster,
@@ -78,8 +77,8 @@ export async function playRandomSchedule(
   const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
   const isLucky = (one: number): boolean => random.between(1, one) === 1;
   /**
-   * How slow each link is. The value n means that each message on the link is delayed by 2^(n-1) to 2^n commands of the
-   * schedule. Each link draws its n once, so a slow link stays slow for the whole schedule.
+   * How slow each link is. On a link with the value n, a message waits while 2^(n-1) to 2^n other commands are played.
+   * The value is random, and fixed for the whole schedule.
    */
   const spreads = new Map<string, number>();
   const drawDelay = ({ from, to }: InFlight): number => {
@@ -98,8 +97,7 @@ export async function playRandomSchedule(
     };
     planned.push({ due, command });
   };
-  // At least half of the schedules have just two requests. Two are enough to expose most consensus bugs, and further
-  // requests would hide those bugs.
+  // At least half of the schedules have just two requests, which is enough to expose most consensus bugs.
   const requestCount = 2 + random.between(0, 1) * random.between(0, requestsMax - 2);
   for (let count = 0, due = 0; count < requestCount; count++) {
     // The first requests, one per client, come at about the same time. Each later request follows after a random gap.

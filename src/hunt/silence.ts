@@ -1,33 +1,26 @@
 /**
  * Detects when a program is silent, meaning that it has finished processing the message that we sent.
  *
- * On Linux we look at the states of the program's threads. A write to standard input wakes the reading thread before
- * the write returns. So when we next find all threads asleep, including those of child processes, the program has
- * handled the message and printed its answers. This test adds no fixed wait, and misses only answers that the program
- * sends later, on a timer.
+ * On Linux we look at the states of the program's threads, including those of child processes. By the time our write to
+ * its standard input returns, the reading thread is awake. So if all threads are asleep later, the program has handled
+ * the message. This test adds no fixed wait, and misses only answers that the program sends on a timer.
  *
  * A program that polls for input hardly ever sleeps, so it gets a fixed time for each message.
  *
- * On other systems we cannot see thread states. There, we wait until the program has printed nothing for twice its
- * slowest response time.
+ * On other systems we cannot see thread states. There, we measure the longest time that the program has needed to
+ * answer, and wait until it has printed nothing for twice as long.
  */
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 
-/**
- * After sending a message, we poll until the program is idle. The first few polls (this many) come once per event loop
- * iteration, and later polls once per millisecond.
- */
+/** We poll this many times without a pause to see whether the program is silent, and then once per millisecond. */
 const quickLooksMax = 3;
 const slowestAnswerMsMin = 2;
 /**
  * If a program is still busy this long after a message, we assume that it busy-polls for input and will never sleep.
  */
 const awakeMsMax = 500;
-/**
- * The time that we allow per message for a program that busy-polls. Its threads never sleep, so we cannot see when it
- * has finished.
- */
+/** A program that busy-polls never looks idle, so we assume that it handles each message within this time. */
 const awakeAnswerMs = 20;
 
 export class SilenceDetector {
@@ -47,7 +40,7 @@ export class SilenceDetector {
     this.#lastOutputMs = performance.now();
   }
 
-  /** Resolves when the program sleeps and all of its output was read, or when it has exited. */
+  /** Resolves once the program is idle and we have read all of its output, or once it has exited. */
   async waitForSilence(hasExited: () => boolean): Promise<void> {
     const sinceMs = performance.now();
     for (let looks = 0; !hasExited(); looks++) {
@@ -127,6 +120,6 @@ function isTreeAsleep(pid: number): boolean {
       childrenOf(pid).every(isTreeAsleep)
     );
   } catch {
-    return false; // A process has just exited, so its parent may be about to wake up.
+    return false; // The process has just exited. That may wake its parent, so the tree does not count as asleep.
   }
 }

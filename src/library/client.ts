@@ -210,7 +210,7 @@ type AnswerListener = {
 type Request = { readonly client: NodeId; readonly operation: string; readonly requestId: string | null };
 
 class AnswerFinder {
-  /** Requests that are queued at a client node and not yet started, oldest first. */
+  /** Requests that the cluster's client nodes have queued but not yet started, oldest first. */
   #waiting: readonly Request[] = [];
   /** This program's requests that are in progress at a client node. The key is "client session sequence". */
   readonly #started = new Map<string, Request & { readonly requestId: string }>();
@@ -263,8 +263,8 @@ class AnswerFinder {
   }
 
   /**
-   * Matches an operation that a client node has just started to the queued request that caused it. The match is by
-   * text, allowing for the client node's rewording: "hello" may become "say hello", and "add r3" may become "add 3".
+   * Finds the waiting request behind an `invoke` effect, and marks it as started. The match is by text, which the
+   * client node may have reworded: "hello" may become "say hello", and "add r3" may become "add 3".
    */
   #start(client: NodeId, { session, sequence, operation }: Effect & { type: 'invoke' }): void {
     const wasTypedAs = (text: string): boolean => [text, `say ${text}`, withNodeNumbers(text)].includes(operation);

@@ -27,14 +27,14 @@ import { readPreset } from './preset.js';
 export type Connection = {
   readonly configuration: ClusterLayout;
   /**
-   * Sends a request. The promise says only whether the request was accepted; the result arrives later, in the trace
+   * Sends a request. Resolves as soon as the request is admitted or refused; its result arrives later, in the trace
    * records. If the connection is lost, calls `onLost` and resolves to null.
    */
   send(text: string, requestId: string, proposer: NodeId | null): Promise<SessionAnswer | null>;
   openNextDecree(): Promise<SessionAnswer>;
   /**
-   * The command to send before closing, so that the replicas can forget this client's session. Null if this connection
-   * has no session of its own, for example because other programs share its client node.
+   * The command to send before closing, so that the replicas can forget this client's session. Null if there is no
+   * session to end, or if other programs share the session.
    */
   readonly lastCommand: string | null;
   close(): Promise<void>;
@@ -122,8 +122,7 @@ async function attachToOnly(
   const attached = await attachSession(only.url);
   if (!attached.ok) throw new PaxosError(attached.reason, false);
   const { session } = attached;
-  // Requests are refused until all nodes are ready. No node takes a step before then, so we wait for the first step
-  // record.
+  // The cluster refuses requests until all nodes are ready. The first step record shows that they are.
   const started = new Promise<void>((resolve) => {
     session.subscribe((records) => {
       for (const record of records) onRecord(record);

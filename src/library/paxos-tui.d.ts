@@ -10,9 +10,8 @@
 export function simulate<State>(options: SimulateOptions<State>): Run;
 
 /**
- * Connects to a running cluster as a client. Rejects with a `PaxosError` if no cluster is running. The exception is a
- * cluster whose replicas you start by hand: you may connect before starting them, and your requests wait until they are
- * up.
+ * Connects to a running cluster as a client. Rejects with a `PaxosError` if no cluster is running. If you start the
+ * replicas by hand, however, you may connect first: your requests then wait until the replicas are up.
  */
 export function connect(options?: ConnectOptions): Promise<Client>;
 
@@ -64,10 +63,7 @@ export interface StateMachine<State = unknown> {
 export interface Protocol<Node extends ProtocolNode = ProtocolNode> {
   /** The number of nodes. Their ids are 0, 1, 2, ... */
   readonly nodes: number;
-  /**
-   * Creates a node. It is called at each start, also after a crash. `disk` is the value that the node saved last, or
-   * undefined.
-   */
+  /** Creates a node, at its first start and after each crash. `disk` is the value that it saved last, or undefined. */
   create(id: number, nodes: readonly number[], disk: unknown): Node;
   /**
    * Invariants to check after each step. Each key describes an invariant in words. The value is a function that gets
@@ -77,8 +73,8 @@ export interface Protocol<Node extends ProtocolNode = ProtocolNode> {
 }
 
 /**
- * A function `(nodes) => boolean`. It is declared as a method because TypeScript checks the parameters of methods less
- * strictly. So your function may take nodes of your own class.
+ * A function `(nodes) => boolean`. The method syntax makes TypeScript check the parameter less strictly, so that you
+ * can declare `nodes` with your own node class.
  */
 type Invariant<Node> = { holds(nodes: readonly Node[]): boolean }['holds'];
 

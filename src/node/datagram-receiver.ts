@@ -29,7 +29,7 @@ export type ReceiverIdentity = {
    * is a random id that changes when a node loses its storage.
    */
   readonly needsSenderDisk: boolean;
-  /** The multicast group of a node in an atomic broadcast; null if nodes send to one another. */
+  /** The multicast group of a node in an atomic broadcast; null if the cluster uses unicast. */
   readonly subscription: GroupSubscription | null;
 };
 
@@ -99,8 +99,8 @@ export function createDatagramReceiver(options: {
     if (named !== null) options.reportMessageFate({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // The delay is a function of the speed (`pace`), since the user may change the speed while the message waits.
-      // Every call uses the same random numbers, so a delayed message cannot turn into a lost one.
+      // The delay is drawn again if the user changes the speed (`pace`) while the message waits. The random numbers are
+      // seeded by the message, so a new draw cannot decide to drop the message instead.
       else
         scheduler.hold(
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,

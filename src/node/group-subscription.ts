@@ -1,4 +1,4 @@
-/** The multicast group that a node of an atomic broadcast listens to. Each member gets a copy of each datagram. */
+/** The multicast group that a node of an atomic broadcast listens to. Every listener gets a copy of each datagram. */
 import type { NodeId } from '../paxos/ballot.js';
 import { nodeIdForGroup, type GroupName } from '../paxos/groups.js';
 import { type ClusterLayout, multicastGroupOf } from '../paxos/configuration.js';

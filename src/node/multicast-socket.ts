@@ -22,7 +22,10 @@ export type MulticastSocket = UdpSocket & Required<Pick<UdpSocket, 'cast'>>;
 /** Minimum size of the receive buffer. A smaller buffer cannot hold a burst of thousands of small datagrams. */
 const receiveBufferBytesMin = 1024 * 1024;
 
-/** Opens both sockets. Rejects with a WorkerFailure if the interface has no multicast, or if the port is taken. */
+/**
+ * Opens a sending and a receiving socket. Rejects with a WorkerFailure if the interface has no multicast, or if the
+ * port is taken.
+ */
 export async function openMulticastSocket(options: MulticastSocketOptions): Promise<MulticastSocket> {
   const { group, multicast, note } = options;
   const place = `${group.address}:${group.port} on the interface ${multicast.interface}`;

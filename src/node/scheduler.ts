@@ -2,8 +2,8 @@
  * The scheduler of a worker: a queue of timers and delayed datagrams, ordered by time. If the user changes the speed
  * (pace), the remaining waits are rescaled.
  *
- * Timers are overdue after the process was paused or starved of CPU. In that case we read the socket before firing
- * them. Otherwise a node could start an election while the leader's heartbeats sit unread in its socket.
+ * After the process was paused or starved of CPU, we read the socket before firing the overdue timers. This keeps a
+ * node from starting an election while the leader's heartbeats sit unread in its socket.
  */
 import type { Pace } from '../faults/pace.js';
 import { machineClockMs } from '../schema/machine-clock.js';
@@ -12,7 +12,7 @@ import { machineClockMs } from '../schema/machine-clock.js';
 export type Clock = {
   /** Returns the time of a monotonic clock, which keeps running while the process is paused. */
   nowMs(): number;
-  /** Calls `ring` once at `atMs` or later. A new call replaces the previous alarm. */
+  /** Schedules one call of `ring`, at `atMs` or later. Replaces the previous alarm. */
   setAlarm(atMs: number, ring: () => void): void;
   clearAlarm(): void;
 };
@@ -46,8 +46,8 @@ type ScheduledWait = {
 };
 
 /**
- * If a timer is late by more than this, we assume that the process was paused or starved of CPU, and read the socket
- * before firing the timer. Smaller delays are normal in an event loop.
+ * If a timer is late by more than this, we assume that the process was paused or starved of CPU. We then read the
+ * socket first, since the reply that the timer waits for may have arrived. Smaller delays are normal in an event loop.
  */
 export const eventLoopLagMaxMs = 20;
 
@@ -89,11 +89,11 @@ export function createScheduler(options: {
   };
 
   /**
-   * Prevents false timeouts after the process has stalled.
+   * Prevents false timeouts in slow motion, after the process has stalled.
    *
-   * During a stall, timers become overdue while the replies that they wait for sit in the socket. We have just read
-   * those replies. But slow motion holds each one back for up to `baseDelayMaxMs`, so the timers would still fire
-   * first. We therefore postpone each overdue timer by that long. No timer is postponed twice.
+   * We have just read the replies that arrived during the stall. Slow motion delays their delivery by up to
+   * `baseDelayMaxMs`, so the overdue timers would fire before the replies are delivered. We therefore postpone each
+   * overdue timer by that long. No timer is postponed twice.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;
@@ -188,8 +188,8 @@ export function createRealClock(): Clock {
     nowMs: machineClockMs,
     clearAlarm,
     setAlarm(atMs, ring) {
-      // Skips resetting the `setTimeout` if the time is unchanged. That is the common case: we wait only for the
-      // earliest entry in the scheduler's queue, and most new entries are due later.
+      // The alarm is often already set for `atMs`: it follows the earliest entry in the scheduler's queue, and most new
+      // entries are due later.
       if (alarm !== null && alarmAtMs === atMs) return;
       clearAlarm();
       alarmAtMs = atMs;

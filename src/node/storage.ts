@@ -45,8 +45,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
   let owed: PersistRecord[] = [];
   let isPaying = false;
   /**
-   * A write that has to wait until the backlog of earlier writes is on disk. At most one write waits, since the node
-   * writes one batch at a time.
+   * An `append` that arrived while `pay` was writing to the real disk. There is at most one, since the node waits for
+   * each `append` to finish.
    */
   let waiting: (() => void) | null = null;
 
@@ -67,8 +67,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     if (isPaying) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // Pretends to write: the records only go into `owed`, in memory. A checkpoint replaces all earlier records, which
-      // keeps that list short.
+      // A lying disk reports success, but only keeps the records in `owed`, to write them later. A checkpoint replaces
+      // all earlier records, which keeps that list short.
       owed = writing.replacesAllRecords ? [...records] : [...owed, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);
@@ -79,10 +79,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // A disk that only pretends to write (`lies`) has no write to tear.
-      //
-      // When the disk stops pretending, it writes the skipped records for real (`isPaying`). A torn batch during that
-      // time would overwrite those records.
+      // While the disk lies, nothing reaches the file, not even half a batch. While `pay` is writing, the torn batch
+      // would go to the same file offset and overwrite the records that `pay` wrote.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

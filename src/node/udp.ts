@@ -30,7 +30,7 @@ export type UdpSocket = {
   send(bytes: Uint8Array, port: number): void;
   /** Sends a datagram to a whole group. Only the sockets of an atomic broadcast have this function. */
   cast?(bytes: Uint8Array, group: MulticastGroup): void;
-  /** Returns the largest datagram size that reaches every replica unfragmented. Absent if there is no such limit. */
+  /** Returns the largest datagram size that reaches every replica unfragmented. Sockets with no limit omit it. */
   wholeBytesMax?(): number;
   /** Reads everything that the kernel holds for the socket, and then calls `drained`. */
   drain(drained: () => void): void;
@@ -120,8 +120,8 @@ const eventLoopTurnsMax = 256;
 const eventLoopTurnsMin = 2;
 
 /**
- * Returns a function that lets a socket read all waiting datagrams, and then calls `drained`. `received` must return
- * the socket's total of datagrams so far.
+ * Creates a socket's `drain` function. `drain` lets the event loop run until no more datagrams arrive (or for
+ * `eventLoopTurnsMax` turns), and then calls its callback. `received` returns the socket's count of datagrams so far.
  */
 export function createSocketDrain(received: () => number): (drained: () => void) => void {
   return (drained) => {

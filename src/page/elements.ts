@@ -15,7 +15,7 @@ export function create(name: string, attributes: Attributes, ...children: readon
 }
 
 /**
- * Creates a button. `data` tells the page what a click means, and `title` explains a short label. `key` is the button's
+ * Creates a button. `data` tells the page what a click means, and `title` is the tooltip. `key` is the button's
  * keyboard shortcut, which is shown after the label.
  */
 export const button = (label: string, { title = null, ...data }: Attributes, key = ''): HTMLElement =>

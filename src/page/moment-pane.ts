@@ -67,7 +67,7 @@ function outcomeText({ cluster, turns, traffic }: Pick<PastMoment, 'cluster' | '
   return outcomes.flatMap(({ text }) => (text === '' ? [] : [text])).join(' · ');
 }
 
-/** Maximum number of key events listed for each alternative run (branch) in a comparison. Nobody would read more. */
+/** Maximum number of milestones listed for each alternative run (branch) in a comparison. */
 const comparedMilestonesMax = 6;
 
 /**

@@ -21,7 +21,7 @@ export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMa
     return found !== undefined;
   };
   help.replaceChildren(...helpElements(all));
-  // Without a label, screen readers would read the symbols on the buttons.
+  // Makes screen readers announce each button's title instead of its icon.
   for (const each of document.querySelectorAll<HTMLElement>('button[title]')) each.ariaLabel = each.title;
   document.addEventListener('keydown', (event) => {
     const { key, ctrlKey, metaKey, altKey } = event;

@@ -1,4 +1,4 @@
-/** The playground as a web page. The reader delivers every message by clicks and keys. */
+/** The playground as a web page. The user delivers every message, with the mouse or keyboard. */
 import { createMachine } from '../paxos/machine.js';
 import type { Playground, PlayMessage, PlayState } from '../schema/playground.js';
 import { createPlayground } from '../sim/play/playground.js';

@@ -38,8 +38,8 @@ const recordsAfterChangeMax = 10_000;
 export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   const [run] = recorded;
   if (run?.kind !== 'run' || run.program !== 'simulation') return null;
-  // The recording does not say at which pace (speed) it was simulated: the dashboard's pace or that of `--headless`. So
-  // we replay at both paces, and keep the one that matches more records.
+  // The recording does not say which of the preset's two paces (speeds) was used. So we replay at both, and keep the
+  // pace that reproduces more of the recording.
   const paces = [run.preset.headlessPace ?? 'full', run.preset.pace];
   const [best] = paces
     .map((pace) => ({ pace, equalCount: countEqualRecords(run, pace, recorded) }))
@@ -50,8 +50,8 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   return {
     lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
     branch([first, ...later]) {
-      // The recording may be one record longer than the replay, since the replay has no `end` record. So we clamp the
-      // position of the change to the last replayed event.
+      // The replay lacks the recording's final `end` record. A branch that starts at that record therefore starts one
+      // record earlier.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
       return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);
     },
@@ -126,7 +126,7 @@ export const changeNames: { readonly [verb in ChangeVerb]: string } = {
   heal: 'connected again',
 };
 
-/** A change in the form that the URL uses, such as `kill-p2`. It happens right after event number `event`. */
+/** A what-if change, written in the URL as, for example, `kill-p2`. It happens right after event number `event`. */
 export type NamedChange = { readonly event: number; readonly verb: ChangeVerb; readonly node: NodeId };
 
 export const changeOf = ({ event, verb, node }: NamedChange): Change => ({
@@ -134,7 +134,7 @@ export const changeOf = ({ event, verb, node }: NamedChange): Change => ({
   request: requestsByVerb[verb](node),
 });
 
-/** The part of the page's URL after "#". If `event` is null, the page shows the moment right after the last change. */
+/** The part of the page's URL after "#". `event` is the event to show; null means right after the last of `changes`. */
 type PageAddress = { readonly changes: readonly NamedChange[]; readonly event: number | null };
 
 export function formatAddress({ changes, event }: PageAddress, configuration: ClusterLayout): string {

@@ -8,19 +8,19 @@ export const allAppNames = [...appNames, 'custom'] as const;
 export type AppName = (typeof allAppNames)[number];
 
 /**
- * An app. Operations and results are one line of text each, as a user types and reads them. An invalid operation never
- * throws. Its result says what is wrong.
+ * The state machine that the replicas run. Operations and results are one line of human-readable text each. For an
+ * invalid operation, an app returns an error text instead of throwing.
  */
 export type App<State> = {
   create(): State;
   /** Executes an operation. The result goes to the client. */
   execute(state: State, operation: string): string;
   /**
-   * An optional, faster `execute`. The operation is `text.slice(start, end)`, but is not copied out. Returns null if
+   * An optional, faster `execute` that reads the operation in place, from `start` to `end` of `text`. Returns null if
    * the caller must use `execute` instead.
    *
-   * `text` must be printable ASCII without double quotes. The state may keep substrings of `text` until the next
-   * `save`.
+   * `text` must be printable ASCII without double quotes. An app is allowed to store substrings of `text` in its state
+   * until the next `save`.
    */
   executeSlice?(state: State, text: string, start: number, end: number): string | null;
   /** Whether the operation only reads, so that it needs no slot. */

@@ -6,7 +6,7 @@ export type NodeId = number & { readonly __brand: 'NodeId' };
 /** Every node id is below this limit, so that two ids, or an id and a round, can be packed into one numeric key. */
 export const nodeIdLimit = 0x20_0000;
 
-/** Number of a decree, from 0. One instance of Paxos decides one decree: it agrees on one value. */
+/** Number of a decree, from 0. A decree is one instance of Paxos, which agrees on one value. */
 export type Decree = number & { readonly __brand: 'Decree' };
 
 /**
@@ -38,7 +38,7 @@ export const isSameBallot = (a: Ballot | null, b: Ballot | null): boolean =>
 export const maxSlot = (a: Slot, b: Slot): Slot => (a > b ? a : b);
 export const slotPlus = (slot: Slot, count: number): Slot => (slot + count) as Slot;
 
-/** Formats a ballot as `round.node`. Used as a key, and where no label is available. */
+/** Formats a ballot as `round.node`, such as 1.2. */
 export function formatBallot(ballot: Ballot): string {
   return `${ballot.round}.${ballot.node}`;
 }

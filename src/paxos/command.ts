@@ -34,12 +34,12 @@ export const noOp = '';
 export const batchLengthMax = 16_000;
 
 /**
- * Limits the total `batchLengthOnWire` of the batches in one accept, promise or decisions message. Within this limit
- * the message fits in one datagram, whatever characters it contains.
+ * Limits the total `batchLengthOnWire` of the batches in one message (`slot-accept`, `slot-promise` or `decisions`).
+ * Within this limit the message fits in one datagram, whatever characters it contains.
  */
 export const messageLengthMax = 21_800;
 
-/** Returns how much of `messageLengthMax` a batch uses. The extra 5 are for its slot, ballot and length prefix. */
+/** Returns how much of `messageLengthMax` a batch uses: its length, plus room for its slot, ballot and length field. */
 export const batchLengthOnWire = (batch: string): number => batch.length + 5;
 
 /** Maximum length of an operation, in UTF-16 units, so that any command fits in a batch. */
@@ -55,7 +55,7 @@ export function createCommandFormatter(
 ): (sequence: number, operation: string) => string {
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
-  /** Caches the text between the sequence number and the operation. */
+  /** `third` caches `.acknowledgedUpTo:length:`, which changes only with the length of the operation. */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {
     if (operation.length !== length) {
@@ -143,8 +143,8 @@ export function countFittingBatches(
   return index - first;
 }
 
-// A batch text parsed into arrays of numbers. Hot paths read hundreds of thousands of commands a second, and an object
-// for each would be too slow.
+// Batches are parsed into arrays of numbers. Hot paths read hundreds of thousands of commands a second, and one object
+// per command would be too slow.
 
 /**
  * The commands of a batch as parallel arrays (columns): entry i of each array belongs to command i. The text of a
@@ -245,10 +245,7 @@ export type Answer = { readonly sequence: number; readonly result: string };
 export const formatAnswer = (sequence: number, result: string): string =>
   formatBase36(sequence) + formatLengthAndResult(result);
 
-/**
- * Caches the last formatted result with its encoding `:length:result`, because consecutive commands usually have the
- * same result.
- */
+/** The last result and its text `:length:result`. Cached, since consecutive commands usually have the same result. */
 const latestFormattedResult = { result: '', tail: ':0:' };
 
 function formatLengthAndResult(result: string): string {
@@ -268,7 +265,7 @@ export type AnswerPosition = { sequence: number; start: number; end: number };
 
 export const createAnswerPosition = (): AnswerPosition => ({ sequence: 0, start: 0, end: 0 });
 
-/** Moves to the next result. Returns false if there is none, or if it is malformed. */
+/** Moves `place` to the next answer in `text`. Returns false if there is none, or if it is malformed. */
 export function moveToNextAnswer(place: AnswerPosition, text: string): boolean {
   place.sequence = parseBase36Until(colon, text, place.end);
   if (!(place.sequence >= 1 && place.sequence <= 0xffff_ffff)) return false;
@@ -285,10 +282,7 @@ export function isAnswersText(text: string): boolean {
   return true;
 }
 
-/**
- * Returns the result at the cursor's position in `text`. The common result "ok" is returned as a constant, to avoid
- * allocating a string.
- */
+/** Returns the result at this position in `text`. The common result "ok" is a constant, which saves an allocation. */
 export const resultAt = ({ start, end }: AnswerPosition, text: string): string =>
   end - start === 2 && text.startsWith('ok', start) ? 'ok' : text.slice(start, end);
 

@@ -1,7 +1,6 @@
 /**
  * Cluster layout: which node has which role, and which protocol the cluster runs. The layout comes from the preset and
- * never changes. In a single-decree cluster, the winner of the ring election announces the roles, but does not choose
- * them.
+ * never changes, not even through an election.
  */
 import type { BallotFormatter, NodeId } from './ballot.js';
 import { digestOfText } from './digest.js';
@@ -33,9 +32,9 @@ export type ClusterLayout = {
    */
   readonly log?: LogSettings;
   /**
-   * Settings of an atomic broadcast over IP multicast. Absent if nodes send to one another directly. In a broadcast,
-   * all four role lists are filled and `log.members` lists the acceptors. Each role has its own range of node ids (see
-   * groups.ts).
+   * Settings of an atomic broadcast over IP multicast. Absent if nodes send to one another directly. If present,
+   * `proposers`, `acceptors`, `learners` and `clients` are all filled, and `log.members` lists the acceptors. Node ids
+   * are assigned as in groups.ts.
    */
   readonly multicast?: MulticastSettings;
   /**
@@ -44,8 +43,8 @@ export type ClusterLayout = {
    */
   readonly guests?: HostedSettings;
   /**
-   * Settings for nodes that run students' atomic broadcast programs (docs/multicast.md). All four role lists are
-   * filled, and each role has its own range of node ids (see groups.ts).
+   * Settings for nodes that run students' atomic broadcast programs (docs/multicast.md). If present, `proposers`,
+   * `acceptors`, `learners` and `clients` are all filled. Node ids are assigned as in groups.ts.
    */
   readonly course?: MulticastCourseSettings;
 };
@@ -248,9 +247,9 @@ export function layoutDigest(configuration: ClusterLayout): number {
 }
 
 /**
- * Returns a node's label on screens and in event logs: the role's first letter and the id, such as p0, a4, l7 or c11.
- * The label of a node with several roles begins with n, as in n3. If the nodes have names, the label is the name. In an
- * atomic broadcast, ids start at 1 in each role.
+ * Returns a node's label on screens and in event logs. That is its name, if it has one. Otherwise it is the role's
+ * first letter and the id, such as p0 or a4, with n for a node that has several roles. An atomic broadcast numbers each
+ * role separately, so it has both p1 and a1.
  */
 export function labelOf(configuration: ClusterLayout, node: NodeId): string {
   const name = configuration.names?.[node];

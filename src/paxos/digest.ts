@@ -1,7 +1,6 @@
 /**
- * 32-bit digests (FNV-1a) of values, histories and snapshots. Equal texts have equal digests on every machine. A
- * replica needs the digest of the same text several times, so digests of long texts are cached, along with flags such
- * as `isAscii`.
+ * 32-bit digests (FNV-1a) of values, histories and snapshots. Equal texts have equal digests on every machine. Digests
+ * of long texts are cached, because a replica needs them several times.
  */
 
 const fnvBasis = 0x811c9dc5;
@@ -42,10 +41,9 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * For ASCII text, bit 0x40 is set if no character has a code below 32.
-   *
-   * This number is the AND of `code | (code << 1)` over all characters, which avoids a branch per character. That works
-   * because every code from 32 to 127 has bit 0x20 or bit 0x40 set.
+   * The AND of `code | (code << 1)` over all characters: a branch-free test for control characters in ASCII text. Bit
+   * 0x40 is set if no code is below 32. Every code from 32 to 127 has bit 0x40 or bit 0x20, and the shift moves 0x20 to
+   * 0x40.
    */
   readonly andedCharacterBits: number;
 };
@@ -80,12 +78,12 @@ function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, en
 }
 
 /**
- * Number of texts in the cache. The cache exists because a replica needs a batch's digest three times: when the batch
- * is proposed, accepted and decided. Lookups are fast, since callers nearly always pass the same string object.
+ * Number of texts in the digest cache. A replica needs the digest of a batch's text three times: when it is proposed,
+ * accepted and decided. Callers nearly always pass the same string object, which compares equal without a scan.
  */
 const cachedTextsMax = 32;
 const cachedTextLengthMin = 256;
-/** A text of at least this length is treated as a snapshot. Snapshots can be huge, so the cache keeps only one. */
+/** The digest cache keeps only one text of this length or more. Such texts are usually snapshots, and can be huge. */
 const snapshotLengthMin = 65_536;
 const cachedTexts: string[] = Array(cachedTextsMax + 1).fill('');
 type CachedProperties = { readonly digest: number; readonly isAscii: boolean; readonly isPrintableUnquoted: boolean };

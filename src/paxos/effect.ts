@@ -16,21 +16,18 @@ import type { MemberConfiguration } from './members.js';
 export type Timer =
   | { readonly type: 'token-resend'; readonly election: number; readonly candidate: NodeId; readonly attempt: number }
   /**
-   * Restarts the ring election if it has gone silent. `heard` is the number of election messages that the node had
-   * received when it set the timer. Silent means that no more have arrived since.
+   * Restarts the ring election (of single-decree clusters) if no election message has arrived since the timer was set.
+   * `heard` is the number of election messages that the node had received by then.
    */
   | { readonly type: 'election-silence'; readonly election: number; readonly heard: number }
-  /**
-   * The winner of the ring election resends its unacknowledged announcements: a node's role, or the election result
-   * (START).
-   */
+  /** The winner of the ring election resends the `role` or `start` messages that have not been acknowledged. */
   | {
       readonly type: 'announce-resend';
       readonly election: number;
       readonly saying: 'role' | 'start';
       readonly attempt: number;
     }
-  /** A node that missed the result of the ring election (the START message) asks another node for that result. */
+  /** A node that missed the `start` message, which announces the elected leader, asks another node for it. */
   | { readonly type: 'start-query'; readonly attempt: number }
   | { readonly type: 'request-due'; readonly decree: Decree }
   | { readonly type: 'request-retry'; readonly decree: Decree; readonly sequence: number; readonly attempt: number }
@@ -84,9 +81,9 @@ export type Input =
       /** Id of this node's disk. Absent for single decrees. */
       readonly disk?: string;
       /**
-       * Set if users start the nodes by hand, without a supervisor. Replicas must then verify that their peers have the
-       * same log: if all initial members lose their disks, those members can bootstrap a second log under the same
-       * cluster id.
+       * Set if users start the nodes by hand, without a supervisor. If all initial members then lose their disks, they
+       * can bootstrap a second log under the same cluster id. So replicas must verify that their peers' logs stem from
+       * the same bootstrap as their own.
        */
       readonly byHand?: true;
     }
@@ -200,8 +197,8 @@ export type LogTimer =
   | { readonly type: 'commander-resend'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'heartbeat'; readonly ballot: Ballot }
   /**
-   * Starts a pre-vote if this node has heard from no leader since the timer was set. `heard` is the timer's serial
-   * number; all but the latest election timer are ignored.
+   * Starts a pre-vote if no message from a leader has arrived since the timer was set. Despite its name, `heard` is the
+   * timer's serial number. All but the latest election timer are ignored.
    */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }
@@ -219,9 +216,9 @@ export type LogRecord =
   | { readonly type: 'checkpoint'; readonly records: readonly NonCheckpointRecord[] };
 
 export type NonCheckpointRecord =
-  /** The round that this member is about to use. It never uses this round again. */
+  /** Written before a node campaigns in this round, so that it cannot reuse the round after a crash. */
   | { readonly type: 'log-round'; readonly round: number }
-  /** A promise. In an atomic broadcast, `to` is the disk id of the proposer that received the promise. */
+  /** The acceptor promised `ballot`. In an atomic broadcast, `to` identifies the proposer's process by its disk id. */
   | { readonly type: 'log-promised'; readonly ballot: Ballot; readonly to?: string }
   /** Values accepted in consecutive slots from `first` on. This record also raises the promise to `ballot`. */
   | {
@@ -233,21 +230,21 @@ export type NonCheckpointRecord =
   /** Decisions that another replica reported, in consecutive slots. */
   | { readonly type: 'log-decided'; readonly first: Slot; readonly proposals: readonly Proposal[] }
   /**
-   * All slots below `decided` are decided. A slot's decided value is in its `log-decided` record. If there is no such
-   * record, the accepted value is the decided value.
+   * Like Raft's commit index: every slot below `decided` has a decision. The value is in the slot's `log-decided`
+   * record or, if there is none, in its latest `log-accepted` record.
    */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
-   * Stores membership configurations. In a replicated log, the record holds the initial members, or the configurations
+   * Membership configurations. In a replicated log, `configurations` holds the initial members, or the configurations
    * that a node received when it joined.
    *
-   * In an atomic broadcast, the list is [latest] or [active, latest]. `latest` is the configuration that the acceptor
-   * persisted last. It may not be active yet. Version 0.1.0 always wrote a single entry.
+   * In an atomic broadcast, `configurations` is [latest] or [active, latest]. `latest` is the one that the acceptor
+   * persisted last, whether or not it is active yet. Version 0.1.0 always wrote a single entry.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**
-   * A snapshot of the app, client sessions and membership after executing all slots below `slot`. The acceptor has
-   * compacted the slots below `compactedBelow`. That field is missing in records written up to commit b3d8d7b.
+   * A snapshot of the app, client sessions and membership after executing all slots below `slot`. `compactedBelow` is
+   * the first slot that is still in the log; records from older versions lack it.
    */
   | {
       readonly type: 'log-snapshot';
@@ -279,7 +276,7 @@ export type LogEffect =
    * values so far.
    */
   | { readonly type: 'applied'; readonly decree: Slot; readonly digest: number; readonly history: number }
-  /** The replica took a snapshot of all slots below `decree`, or installed one from another replica. */
+  /** The replica took a snapshot, or installed one from another replica. `decree` is the first slot after it. */
   | {
       readonly type: 'snapshot';
       readonly decree: Slot;
@@ -295,10 +292,9 @@ export type LogEffect =
    * Reports that this node is waiting for `nodes`. An empty list means that the wait is over. There are three cases:
    *
    * - Neither `change` nor `leaving` is set: a replica is waiting to learn who the members are.
-   * - `change` is set: the leader delays this membership change, because too few members of the new configuration
-   *   respond.
-   * - `leaving` is set: the leader delays its reply to a membership change until `nodes` have caught up with the log.
-   *   `leaving` lists the removed nodes, which must keep running until then.
+   * - `change` is a membership change that the leader delays, because too few members of the new configuration respond.
+   * - `leaving` lists the nodes that a membership change has removed. They must keep running until `nodes` have caught
+   *   up with the log, and the leader delays its reply until then.
    */
   | {
       readonly type: 'blocked';

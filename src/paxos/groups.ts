@@ -17,7 +17,10 @@ export type MulticastSettings = {
   readonly interface: string;
   /** Multicast TTL. 0 keeps datagrams on this machine. */
   readonly timeToLive: number;
-  /** Maximum number of acceptors. A quorum is a majority of this number. */
+  /**
+   * Maximum number of acceptors. A quorum is a majority of this maximum, however many acceptors have joined. That way,
+   * quorums still intersect after more acceptors join.
+   */
   readonly acceptorsMax: number;
 };
 
@@ -28,7 +31,7 @@ export const idsPerGroup = 20;
 export const nodeInGroup = (group: GroupName, id: number): NodeId =>
   nodeId(groupNames.indexOf(group) * idsPerGroup + id);
 
-/** Returns the role to which an id belongs, or null if it belongs to none. */
+/** Returns the group to which a node id belongs, or null if it belongs to none. */
 export function groupOf(node: NodeId): GroupName | null {
   return node % idsPerGroup === 0 ? null : (groupNames[Math.floor(node / idsPerGroup)] ?? null);
 }

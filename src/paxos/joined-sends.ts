@@ -1,10 +1,9 @@
 /**
- * Joins (merges) outgoing messages, because sending one datagram costs as much as executing many commands. When a node
- * handles several inputs in a row, it often sends the same type of message to the same receivers. Such messages can be
- * merged.
+ * Merges outgoing messages, because sending one datagram costs as much as executing many commands. When a node handles
+ * several inputs in a row, it often sends the same type of message to the same receivers. Such messages can be merged.
  *
- * A merged message is an ordinary protocol message and means the same as its parts. The driver turns merging off if a
- * trace or dashboard must show what each single step sent.
+ * A merged message is an ordinary protocol message and means the same as its parts. Merging is off if a trace or
+ * dashboard must show what each single step sent.
  */
 import { isSameBallot, maxSlot } from './ballot.js';
 import { batchLengthMax } from './command.js';
@@ -17,10 +16,10 @@ type SendEffect = Effect & { readonly type: 'send' };
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
- * Merges the messages in `steps`, in place.
+ * Merges messages in `steps` that have the same type and receivers, in place.
  *
- * If steps 1 and 3 each send a message, the merged message is sent by step 3. Otherwise the checker would see the
- * message before the step that produced its second half.
+ * The merged message is sent by the last of the steps involved. In an earlier step, the checker would see content that
+ * the node has not produced yet.
  *
  * Merged messages stay within `wholeBytesMax`, the largest datagram size that avoids IP fragmentation. With
  * fragmentation, one lost fragment would lose the whole datagram.
@@ -104,8 +103,8 @@ function payloadBytes(message: LogMessage): number {
 }
 
 /**
- * Returns how large the payload of a merged message may be: in bytes for `slot-accept`, in characters for other
- * messages. The limit in characters is lower, because a character may take three bytes.
+ * Returns the payload limit of a merged message, in the unit of `payloadBytes`: bytes for `slot-accept`, characters for
+ * other messages. Both limits keep the message within one datagram, even at three bytes per character.
  */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;

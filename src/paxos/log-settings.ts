@@ -7,14 +7,17 @@ export type LogSettings = {
   /** The initial members, in ascending order. The first one, called the seed, bootstraps the cluster. */
   readonly members: readonly NodeId[];
   /**
-   * Replicas that start outside the membership (Raft: learners), in ascending order. They follow the log, and can vote
-   * once a membership change adds them.
+   * Replicas that start as non-voters, in ascending order. They follow the log, and can vote once a membership change
+   * adds them.
    */
   readonly joiners: readonly NodeId[];
   /** Quorum sizes of the first configuration. Every phase-1 quorum intersects every phase-2 quorum. */
   readonly quorums: QuorumSizes;
   readonly app: AppName;
-  /** Maximum number of slots in flight. A membership change in slot s takes effect at slot s + `window`. */
+  /**
+   * Maximum number of slots in flight. A membership change in slot s takes effect at slot s + `window`, so that it
+   * cannot affect a slot that is already in flight.
+   */
   readonly window: number;
   /** Maximum number of commands in one slot. */
   readonly batchMax: number;
@@ -28,19 +31,19 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
   [...members, ...joiners].sort((a, b) => a - b);
 
 /**
- * Serializes the settings on which all nodes must agree. The text is used in digests and cluster ids. It includes the
- * window, because the window determines the slot from which new members vote.
+ * Serializes the settings on which all nodes must agree. The text is used in digests and cluster ids. It includes
+ * `log.window`, which determines the slot at which a membership change takes effect.
  *
- * The constants 64 and 1000 keep the text compatible with disks and nodes of version 0.1.0. They stand in for batch
- * size and snapshot interval, which may differ between nodes.
+ * Version 0.1.0 also included the batch size and snapshot interval, on which nodes need not agree. The constants 64 and
+ * 1000 fill those two places, to stay compatible with that version's disks and nodes.
  */
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 
 /**
  * Serializes the broadcast settings on which all nodes must agree. The text is used in digests and cluster ids.
  *
- * The three fixed numbers keep the text compatible with version 0.1.0. That version put the batch size, snapshot
- * interval and window there, but nodes need not agree on those.
+ * Version 0.1.0 also included the window, batch size and snapshot interval, on which nodes need not agree. Constants
+ * fill those three places, to stay compatible with that version.
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

@@ -1,7 +1,4 @@
-/**
- * Reports of an acceptor: its status, and the decisions that it knows. The acceptor also asks other acceptors for
- * decisions that it is missing.
- */
+/** An acceptor's status reports, and catch-up: sending decisions to other nodes and requesting missing ones. */
 import { maxSlot, type NodeId, type Proposal, type Slot, slotPlus } from '../ballot.js';
 import { type Effect, persist, setTimer } from '../effect.js';
 import type { BroadcastMessage, LogMessage } from '../message.js';
@@ -21,8 +18,8 @@ import { broadcastTimerWaits, decisionMessagesMax, decisionsPerMessageMax, repor
 type AcceptorProbe = BroadcastMessage & { type: 'acceptor-probe' };
 
 /**
- * Answers a probe. A proposer's probe may contain a configuration, which the acceptor persists if that is allowed.
- * Learners send probes, too.
+ * Answers a probe from a proposer or learner with this acceptor's status. A proposer's probe may also ask the acceptor
+ * to persist a configuration (see `considerConfiguration`).
  */
 export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorProbe, effects: Effect[]): void {
   if (groupOf(from) === 'learners') {
@@ -30,8 +27,8 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
     return;
   }
   if (probe.configuration !== null) considerConfiguration(acceptor, from, probe.configuration, probe.isActive, effects);
-  // A probe with a configuration asks "have you persisted this configuration?", so the reply contains the persisted
-  // one. A probe without a configuration asks "which configuration is active?".
+  // If the probe asked us to persist a configuration, the reply shows which one we have persisted. Otherwise the
+  // proposer is looking for the configuration in use.
   const configuration =
     probe.configuration === null ? latestConfigurationOf(acceptor) : acceptor.persistedConfiguration;
   effects.push(
@@ -48,8 +45,8 @@ const latestConfigurationOf = ({ activeConfiguration, persistedConfiguration }: 
   activeConfiguration ?? persistedConfiguration;
 
 /**
- * Creates a status message. The status reports `decidedBelow`, so that value is persisted first. It must survive a
- * crash, because a new leader skips phase 1 for slots that enough acceptors report as decided.
+ * Creates a status message, after persisting `decidedBelow`. A new leader skips phase 1 for slots that enough acceptors
+ * report as decided, and relies on these acceptors to remember the decisions even after a crash.
  */
 function createAcceptorStatus(
   acceptor: Acceptor,
@@ -82,7 +79,7 @@ function reportToLearners(acceptor: Acceptor, nonce: number, effects: Effect[]):
     );
 }
 
-/** Starts the regular status reports. An acceptor whose id is too high for this cluster sends nothing. */
+/** Starts the regular status reports, unless this acceptor's id is above `acceptorsMax`. */
 export function startStatusReports(acceptor: Acceptor, effects: Effect[]): void {
   const { self, acceptorsMax } = acceptor;
   if (!mayBeMember(self, acceptorsMax)) {
@@ -107,8 +104,8 @@ export function handleReportTimer(acceptor: Acceptor, effects: Effect[]): void {
   );
   reportToLearners(acceptor, 0, effects);
   const isStuck = isBehindLeader(acceptor) && acceptor.decidedBelow === acceptor.decidedBelowAtLastReport;
-  // Normally, the leader's heartbeats announce which slots are decided. Without a leader, this acceptor asks the other
-  // acceptors instead, because a lagging acceptor would delay the next campaign.
+  // Normally, the leader's heartbeats announce which slots are decided. Without a leader, we ask the other acceptors.
+  // The more decisions the acceptors know, the fewer slots the next leader has to propose again.
   if (isStuck || (acceptor.leaderBallot === null && mayVoteNow(acceptor))) requestCatchUp(acceptor, effects);
   acceptor.decidedBelowAtLastReport = acceptor.decidedBelow;
   effects.push(setTimer({ type: 'acceptor-status' }, broadcastTimerWaits.acceptorStatus, 0));

@@ -4,18 +4,18 @@
  * can begin a new run.
  *
  * A quorum is always a majority of the maximum number of acceptors (`acceptorsMax`). If that maximum is 5, a quorum is
- * 3, even with only 3 members. So any two quorums share a node id. As long as no disk is lost, they therefore share an
- * acceptor.
+ * 3, even with only 3 members. So any two quorums intersect, even across configurations, as long as no disk is lost.
  *
  * Each configuration has a number, which works like a ballot. Before a proposer uses a new configuration C, the
  * following must happen:
  *
  * 1. The proposer asks the acceptors to persist C. An acceptor refuses if it has already persisted an equal or higher
- *    number. It also refuses if C lacks a member of the configuration in which the acceptor now votes.
+ *    number. It also refuses if C drops a member of the acceptor's active configuration.
  * 2. A quorum of C's members persists C. From then on, we call C "active". If C never gets this far, it has no effect.
  * 3. The proposer asks the acceptors to persist the fact that C is active. An acceptor refuses if it has meanwhile
  *    persisted a higher number.
- * 4. A quorum persists that fact. From then on, every later active configuration must include all members of C.
+ * 4. A quorum persists that fact. No later configuration can now drop a member of C: every quorum includes an acceptor
+ *    that would refuse in step 1.
  */
 import type { NodeId } from '../ballot.js';
 import type { MemberConfiguration } from '../members.js';
@@ -42,10 +42,7 @@ export const mayVote = (configuration: Configuration, node: NodeId, disk: string
 export const hasOtherDisk = ({ members }: Configuration, node: NodeId, disk: string): boolean =>
   members.some((member) => member.node === node && member.disk !== disk);
 
-/**
- * A placeholder disk id from version 0.1.0. That version wrote it into a configuration when an acceptor had appeared
- * with two different disk ids.
- */
+/** A placeholder disk id. Version 0.1.0 used it in a configuration if two disks claimed the same acceptor id. */
 export const noDisk = '0000000000000000';
 
 /** Whether some node has different disks in the two configurations. */
@@ -58,11 +55,11 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
 
 /**
  * Whether two configurations belong to the same run. A run is the life of one cluster; a fresh start with empty disks
- * begins a new run.
+ * begins a new run. Either of two signs is enough:
  *
- * A node with different disk ids in the two configurations normally indicates two runs. But one of the configurations
- * may be a proposal that never became active, and such a proposal can have a different disk id within the same run. So
- * we also return true if the two configurations share a quorum of members. Two runs never share a quorum.
+ * - No node has different disk ids in the two configurations.
+ * - The configurations share a quorum of members, with the same disk ids. Two runs never do. This covers a proposed
+ *   configuration that never became active, and that lists another disk for some node.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||
@@ -87,7 +84,7 @@ export function countBits(bits: number): number {
 
 export type GroupMembers = { readonly [Name in GroupName]: readonly NodeId[] };
 
-/** Returns the members of each group without this node, because nodes do not receive their own messages. */
+/** Returns the members of each group, leaving out `self`: nodes do not receive their own messages. */
 export function groupMembersOf(configuration: ClusterLayout, self: NodeId): GroupMembers {
   const others = (nodes: readonly NodeId[]): readonly NodeId[] => nodes.filter((node) => node !== self);
   return {

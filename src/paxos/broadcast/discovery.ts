@@ -1,7 +1,7 @@
 /**
  * Discovery: how a proposer learns which acceptors are running, and when it campaigns. The proposer probes the
  * acceptors regularly. From their answers it forms the first configuration, or adds an acceptor that came late. It
- * campaigns if a quorum hears no leader. Probes never raise a ballot.
+ * starts phase 1 once a quorum of acceptors reports having no leader. So probes also act as Raft's pre-vote.
  */
 import { compareBallots, isSameBallot, type NodeId, type Slot } from '../ballot.js';
 import { type Effect, setTimer } from '../effect.js';
@@ -65,7 +65,8 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // An unsolicited message could be stale, so we accept a new acceptor or disk id only from an answer to our own probe.
+  // An unsolicited status could be stale. So an unknown sender, or one whose disk id changed, must answer a probe
+  // first.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -74,25 +75,21 @@ export function handleAcceptorStatus(
     );
   proposer.reports.set(from, mergeAcceptorStatus(before?.disk === disk ? before : null, disk, status, answeredProbe));
   tryActivateConfiguration(proposer, effects);
-  // If the sender is not a member yet, proposes a configuration that adds it. The cluster may need the sender's vote to
-  // reach a quorum.
+  // The sender may not be a member yet. We then propose to add it, so that its votes can count towards a quorum.
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // A probe tells the acceptors when their configuration has become active. This acceptor has missed the news, so the
-  // leader probes again.
+  // This acceptor does not know yet that a quorum has persisted its configuration. The leader's probe tells it.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
 }
 
 /**
- * Handles an acceptor's status message at the leader.
+ * At the leader, records for check-quorum that an acceptor still follows our ballot. An idle leader gets no votes, so
+ * without these statuses it would step down for lack of a quorum.
  *
- * An idle leader gets no votes, so check-quorum relies on these messages. An acceptor counts if it reports that it
- * hears this leader.
- *
- * An acceptor that started late may not have promised the leader's ballot yet. The leader then sends the prepare again.
+ * If the acceptor has not promised our ballot yet, for example because it started late, resends the prepare.
  */
 function recordActiveAcceptor(
   proposer: Proposer,
@@ -149,8 +146,8 @@ function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
       ({ persistedConfiguration }) => persistedConfiguration,
     );
     const isEnough = persistedBy >= quorum || (needsOneAcceptor && persistedBy > 0);
-    // A quorum is enough, but the proposer gives the remaining members a few probe intervals to persist the
-    // configuration, too.
+    // The configuration could be activated as soon as a quorum has persisted it. But we wait a few probe intervals for
+    // the remaining members.
     if (
       isEnough &&
       (needsOneAcceptor ||
@@ -171,7 +168,7 @@ function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
       continue;
     if (countOf(activeConfiguration, (report) => report.activeConfiguration) < (needsOneAcceptor ? 1 : quorum))
       continue;
-    // If another proposer formed the first configuration, that proposer will campaign. So this proposer backs off.
+    // If another proposer formed the first configuration, we back off to let that proposer run phase 1 first.
     const isOwn =
       proposedConfiguration !== null && isSameConfiguration(proposedConfiguration.configuration, activeConfiguration);
     if (configuration === null && !isOwn) proposer.backOffUntilProbe = probeCount + backOffProbes;
@@ -239,10 +236,10 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
   startCampaign(proposer, statuses, effects);
 }
 
-// Choosing the next configuration. We try to make every running acceptor a member, unless its node id already belongs
-// to a member with a different disk.
+// Choosing the next configuration. We try to make every running acceptor a member. The exception is an acceptor that
+// has a member's node id but a different disk.
 //
-// Safety does not depend on this code: acceptors refuse any configuration that drops a member (see configurations.ts).
+// A bad choice here costs only progress: the acceptors refuse an unsafe configuration (see configurations.ts).
 
 type ReportsByAcceptor = ReadonlyMap<NodeId, AcceptorReport>;
 type NextConfiguration = { readonly configuration: Configuration; readonly isActive: boolean };
@@ -252,8 +249,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   const { configuration, proposedConfiguration, acceptorsMax, quorum, probeCount, probesOutstanding } = proposer;
   const base = latestActiveConfiguration(proposer, answers) ?? latestLegacyConfiguration(answers);
   const members = nextMembers(proposer, base, answers);
-  // Collects the configuration that each future member has persisted, skipping members without a recent report. Only
-  // members matter, since a quorum of them must persist the new configuration.
+  // Collects the last persisted configuration of each node in `members`, skipping nodes without a recent report. A
+  // quorum of these nodes must persist the new configuration.
   const persistedConfigurations = members.flatMap(({ node, disk }) => {
     const report = answers.get(node);
     return report?.disk === disk && report.answeredProbe >= Math.max(1, probeCount - probesOutstanding)
@@ -262,17 +259,16 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // With no member to add, we can reuse the latest active configuration (`base`). The exception is when an acceptor has
-  // persisted a configuration with a higher number: that acceptor would refuse `base`.
+  // Reuses the latest active configuration (`base`) if there is no member to add. No acceptor may have persisted a
+  // configuration newer than `base`, since that acceptor would refuse `base`.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
       : { configuration: base, isActive: true };
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
-  // Some acceptors may already have persisted a new configuration that is not active yet. Proposing our own would
-  // compete with theirs. So we adopt theirs, provided that it includes all the members that we want and can still reach
-  // a quorum.
+  // Some acceptors may already have persisted a new configuration that is not active yet. We adopt it instead of
+  // competing with it, on two conditions: it has all the members of `next`, and a quorum can still persist it.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>
@@ -322,8 +318,8 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
  * Guesses the active configuration for disks from version 0.1.0, which did not record it. We consider the acceptors
  * that have promised or accepted something, and pick the configuration that is most common on their disks.
  *
- * A guess must not be used as it is. So the result gets the number -1, which makes the proposer propose these members
- * again as a new configuration.
+ * The guess may be wrong, so it gets the number -1, lower than any persisted configuration. `nextConfiguration` then
+ * treats it as outdated, and proposes its members as a new configuration.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>

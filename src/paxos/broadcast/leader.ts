@@ -60,11 +60,11 @@ import {
 /**
  * Starts a campaign (phase 1), given recent `statuses` from a quorum.
  *
- * Suppose that 3 of 5 acceptors know all decisions below slot 100. Every quorum includes one of those three, so phase 1
- * can safely start at slot 100.
+ * Suppose that 3 of 5 acceptors know all decisions below slot 100. Those decisions can then be fetched from any quorum
+ * and need not be proposed again, so phase 1 starts at slot 100.
  *
  * If only two acceptors are up to date, phase 1 may have to start at a much older slot, and all later slots must be
- * proposed again. To avoid that work, we postpone the campaign once, so that the other acceptors can catch up.
+ * proposed again. To avoid that work, we postpone the campaign for as long as the other acceptors keep catching up.
  */
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;
@@ -110,8 +110,7 @@ export function handleCampaignTimer(proposer: Proposer, campaign: Campaign, effe
   campaign.ticksWithoutAnswer++;
   if (campaign.ticksWithoutAnswer < campaignTicksMax + campaign.extraWaitTicks)
     askForPromises(proposer, campaign, effects);
-  // The campaign timed out without a quorum of promises. The answers to the next probe decide whether to campaign
-  // again.
+  // The campaign timed out without a quorum of promises. `campaignIfNeeded` may start another one later.
   else stepDown(proposer, effects);
 }
 
@@ -125,8 +124,8 @@ export function handlePromise(
   const { leadership, quorum, bugs } = proposer;
   raiseHighestRound(proposer, from, disk, message.ballot);
   if (!isFromMember(proposer, from, disk)) return;
-  // Two processes may have been started with the same proposer id, and both receive every promise. Only one of them may
-  // count it. So the promise names its proposer by disk id.
+  // Two processes may have been started with the same proposer id, and both receive every promise. Their disk ids
+  // differ, so only the process whose disk id is in `message.to` counts the promise.
   if (message.to !== proposer.disk && !bugs.has('counts-twins-promises')) return;
   if (leadership?.type !== 'candidacy' || !isSameBallot(leadership.ballot, message.ballot)) return;
   if (message.from !== leadership.firstSlot || leadership.promisingAcceptors.has(from)) return;
@@ -351,8 +350,8 @@ function checkQuorum({ quorum }: Proposer, leader: Leader): boolean {
 }
 
 /**
- * Sends a heartbeat to the acceptors. The heartbeat also announces that all slots below `decided` are decided. If an
- * acceptor accepted a value in such a slot at this ballot, that value is the decision.
+ * Sends a heartbeat to the acceptors. It includes `decidedBelow`, like Raft's commit index. Below that slot, an
+ * acceptor may treat every value that it accepted at the leader's ballot as decided.
  */
 function sendHeartbeat({ groupMembers }: Proposer, leader: Leader, effects: Effect[]): void {
   leader.nonce++;

@@ -21,15 +21,12 @@ export type Proposer = {
   readonly sizeLimits: SizeLimits;
   disk: string;
   /**
-   * A random number that is new each time the proposer starts. The nonces of probes count up from it, so that the
-   * proposer can ignore late answers to probes from before a restart.
+   * A random number that is new at each start. Probe n has the nonce `session + n`, so a late answer to a probe from
+   * before a restart is unlikely to match a current nonce.
    */
   session: number;
   probeCount: number;
-  /**
-   * The estimated round-trip time, counted in probes. For example, 2 means that two newer probes are sent before the
-   * answer to a probe arrives. 0 on a fast network.
-   */
+  /** The estimated round-trip time to the acceptors, in probe intervals. 0 on a fast network. */
   probesOutstanding: number;
   /** The highest round that this proposer has used or seen. Its next ballot is higher. */
   highestRound: number;
@@ -39,8 +36,8 @@ export type Proposer = {
    */
   highestRoundUsed: number;
   /**
-   * Like `highestRound`, but ignores rounds reported by non-members. Only the deliberate bug `reuses-round-of-unseated`
-   * uses it.
+   * The highest round that this proposer has used, or seen from a member. Only a deliberately broken version of the
+   * protocol uses it, in place of `highestRound`.
    */
   highestMemberRound: number;
   /** The active configuration. Prepares go to its members, and only their promises and votes count. */
@@ -48,7 +45,7 @@ export type Proposer = {
   /**
    * The configuration that this proposer is asking the acceptors to persist.
    * - `proposedAtProbe`: the value of `probeCount` when the proposer first asked.
-   * - `isActive`: whether a quorum has persisted the configuration. The acceptors must then persist this flag, too.
+   * - `isActive`: whether a quorum has persisted the configuration. If so, probes ask to persist it as active.
    */
   proposedConfiguration: {
     readonly configuration: Configuration;
@@ -59,28 +56,28 @@ export type Proposer = {
   hasProbedEarly: boolean;
   readonly reports: Map<NodeId, AcceptorReport>;
   /**
-   * The value of `probeCount` when a quorum of acceptors first answered. The proposer gives the remaining acceptors a
-   * few more probes to answer, and then forms the first configuration.
+   * The value of `probeCount` when a quorum of acceptors first answered. The proposer waits a few more probe intervals
+   * for the remaining acceptors, and then forms the first configuration.
    */
   firstProbeWithQuorum: number | null;
-  /** This proposer does not campaign until it has probed the acceptors this many times in total. */
+  /** This proposer does not campaign until `probeCount` reaches this number. */
   backOffUntilProbe: number;
   /**
-   * A proposer may postpone its campaign so that lagging acceptors can catch up. It then stores here the slot that they
-   * had reached. It postpones again only if they have advanced since. Initially -1.
+   * The slot at which phase 1 would have started when this proposer last postponed a campaign; initially -1. The
+   * proposer postpones again only if that slot has advanced, which shows that lagging acceptors are catching up.
    */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
   leaderBallot: Ballot | null;
   leadership: Campaign | Leader | null;
   /**
-   * Set when the leader seems to ignore a client. This proposer then campaigns, even if the acceptors still hear the
-   * leader.
+   * Set when the leader seems to ignore a client. This proposer then starts phase 1, even if the acceptors report that
+   * the leader is alive.
    */
   isCampaignNeeded: boolean;
   /**
-   * If a client keeps resending a value, this proposer forwards the value to the leader. This map counts the resends.
-   * The key is the client's session, and the client that has been silent longest comes first.
+   * The resend count of each client, by session, least recently heard client first. If a client keeps resending, this
+   * proposer forwards its values to the leader.
    */
   readonly forwardedClients: Map<number, ForwardedClient>;
 };
@@ -138,19 +135,18 @@ export type Campaign = {
   readonly type: 'candidacy';
   readonly ballot: Ballot;
   /**
-   * The first slot that phase 1 covers. Lower slots can be skipped: they are decided, and every quorum includes an
-   * acceptor that knows their decisions.
+   * The first slot that phase 1 covers. All lower slots are decided, and their values can be fetched from any quorum.
    */
   readonly firstSlot: Slot;
   readonly promisingAcceptors: Set<NodeId>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
-  /** For each slot, the proposal with the highest ballot among the complete promises. */
+  /** For each slot, the reported proposal with the highest ballot. A promise counts once all its parts have arrived. */
   readonly proposalsToAdopt: Map<Slot, Proposal>;
   /** One above the highest slot that a promise reported. */
   endSlot: Slot;
   /** Ticks of the `lead` timer since the last answer. */
   ticksWithoutAnswer: number;
-  /** The measured round trip to the acceptors, in ticks. It extends the campaign's timeout on a slow network. */
+  /** Ticks added to the timeout of phase 1, to allow for the measured round-trip time to the acceptors. */
   readonly extraWaitTicks: number;
 };
 
@@ -177,7 +173,7 @@ export type Leader = {
   /** Decided slots above `decidedBelow`. */
   readonly decidedAbove: Set<Slot>;
   readonly inFlight: Map<Slot, InFlightSlot>;
-  /** Maximum number of slots in flight, like TCP's congestion window. It shrinks when most accepts keep timing out. */
+  /** Maximum number of slots in flight, like TCP's congestion window. It shrinks if most of them keep timing out. */
   inFlightMax: number;
   /** Number of decided slots since `inFlightMax` last changed. */
   decidedSinceWindowResize: number;
@@ -238,25 +234,24 @@ type ForwardedClient = {
   /** The lowest sequence number among the values that the client keeps resending. */
   firstSequence: number;
   /**
-   * How often the client has resent its oldest value. A burst counts only once: we count at most one resend between two
-   * of this proposer's probes of the acceptors. `lastProbe` is the number of probes that had been sent at the last
-   * counted resend.
+   * Number of times that the client has resent its oldest value. We count at most one resend per probe interval, so
+   * that a burst counts once. `lastProbe` is the value of `probeCount` at the last counted resend.
    */
   resendCount: number;
   lastProbe: number;
-  /** The client's values are forwarded until `probeCount` reaches this number. */
+  /** When forwarding to the leader ends for this client. The clock is `probeCount`, the number of probes sent. */
   forwardUntilProbe: number;
-  /** Number of times that this proposer has campaigned because of this client. */
+  /** Number of times that this proposer has tried to replace the leader because this client got no answer. */
   campaignCount: number;
 };
 
-/** Whether this node is a member of the active configuration. Only promises, votes and rejections of members count. */
+/** Whether the sender is a member of the active configuration. Non-members cannot promise, vote or reject. */
 export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, disk: string): boolean =>
   configuration !== null && mayVote(configuration, node, disk, bugs);
 
 /**
- * Raises `highestRound` to the round of `heard`. Rounds from non-members count, too: the sender may have been a member
- * when it promised that round, or may become a member later.
+ * Raises `highestRound` to the round of the ballot `heard`. Ballots from non-members count, too: the sender may have
+ * been a member earlier, or may join later and then reject lower ballots.
  */
 export function raiseHighestRound(proposer: Proposer, node: NodeId, disk: string, heard: Ballot | null): void {
   if (heard === null) return;
@@ -322,8 +317,8 @@ export function probeAcceptors(proposer: Proposer, effects: Effect[]): void {
 }
 
 /**
- * Sends an extra probe without waiting for the timer, at most once per tick. The limit prevents an endless loop: all
- * proposers receive the answers to a probe, so two proposers could keep triggering each other's probes.
+ * Sends an extra probe, at most once per probe interval. The limit prevents an endless loop: an answer can trigger an
+ * extra probe, and all proposers receive every answer, so two proposers could keep triggering each other.
  */
 export function probeEarly(proposer: Proposer, effects: Effect[]): void {
   if (proposer.hasProbedEarly) return;
@@ -344,14 +339,12 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce for a probe. In rare cases the nonce wraps around to 0, which means "not a reply to any probe".
- * That is harmless: the probe just seems unanswered.
+ * Returns the nonce for a probe. Rarely, the sum wraps around to 0, the nonce of an unsolicited status. That is
+ * harmless: the probe just seems unanswered.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 
-/**
- * Returns the number of the probe that had this nonce, or -1 if this proposer has sent no such probe since it started.
- */
+/** The inverse of `probeNonce`. Returns -1 if this proposer has sent no probe with this nonce since it started. */
 export function probeOfNonce({ probeCount, session }: Proposer, nonce: number): number {
   const answered = (nonce - session) >>> 0;
   return nonce !== 0 && answered >= 1 && answered <= probeCount ? answered : -1;

@@ -1,7 +1,7 @@
 /**
- * Dumps the state of a running atomic broadcast node, for a dashboard that attaches late. The dump has the form of a
- * recovery from disk. The `pendingWorkOf...` functions describe what a node has not finished yet. Nothing in this file
- * changes the node.
+ * Describes a running atomic broadcast node without changing it. The `dump...` functions are for a dashboard that
+ * attaches late: they return the disk records and effects from which the dashboard rebuilds the node's state. The
+ * `pendingWorkOf...` functions list what a node has not finished yet.
  */
 import { compareBallots, type Slot, slotPlus } from '../ballot.js';
 import type { Effect, PersistRecord } from '../effect.js';
@@ -53,8 +53,8 @@ export function dumpAcceptorState(acceptor: Acceptor): StateDump {
 }
 
 /**
- * Returns the consecutive slots from `first` on that fit in one record. All of them have the same ballot and the same
- * `isAcceptedHere`.
+ * Returns the consecutive slots from `first` on that one `PersistRecord` can describe. They have the same ballot, and
+ * this acceptor voted in either all or none of them.
  */
 function slotRangeFrom(entries: Acceptor['slots'], first: Slot): SlotState[] {
   const range: SlotState[] = [];

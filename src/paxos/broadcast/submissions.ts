@@ -37,8 +37,8 @@ export function handleSubmit(
     return null;
   }
   if (count > 0 && containsRange(its.receivedRanges, firstSequence, lastSequence)) return null;
-  // Ignores a batch that is invalid or longer than `batchLength`. An overlong batch might still fit in an accept
-  // message. But acceptors must be able to report it in a promise later, and that promise could exceed a datagram.
+  // Ignores a batch that is invalid or longer than `batchLength`. The limit ensures that the batch fits in a datagram
+  // not only in an accept, but also in a later promise, which has more fields.
   if (
     count < 1 ||
     commands.length > sizeLimits.batchLength ||
@@ -67,7 +67,8 @@ function getOrAddSubmissions({ sessions }: Leader, session: number): ClientSubmi
 }
 
 /**
- * Marks values adopted from an earlier leader as received, so that a client's resend does not queue them a second time.
+ * Marks these values as received, so that a client's resend does not queue them again. Called for the values that the
+ * leader adopts from an earlier leader.
  */
 export function recordReceivedValues(leader: Leader, ranges: ValueRanges): void {
   forEachRange(ranges, (session, first, last) =>
@@ -109,24 +110,23 @@ export function sendSubmitAcks(
 
 // Forwarding helps a client that is cut off from the leader. All proposers receive the client's messages. A non-leading
 // proposer that keeps seeing the same values relays them to the leader, and relays the leader's acks back. If the
-// client still keeps resending, that proposer campaigns against the leader.
+// resends continue even then, the proposer assumes that the leader is faulty, and tries to replace it.
 
 /**
- * A proposer forwards a client's values to the leader after this many resends. A few resends are normal, because
- * messages get lost or queued.
+ * After a client has resent its values this many times, a proposer forwards them to the leader. A few resends are
+ * normal, because messages get lost or queued.
  */
 const resendsBeforeForwarding = 5;
 /** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
 /**
- * If a client keeps resending its values, a proposer forwards them to the leader. The proposer stops forwarding after
- * this many probe intervals, in case the client can reach the leader again.
+ * Forwarding lasts this long, counted in the proposer's regular probes of the acceptors. It then stops, because the
+ * client may be able to reach the leader again.
  */
 const forwardingProbesMax = 100;
 /**
  * A proposer campaigns against the leader once a client has resent the same values this many times. The threshold
- * doubles after each such campaign, because the fault may lie with the client: its values might be invalid for every
- * leader.
+ * doubles after each such campaign. Otherwise a client with invalid values would depose one leader after another.
  */
 const resendsBeforeCampaign = 30;
 /** `resendsBeforeCampaign` doubles at most this number of times. */
@@ -221,7 +221,7 @@ export function nextValueBatch(
   return { text: texts.join(''), valueRanges };
 }
 
-/** Removes used texts from the array, but only once in a while, because each removal moves all other texts. */
+/** Removes the dequeued entries from `texts`, but only once in a while, because each removal moves all the others. */
 function trimTexts(valueQueue: ValueQueue): void {
   if (valueQueue.textsHead < valueQueue.texts.length && valueQueue.textsHead < 1_024) return;
   valueQueue.texts.splice(0, valueQueue.textsHead);

@@ -32,39 +32,37 @@ export const reportsWithoutLeaderMax = 3;
  * the first configuration and to activating a configuration.
  */
 export const configurationWaitProbes = 3;
-/** Number of probes that a preempted proposer sends before it may campaign again. */
+/** A preempted proposer waits this many probe intervals (`probeWait`) before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * A proposer estimates the round-trip time to the acceptors. One late answer can raise the estimate by at most this
- * many probe intervals. Otherwise a single outlier would make stale answers look recent.
+ * One late answer raises a proposer's estimate of the round-trip time by at most this many probe intervals. Answers
+ * count as recent for one estimated round trip, so an inflated estimate would let stale answers count.
  *
- * On a slow network every answer is late, so the estimate still reaches the real delay.
+ * On a slow network, each answer raises the estimate further until it reaches the real delay.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
 /**
- * If some acceptors lag behind, a new leader may have to repeat phase 2 for slots that are already decided. When that
- * would affect more than this many slots, the candidate postpones its campaign once, so that the acceptors can catch
- * up.
+ * A new leader must propose again the decided slots that too few acceptors know to be decided. If there are more than
+ * this many, a proposer postpones its campaign, so that the lagging acceptors can catch up.
  */
 export const reportedSlotsMax = 256;
 /**
- * A candidate gives up after `campaignTicksMax` ticks without an answer. A leader runs check-quorum every
- * `checkQuorumTicks` ticks. Both wait longer on a slow network.
+ * Timeouts in ticks of the `lead` timer, both extended on a slow network. A candidate gives up after `campaignTicksMax`
+ * without an answer. A leader steps down if no quorum has answered within `checkQuorumTicks`.
  */
 export const campaignTicksMax = 20;
 export const checkQuorumTicks = 12;
-/** Converts a duration from probe intervals (`lag`) to ticks of the leader's timer, rounding up. */
+/** Returns how many ticks of the `lead` timer it takes to cover `lag` intervals of `probeWait`. */
 export const ticksForProbes = (self: NodeId, lag: number): number =>
   Math.ceil((lag * probeWait(self).maxMs) / broadcastTimerWaits.lead.minMs);
-/** The number of ticks between a leader's probes of the acceptors. */
+/** A leader probes the acceptors once in this many ticks of its `lead` timer. */
 export const ticksPerProbe = 8;
 /**
- * A learner's timeout, in ticks. It has two uses:
- * - After this long without a proposal or vote, the learner drops its undecided slots.
- * - After this long without a message from an acceptor, the learner forgets its configuration. This applies only before
- *   the learner's first decision.
+ * A learner's timeout, in ticks of its `learn` timer. It has two uses:
+ * - No proposal or vote for this long: the leader is presumably gone, so the learner drops its undecided slots.
+ * - No message from a member for this long, and no decision yet: the learner looks for another cluster.
  */
 export const silentTicksMax = 20;
 
@@ -85,8 +83,8 @@ export const decisionsPerMessageMax = 500;
 export const inFlightMessagesMin = 4;
 export const inFlightMessagesMax = 64;
 /**
- * Congestion control never shrinks a leader's `inFlightMax` (its limit on slots in flight) below this value. A smaller
- * `window` setting still takes precedence.
+ * Congestion control never shrinks a leader's `inFlightMax` (its limit on slots in flight) below this value. The
+ * configured limit, `LogSettings.window`, applies separately and may be lower.
  */
 export const inFlightSlotsMin = 8;
 /**
@@ -102,7 +100,7 @@ export const acknowledgedRangesMax = 400;
 
 /** Limits for the length of texts in a message, in UTF-16 units. */
 export type SizeLimits = {
-  /** Length limit for one encoded batch of commands, in a client's message or in a slot. */
+  /** Maximum length of one batch of commands, in UTF-16 units. */
   readonly batchLength: number;
   /** Length limit for all batches in one message together. */
   readonly messageLength: number;
@@ -121,9 +119,9 @@ export const sizeLimitsFor = (multicast: MulticastSettings): SizeLimits =>
 export const valueLengthMax = (multicast: MulticastSettings): number =>
   sizeLimitsFor(multicast).batchLength - (batchLengthMax - operationLengthMax);
 
-// An adaptive retransmission timeout, in ticks. If only a few answers are overdue, we assume packet loss and simply
-// resend. If most are overdue, we assume overload, which resending would make worse, so the timeout grows. Once the
-// timeout is at its maximum, the sender reduces its messages in flight instead.
+// An adaptive retransmission timeout, in ticks. A few overdue answers suggest packet loss, so we simply resend. If most
+// answers are overdue, we assume overload, which resending would make worse. The timeout then grows, and when it can
+// grow no further, the sender reduces its messages in flight.
 
 export type RetransmissionTimeout = {
   /** Number of ticks after which messages are resent. */
