@@ -1,7 +1,7 @@
 /**
- * Speeds up the start with V8's code cache, which we store in the user's cache folder. Each build of Node.js needs a
- * separate cache, since V8 crashes on a cache from another release. V8's own check misses the mismatch: it compares
- * version numbers that are identical across all Node 20 releases.
+ * Speeds up the start with V8's code cache, which we store in the user's cache folder. We keep one cache file for each
+ * build of Node.js, since V8 crashes on a file from another build. V8's own check misses the mismatch: it compares
+ * version numbers that are identical across all of Node 20.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,8 +20,8 @@ const cacheFilesMax = 12;
  */
 const cacheSaveDelayMs = 10_000;
 /**
- * A new code cache replaces the stored cache only if it is larger by this factor. Such growth means that the stored
- * cache lacks code, probably because it comes from a simpler command.
+ * We overwrite the cache file only if the new cache is larger by this factor. The old file then lacks code, probably
+ * because it was saved by a paxos-tui command that runs less code.
  */
 const worthwhileGrowth = 1.1;
 
@@ -51,8 +51,8 @@ function startKind(words: readonly string[]): string {
 }
 
 /**
- * Saves V8's code cache after a delay. If the program exits sooner, we save at exit, but only if no cache exists yet:
- * saving delays the exit by 40 ms.
+ * Saves V8's code cache after `cacheSaveDelayMs`. Saving takes 40 ms, so a program that exits sooner saves only if
+ * there is no cache yet.
  */
 function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: number): void {
   const writtenBefore = fileModifiedAtMs(cacheFile);

@@ -16,13 +16,13 @@ export type OrphanGuard = {
   addGroup(leader: number): void;
   removeGroup(leader: number): void;
   /**
-   * Makes the guard also kill every process whose environment contains this text. This catches processes that have left
-   * their process group. Linux only.
+   * Makes the guard (the clean-up process) also kill every process whose environment contains this text. This catches
+   * processes that have left their process group. Linux only.
    */
   addEnvironmentMarker(text: string): void;
   /** Registers a firewall rule, so that the guard removes the rule if paxos-tui is killed. */
   addKernelDropRule(drop: KernelDropRule): void;
-  /** Ends the guard after this program has cleaned up by itself. Resolves when the guard has exited. */
+  /** Ends the guard process. Call it after paxos-tui's own clean-up. Resolves when the guard has exited. */
   dismiss(): Promise<void>;
 };
 

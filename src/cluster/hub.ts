@@ -107,7 +107,7 @@ export class WebSocketHub {
     const timer = setInterval(() => {
       for (const socket of this.#sockets.clients) {
         const { bufferedAmount } = socket;
-        // Disconnects a viewer if waiting longer would not help. There are two cases:
+        // We are waiting for each viewer to receive its last records. Stop waiting in two cases:
         // - Our send buffer is empty. Disconnecting loses nothing, since the kernel still delivers the bytes that it
         //   holds.
         // - Our send buffer has not changed since the last check. The viewer has stopped reading.

@@ -65,8 +65,8 @@ export class Journal {
     private readonly zeroMs: number,
     private readonly limits = journalLimits,
   ) {
-    // Mode 0o666 (minus the umask) gives a saved copy of the recording the usual permissions. The original is still
-    // private, since only this user can read the run folder.
+    // Saving the recording copies or moves this file with its mode, so use the usual 0o666 (minus the umask). During
+    // the run the file is still private, since only this user can read the run folder.
     this.#file = openSync(path, 'wx', 0o666);
   }
 
@@ -140,15 +140,15 @@ export class Journal {
   }
 
   /**
-   * Saves the recording at `path`. First tries to copy the file. If there is no space, tries to move the file, which
-   * works only on the same disk. As a last resort, copies as many records as fit.
+   * Copies the journal's file to `path`. If that fails, as on a full disk, tries to move the file, which works only on
+   * the same disk. As a last resort, copies as many records as fit.
    */
   async #keepRecording(path: string): Promise<string | null> {
     try {
       await copyFile(this.path, path);
       return null;
     } catch {
-      // Try moving the recording instead. If all attempts fail, the last one returns the reason.
+      // Fall through to `rename`. Only the last attempt, `writeWholeLines`, reports an error.
     }
     try {
       await rename(this.path, path);
@@ -179,7 +179,7 @@ export class Journal {
     }
   }
 
-  /** Writes records to the file synchronously, so that a late listener always finds complete records. */
+  /** Appends records synchronously, so that `#catchUp`, which reads the file, never finds a half-written record. */
   #write(lines: readonly string[]): void {
     if (this.#file === null) return;
     const bytes = Buffer.from(`${lines.join('\n')}\n`);
@@ -216,7 +216,7 @@ export class Journal {
     while (file !== null && offset < this.#writtenBytes && !subscription.isCancelled) {
       const wanted = Math.min(chunkBytes, this.#writtenBytes - offset);
       const { bytesRead } = await file.read(chunk, 0, wanted, offset);
-      if (bytesRead === 0) break; // The file was truncated. All records that are left have been delivered.
+      if (bytesRead === 0) break; // The file was truncated, and we have reached its new end.
       offset += bytesRead;
       const bytes = Buffer.concat([rest, chunk.subarray(0, bytesRead)]);
       const end = bytes.lastIndexOf(0x0a) + 1;

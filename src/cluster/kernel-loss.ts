@@ -24,9 +24,9 @@ export type PacketLossPlan =
   | { readonly ok: false; readonly reason: string };
 
 /**
- * Decides which message loss the kernel injects, and which the workers inject. The kernel can drop datagrams only for a
- * whole multicast group, so it takes over just the loss rule for all messages. The workers keep the rules for specific
- * links or message types.
+ * Splits the injection of message loss between the kernel and the workers. The kernel can drop datagrams only for a
+ * whole multicast group. So it gets only a loss rule that matches every message. The workers keep the rules for
+ * specific links or message types.
  */
 export function planPacketLoss(preset: Preset): PacketLossPlan {
   const { multicast } = preset.configuration;

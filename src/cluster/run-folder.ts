@@ -43,8 +43,8 @@ export type RunFolder = {
  * Run folders are named run-PID-KERNELID-RANDOM. The pid is only a hint for people: it cannot identify the owner, since
  * processes in different containers may share a pid.
  *
- * paxos-tui 0.1.0 used names without a kernel id. It deletes such a folder if it finds no process with that pid. It
- * does not recognize the longer names, so it leaves our folders alone.
+ * Version 0.1.0 uses run-PID-RANDOM, and deletes folders of that form if no process has the pid. Our longer names do
+ * not match that form, so version 0.1.0 leaves our folders alone.
  */
 const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
 const lockFileName = 'alive';
@@ -60,8 +60,8 @@ export function runtimeFolderPath(): string {
 }
 
 /**
- * Chooses the path of a run folder. The folder is created later, after the clean-up process knows the path. Throws a
- * one-sentence error if the parent folder (`runtimeFolderPath`) is a link or belongs to another user.
+ * Chooses the path of a run folder, without creating it. The guard process must get the path first, so that it can
+ * remove the folder if we are killed. Throws a one-sentence error if `runtimeFolderPath` is a link or another user's.
  */
 export function planRunFolder(): RunFolder {
   const runtimeFolder = runtimeFolderPath();
@@ -102,8 +102,8 @@ export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
 }
 
 /**
- * Returns eight hex digits that identify the running kernel, derived from the boot id. We need this id because a run
- * folder's lock can be checked only under the kernel where the lock was taken.
+ * Returns eight hex digits that identify the running kernel, derived from the boot id. A run folder's lock is a
+ * listening Unix socket, so only a process under the same kernel can check it.
  */
 function kernelId(): string {
   const name = machineBootId();
@@ -156,8 +156,8 @@ async function* findLiveRuns(
       if ((await runOwnerState(runtimeFolder, name)) === 'alive') yield { control, path };
     }
   } catch {
-    // The folder that holds the run folders is missing or belongs to another user. We report no runs, so an attaching
-    // dashboard gets no control token and can only watch.
+    // `runtimeFolder` is missing or belongs to another user, so we yield no runs. An attaching dashboard then finds no
+    // control.json with a control token, and can only watch.
   }
 }
 
@@ -217,7 +217,7 @@ function readControlFile(path: string): ControlFile | null {
     const control: unknown = JSON.parse(readFileSync(path, 'utf8'));
     return isControlFile(control) ? control : null;
   } catch {
-    return null; // The file is missing or incomplete, since that run is just starting or ending.
+    return null; // The file is missing or incomplete while a run starts or ends.
   }
 }
 
@@ -241,7 +241,7 @@ const socketPathBytesMax = 103;
 /** Temporary name of the lock's socket file. The name is short because socket paths have a length limit. */
 const temporarySocketName = 'new';
 
-/** Takes the lock. Returns null if the file system has no sockets or the path is too long. */
+/** Takes the lock by listening on a Unix socket. Returns null if that is unsupported or the path is too long. */
 function takeLock(path: string): Lock | null {
   // Between bind and listen, the socket file exists but refuses connections, so the lock would look abandoned. We
   // therefore listen under a temporary name, and then rename the file.
@@ -276,8 +276,8 @@ async function stateOfLock(path: string): Promise<LockState> {
     });
     visitor.once('error', ({ code }: NodeJS.ErrnoException) => {
       if (code === 'ECONNREFUSED') resolve('free');
-      // The process that holds the lock may be suspended, and then accepts no connections. So a timeout or a full queue
-      // (EAGAIN) means that the lock is still held.
+      // A suspended owner still listens on the lock's socket, but does not accept connections. So a timeout or a full
+      // backlog (EAGAIN) means that the lock is still held.
       else resolve(code === 'EAGAIN' || code === 'ETIMEDOUT' ? 'held' : 'none');
     });
   });
@@ -309,10 +309,7 @@ export function startRunFolderGuard(options: {
   readonly teardown: Teardown;
   /** Returns the journal in which to write warnings. */
   readonly journal: () => Journal;
-  /**
-   * The last words of the warning that the user sees if the clean-up process dies. Example: "the nodes may keep
-   * running".
-   */
+  /** Completes the warning "If paxos-tui is killed now, ...". Example: "the nodes may keep running". */
   readonly leftoverWarning: string;
 }): OrphanGuard {
   const { guardPath, folder, teardown, journal, leftoverWarning } = options;

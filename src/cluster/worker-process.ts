@@ -59,7 +59,7 @@ export class WorkerProcess {
     }
     this.pid = pid;
     guard.addProcess(pid);
-    // The process may exit before it reads its options. `exited` reports such an early exit, too.
+    // Ignore write errors: they mean that the process exited before reading its options, and `exited` reports that.
     stdin?.on('error', () => {}).end(JSON.stringify(options));
     this.exited = this.#waitForExit(() => guard.removeProcess(pid));
   }
@@ -119,8 +119,8 @@ export class WorkerProcess {
     this.#subprocess.stderr?.on('data', (chunk: Buffer) => {
       stderrTail = Buffer.concat([stderrTail, chunk]).subarray(-stderrTailBytesMax);
     });
-    // Once the process has exited, the system may give its id to another process, which our cleanup must not kill. So
-    // we report the 'exit' event, without waiting for the later 'close' event.
+    // Remove the pid from the guard's kill list on 'exit', not on the later 'close'. The system may reuse the pid at
+    // once, and the guard must not kill an unrelated process.
     this.#subprocess.once('exit', onProcessGone);
     const end = await new Promise<Omit<WorkerExit, 'stderrTail'>>((resolve) => {
       this.#subprocess.once('close', (code, signal) => resolve({ code, signal }));
@@ -144,8 +144,8 @@ function startWorker(workerPath: string): ChildProcess {
 }
 
 /**
- * Reads the remaining frames of an exited worker, then closes the connection. We wait for silence rather than for a
- * fixed time, since reading can be slow on a busy machine.
+ * Reads the remaining messages of an exited worker, and closes the connection once no more arrive. A fixed deadline
+ * could cut off messages, since reading can be slow on a busy machine.
  */
 async function drainLink(link: WorkerLink): Promise<void> {
   let framesBefore = link.receivedFrameCount();
@@ -173,7 +173,7 @@ export type WorkerSlot = {
   incarnation: number;
   /** The running worker; null if there is none. */
   worker: WorkerProcess | null;
-  /** Resolves when the exit of the last worker is recorded. */
+  /** Resolves when the exit of this node's most recent worker is recorded. */
   exitRecorded: Promise<void>;
   /**
    * The port and disk id of the node's most recently connected process. We keep both after the process exits, since its

@@ -51,7 +51,7 @@ export function waitForBusyWorkers({
   return () => clearInterval(timer);
 }
 
-/** Returns how long a process has been running or waiting for a CPU, in hundredths of a second; null if unknown. */
+/** Returns a process's CPU time plus its time in the run queue, in hundredths of a second; null if unknown. */
 export function processorTicks(pid: number, read = readText): number | null {
   try {
     const fields = processStatFields(pid, read);

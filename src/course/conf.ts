@@ -61,7 +61,7 @@ export type ProgramConventions = {
 
 type ScriptNames = { readonly [Name in GroupName]: string };
 
-/** Returns the conventions for the course edition that uses shell scripts. `conf` is the text of paxos.conf. */
+/** Returns the conventions for submissions that start each role with a shell script. `conf` is paxos.conf's text. */
 export const shellScriptConventions = (scripts: ScriptNames, conf: string): ProgramConventions => ({
   startCommand: (role, id, path) => [`./${scripts[role]}`, String(id), path],
   programNameOf: (role) => scripts[role],
@@ -76,8 +76,8 @@ export const pythonMainPath = 'src/main.py';
 export const fixedConfPath = 'logs/config.json';
 
 /**
- * Returns the conventions of the course's 2025 edition. `conf` is the text of the submission's JSON configuration file.
- * It is null if the file is missing, which is normal, since the course's test harness generates the file.
+ * Returns the conventions of the course's 2025 edition. `conf` is the text of the submission's JSON configuration file,
+ * or null if there is none. A missing file is normal, since the course's test harness generates the file.
  */
 export function pythonConventions(conf: string | null): ProgramConventions {
   const started = (role: GroupName): string => `${pythonMainPath} -r ${role.slice(0, -1)}`;
@@ -87,7 +87,7 @@ export function pythonConventions(conf: string | null): ProgramConventions {
     fixedConfPath,
     confTextFor: (address, acceptorsMax) => jsonConfWithAddresses(conf, address, acceptorsMax),
     pkillPattern: () => `python3 ${pythonMainPath}`,
-    // In this edition, clients listen to the learners' group, to measure how soon a value is learned.
+    // In the 2025 course, clients listen to the learners' group, to measure how soon a value is learned.
     clientListenGroup: 'learners',
     scripts: [],
   };

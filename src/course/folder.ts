@@ -143,7 +143,7 @@ function readConf(folder: string, config: string | null): ConfResult {
 }
 
 /**
- * Copies a submission, so that its programs cannot change the original. Symbolic links are handled by their target:
+ * Copies a submission, so that its programs cannot change the original. For a symbolic link, the target matters:
  *
  * - Inside the submission: the new link points into the copy.
  * - A file outside: the file is copied.

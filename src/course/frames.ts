@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream';
 import type { NodeId } from '../paxos/ballot.js';
 import type { GroupName } from '../paxos/groups.js';
 
-/** The addresses that one program is given. Each program gets its own multicast group, and one port for each role. */
+/** The addresses in one program's configuration: a multicast group of its own, and a port to reach each role. */
 export type ProgramAddress = {
   readonly node: NodeId;
   readonly group: string;
@@ -15,10 +15,7 @@ export type ProgramAddress = {
   readonly own: GroupName;
 };
 
-/**
- * Returns the multicast address that a program is given for its own role. For example, a proposer sends to this address
- * to reach the other proposers.
- */
+/** Returns the address on which a program listens. A proposer also sends there to reach the other proposers. */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
 export type RelayCommand =
@@ -34,8 +31,8 @@ export type RelayEvent =
   /** The node's process now listens to its group. */
   | { readonly type: 'listens'; readonly node: NodeId }
   /**
-   * The process that forwards all datagrams (the relay) could not bind this node's port. Whatever the node sends to its
-   * own role is therefore lost, such as a proposer's datagrams to the other proposers.
+   * The relay (the process that forwards all datagrams) could not bind the port on which this node listens. A node
+   * multicasts to its own role through that port, so those datagrams are lost, such as from proposer to proposers.
    */
   | { readonly type: 'deaf'; readonly node: NodeId }
   /** The system dropped datagrams, since the process did not read them in time. */

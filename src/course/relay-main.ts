@@ -29,7 +29,7 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Receives what the program multicasts to its own group, such as from a proposer to all proposers.
+   * Receives what the program multicasts to its own role: for a proposer, its messages to all proposers.
    *
    * Null until the program is listening. This socket needs the same port as the program. If we bound the port first, a
    * program that does not enable port sharing could not bind.
@@ -47,12 +47,12 @@ type RelayedProgram = ProgramAddress & {
 };
 
 const pollIntervalMs = 40;
-/** If the system does not list open sockets, we assume that a program is listening this long after its start. */
+/** If the system does not list open sockets, we assume that a program needs this long to start listening. */
 const assumedStartDurationMs = 1_500;
 /**
- * Flow control: limits on the unread datagrams and bytes in a program's receive buffer. The buffer holds only about 200
- * small datagrams, so a burst from the relay could overflow it. With these limits, a program loses datagrams only if it
- * stops reading.
+ * Flow control. A program's receive buffer holds only about 200 small datagrams, so a burst could overflow it. We send
+ * at most this many datagrams between checks of the buffer, fill it with at most this many bytes, and queue the rest. A
+ * program then loses datagrams only if it stops reading.
  */
 const socketCapacityMax = 60;
 const socketBufferBytesMax = 100_000;
@@ -112,8 +112,8 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   socket.addMembership(program.group);
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
-    // This socket was opened for `program`, so `program` is normally the sender. But another program may learn the
-    // socket's address from a message, and send here too. So we first try to identify the sender by the source port.
+    // Only `program` has this address in its configuration, so it is normally the sender. But another program may learn
+    // the address from a message, and send here too. So we first try to identify the sender by the source port.
     if (proxyPorts.has(port)) return;
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
@@ -238,7 +238,7 @@ async function handleProgramListening(program: RelayedProgram): Promise<void> {
 function bindSocket(
   at: { readonly port: number; readonly address?: string } | { readonly fd: number },
 ): Promise<Socket> {
-  // Port 0 asks the system for a free port, which must not be shared.
+  // Port 0 asks the system for a free port. With sharing on, the system could pick a port that is in use.
   const isShared = !('port' in at) || at.port !== 0;
   const sharing = isShared ? portSharingOptions(process.platform) : {};
   const options: SocketOptions = { type: 'udp4', ...sharing };
@@ -302,9 +302,9 @@ type UdpListener = {
 };
 
 /**
- * Options for a socket that shares its port with the programs' sockets. On Linux we set both SO_REUSEADDR and
- * SO_REUSEPORT, since a program may use either. Other systems get only SO_REUSEADDR, since macOS refuses `reusePort`
- * for these sockets. `reusePort` needs Node.js 22.12 or later; for older versions, see `inheritedSockets`.
+ * Options for a socket that shares its port with a program's socket. Both sockets must set the same option, and a
+ * program may use SO_REUSEADDR (`reuseAddr`) or SO_REUSEPORT (`reusePort`). We set `reusePort` only on Linux, since
+ * macOS refuses it. It needs Node.js 22.12 or later; for older versions, see `inheritedSockets`.
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 

@@ -46,9 +46,9 @@ const networkSetupScript =
   'for each in $addresses; do ip address add "$each/32" dev lo 2>/dev/null; done; exec "$@"';
 
 /**
- * Perl script that opens the relay's sockets on the ports where the programs also listen, and then execs the relay.
- * Sharing a port needs both SO_REUSEADDR and SO_REUSEPORT, since a program may set either option. We use Perl because
- * Node.js cannot set SO_REUSEPORT before version 22.12.
+ * Perl script that opens the relay's sockets on the ports where the programs also listen, and then execs the relay. Two
+ * sockets can share a port only if both set SO_REUSEADDR or both set SO_REUSEPORT, so the script sets both options. We
+ * use Perl because Node.js cannot set SO_REUSEPORT before version 22.12.
  */
 const perlSocketScript = `
 use Socket; $^F = 255;
@@ -63,8 +63,8 @@ for (@addresses) {
 exec $node, $relay, @words;`;
 
 /**
- * Shell command that starts the process that forwards datagrams. If Perl is installed, the Perl script above runs
- * first. Without Perl, the process may be unable to share a port with a user's program.
+ * Shell command that starts the relay, through `perlSocketScript` if Perl is installed. Without Perl, an older Node.js
+ * cannot set SO_REUSEPORT, so the relay may be unable to share a port with a user's program.
  */
 const relayStartScript = 'if command -v perl >/dev/null 2>&1; then exec perl -e "$0" "$@"; else exec "$1" "$2"; fi';
 

@@ -92,10 +92,7 @@ class CourseSession {
   #plannedKills: readonly PlannedKill[];
   /** Number of clients whose standard input we are still feeding with values to submit. */
   #clientsWithInput = 0;
-  /**
-   * Remembers what the user has been told, so that a note such as "p1 multicasts to all proposers, including itself"
-   * appears only once per role.
-   */
+  /** The roles for which we have already shown the note "p1 multicasts to all proposers, including itself". */
   readonly #rolesWithOwnTraffic = new Set<GroupName>();
   /**
    * The warning we gave about a learner that receives messages but prints nothing, or null. We keep the warning so that
@@ -223,8 +220,8 @@ class CourseSession {
   }
 
   /**
-   * Returns a program's working folder. Normally all programs share one folder. But if the configuration file has a
-   * fixed path, each program needs its own folder, since the configurations differ.
+   * Returns a program's working folder, which is normally shared by all. But each program needs its own configuration
+   * file, with its own addresses. If programs read that file from a fixed relative path, each gets its own folder.
    */
   #folderOf(name: string): string {
     const shared = join(this.#run.folder.path, 'programs');
@@ -238,7 +235,7 @@ class CourseSession {
       : join(this.#folderOf(name), fixedConfPath);
   }
 
-  /** Starts all programs except the clients and the late learner. */
+  /** Starts all programs except the clients and the learner that joins late, if the test has one. */
   async #startServers(): Promise<StartFailure | null> {
     for (const role of roleStartOrder) {
       const nodes = this.#nodesOf(role).filter(({ node }) => node !== lateLearnerId(this.plan));
@@ -269,9 +266,8 @@ class CourseSession {
       commandArguments,
       folder: this.#folderOf(name),
       encoding: 'latin1',
-      // The program under test may be paxos-tui's own Paxos. Its nodes normally derive their cluster id from the
-      // multicast addresses, but here each node gets different addresses. PAXOS_RUN gives all nodes the same cluster
-      // id.
+      // The program under test may be paxos-tui itself, which normally derives its cluster id from the multicast
+      // addresses. Here each node has its own addresses for reaching the relay, so PAXOS_RUN supplies a common id.
       environment: { PAXOS_RUN: this.#run.runId },
       onOutput: (lines) => this.#handleOutput(node, lines),
     });
@@ -356,8 +352,8 @@ class CourseSession {
   }
 
   /**
-   * Starts the late learner between the first and the second client, with a one-second pause before and after, as the
-   * course's test harness does.
+   * Starts the learner that joins late: after the first client has started, and before the second. Pauses for one
+   * second before and after, as the course's test harness does.
    */
   async #startLateLearner(): Promise<void> {
     await this.#run.sleepLoadAdjusted(1_000);
@@ -582,11 +578,11 @@ const externalTrafficText =
   'To let them reach other computers, add --may-leave';
 
 /**
- * Returns a multicast address and ports for this program alone. A unique address would not be enough: some programs
+ * Returns a multicast address and ports that no other program uses. The ports must be unique too, since some programs
  * receive every datagram sent to their port, whatever the address.
  */
 function programAddressOf(node: NodeId, own: GroupName, seed: number): ProgramAddress {
-  // Derive the ports from the seed, so that concurrent runs without network namespaces rarely collide.
+  // Concurrent runs may share the host's network. Derive the ports from the seed, so that they rarely collide.
   const run = seed % 50;
   const first = 10_000 + run * 400 + node * 4;
   const ports = { clients: first, proposers: first + 1, acceptors: first + 2, learners: first + 3 };

@@ -12,8 +12,8 @@ export type HeldMessages<Item> = {
   /** Adds a message. Returns false if the list is full; the message is then lost. */
   add(key: MessageKey, item: Item): boolean;
   /**
-   * Delivers, drops or duplicates the first held copy of a message. Returns false if no copy is held, or if the list is
-   * too full for a duplicate.
+   * Delivers, drops or duplicates the first held copy of a message. Returns false if no copy is held, or if a duplicate
+   * would exceed `heldMessagesMax`.
    */
   release(key: MessageKey, how: ReleaseAction): boolean;
 };

@@ -7,7 +7,7 @@ import type { PaxosMessageType } from '../paxos/message.js';
  * state uses `FaultRule.lossRatio`, and the bad state uses `BurstLoss.lossRatio`.
  */
 export type BurstLoss = {
-  /** Probabilities of changing from the good to the bad state, and back. */
+  /** The probability, per message, that a burst begins (`enterRatio`) or ends (`leaveRatio`). */
   readonly enterRatio: number;
   readonly leaveRatio: number;
   readonly lossRatio: number;

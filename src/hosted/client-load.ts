@@ -21,8 +21,8 @@ type ClientLoadOptions = {
 };
 
 /**
- * At the end of a run, we read from all nodes until they agree. We give up on agreement once the answers have stayed
- * unchanged for this long.
+ * At the end of a run, we read from all nodes until their answers match. We give up if the answers differ and none has
+ * changed for this long.
  */
 const stableReadsDurationMs = 10_000;
 /** Once the faults have ended, the clients wait this long for the nodes to answer again. */
@@ -124,7 +124,7 @@ export class ClientLoad {
    */
   async #waitForRecovery(): Promise<readonly NetworkParticipant[]> {
     const { run, programs, workload } = this.#options;
-    // Skip the wait if no request has ever succeeded. Such a run is inconclusive, whatever the final reads return.
+    // If no request has ever succeeded, the run is inconclusive, and waiting for the nodes would not change that.
     if (!this.hasFulfilledRequest) return [];
     const beganMs = run.loadAdjustedTimeMs();
     for (let round = 0; ; round++) {
@@ -173,8 +173,7 @@ export class ClientLoad {
       if (hasChanged) changedMs = nowMs;
       const limitMs = answers.some(({ type }) => type === 'error') ? recoveryTimeoutMs : stableReadsDurationMs;
       if (nowMs - changedMs > limitMs || nowMs - beganMs > unstableReadsTimeoutMs) return;
-      // Tell the user once that the answers differ. We do so in the second round, since differences in the first round
-      // are often brief.
+      // Tell the user once that the answers differ. Wait for the second read, since the nodes often agree by then.
       if (round === 1 && !isAgreed) {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(

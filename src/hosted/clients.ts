@@ -24,7 +24,7 @@ type PendingRequest = {
   readonly onAnswer: (answer: MessageBody) => void;
   /** Number of messages that the program had sent and received before this request. */
   readonly messageCountAtSend: number;
-  /** Whether a late answer to an earlier, timed-out request arrived while this request was pending. */
+  /** Whether the program, after getting this request, answered the earlier one that had timed out. */
   isOneRequestBehind: boolean;
 };
 
@@ -68,11 +68,9 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * The id of the request that last timed out, or 0.
+   * The id of the last timed-out request, if the program was idle while we waited. Otherwise 0, which matches no id.
    *
-   * Some buggy programs print an answer only when their next input arrives. We keep the id to recognize such a late
-   * answer. If the program sent or received other messages while we waited, this bug cannot be the cause, and we store
-   * 0.
+   * Some buggy programs print an answer only when their next input arrives. This id lets us recognize such an answer.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -185,8 +183,8 @@ export class HostedClient {
   #handleTimeout(): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // We look out for a common bug: the program prints each answer only when the next message arrives. If the program
-    // has sent or received anything since our request, the timeout has some other cause.
+    // A common bug: the program prints each answer only when its next input arrives. We suspect this bug only if the
+    // program has sent and received nothing since our request. Any such traffic would have flushed the answer.
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

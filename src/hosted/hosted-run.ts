@@ -1,6 +1,6 @@
 /**
- * What every run of hosted programs (the user's programs under test) needs: the recording, notes for the user, timers
- * and time limits. The timers are cancelled when the run ends. The time limits are extended while other software keeps
+ * The parts common to all runs of hosted programs (the user's programs under test): the recording, notes for the user,
+ * timers and time limits. Timers are cancelled when the run ends. Time limits are extended while other software keeps
  * the machine busy.
  */
 import { randomBytes } from 'node:crypto';
@@ -26,15 +26,14 @@ export type HostedRunOptions = {
 const slowStartPollIntervalMs = 1_000;
 const slowStartPollsMax = 60;
 /**
- * If all CPUs are busy, we give a program extra time to start, provided that it makes progress. Progress means at least
- * this much time on a CPU, or waiting for one, between two checks. The unit is 10 ms.
+ * If all CPUs are busy, a program gets extra time to start as long as its `processorTicks` grow by at least this much
+ * between two checks. One tick is 10 ms.
  */
 const progressTicksMin = 5;
 
 /**
- * Waits up to `limitMs` for a program's first answer. If all CPUs are busy, keeps waiting while the program makes
- * progress. We measure progress with `processorTicks`: the time that the program has spent running or waiting for a
- * CPU.
+ * Waits up to `limitMs` for a program's first answer. If all CPUs are busy, keeps waiting while `processorTicks` grows.
+ * The ticks include time in the run queue, since a program that is waiting for a CPU is slow, not stuck.
  */
 export async function waitForStart<Answer>(
   limitMs: number,
@@ -201,7 +200,7 @@ export class HostedRun {
   }
 
   /**
-   * Ends the test. The checker ignores later events, so programs may now exit without causing an error. `how` is the
+   * Ends the test. From now on, a program's exit is not an error, since the checker ignores later events. `how` is the
    * reason shown to the user, such as 'the time limit is reached'.
    */
   finish(how: string): void {

@@ -252,8 +252,8 @@ class HostedSession {
     const answer = Promise.race([initialized, program.exited]);
     const first = await this.#run.waitForFirstAnswer(initTimeoutMs, program, answer);
     if (first !== undefined) return this.#startFailure(node, program, first);
-    // A restarted program needs the `topology` message (the list of neighbours) again. At the start of the run, the
-    // clients send that message instead.
+    // At the start of the run, the clients send each program the `topology` message (the list of neighbours). After a
+    // restart, we have to send it ourselves.
     if (this.#phase !== 'starting' && this.#plan.workload === 'broadcast')
       sendFromHost(node, program, { ...this.#topology(), msg_id: 2 });
     node.isUp = true;
@@ -355,7 +355,7 @@ class HostedSession {
     const { program, isUp } = to;
     const client = this.#clients.get(from.node);
     const isRunning = program !== null && !program.hasExited && program.requestedEnd !== 'kill';
-    // Client requests are undeliverable until the program has answered `init`, also after a restart.
+    // A client request is undeliverable until the program's current process has answered `init`.
     if (!isRunning || (client !== undefined && !isUp)) {
       // We cannot deliver this request. But the network may have duplicated it, and the program may have received the
       // first copy. The client then cannot assume that the request had no effect.

@@ -1,6 +1,6 @@
 /**
- * Measures how much CPU time other software takes away from the user's programs. This file also provides the
- * load-adjusted clock, which slows down by that share. Timeouts for the programs use this clock.
+ * Measures the share of CPU time that other software takes away from the user's programs. Timeouts for the programs use
+ * the load-adjusted clock, which runs slower than real time by that share.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
@@ -14,12 +14,9 @@ export type ProcessorTimes = {
   readonly ownProcessesMs: number;
 };
 
-/**
- * On a busy machine, we stretch timeouts by slowing down their clock. At this minimum speed, a timeout takes twice as
- * long.
- */
+/** An interval counts as busy if other software took more than this share of the CPU time from the programs. */
 const busyProcessorShareMin = 0.5;
-/** The load-adjusted clock runs at half speed or faster, so that load can at most double a timeout. */
+/** Under load we slow down the clock for timeouts, but never below this speed. So a timeout can at most double. */
 const clockSpeedMin = 0.5;
 /** The machine counts as fully loaded if its processors are idle for less than this share of the time. */
 const idleProcessorShareMin = 0.05;
@@ -51,7 +48,7 @@ export class MachineLoad {
     this.#lastMs = nowMs();
   }
 
-  /** Samples the CPU times and adjusts the clock's speed. Call it about once a second. */
+  /** Samples the CPU times and sets how fast `loadAdjustedTimeMs` advances. Call it about once a second. */
   update(): void {
     const [before, now, nowMs] = [this.#last, this.#read(), this.#nowMs()];
     const passedMs = nowMs - this.#lastMs;
@@ -91,8 +88,8 @@ const idleShare = (before: ProcessorTimes, now: ProcessorTimes): number =>
 /**
  * Estimates the share of CPU time, from 0 to 1, that the programs under test lost to other software.
  *
- * Suppose that other software used 60% of the time, and the CPUs were idle for 10%. The programs could have used that
- * idle time, so they lost only 50%.
+ * The estimate is the other software's share minus the idle share, since idle CPUs suggest that the programs did not
+ * need more time. For example, 60% used by other software and 10% idle gives 0.5.
  */
 function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): number {
   const passedMs = now.totalMs - before.totalMs;
@@ -116,8 +113,8 @@ type ProcessEntry = {
 /** Returns a function that reads the times from /proc. On systems other than Linux that function returns null. */
 export function createProcessorReader(): () => ProcessorTimes | null {
   /**
-   * The Unix session ids of our descendant processes. They let us recognize a descendant even after its parent has
-   * exited.
+   * The Unix session ids of our descendant processes. An orphaned process gets a new parent but keeps its session id,
+   * so we can still recognize it.
    */
   const sessions = new Set<number>();
   return () => {
@@ -168,8 +165,8 @@ function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>)
     }
   }
   sessions.clear();
-  // Do not remember our own session id. Other programs started from the same terminal share that id, and would be
-  // counted as ours.
+  // Skip the Unix session of paxos-tui itself. Unrelated programs from the same terminal share that session, and would
+  // be counted as our descendants.
   for (const { sessionId } of own) if (sessionId !== self?.sessionId) sessions.add(sessionId);
   return [...own];
 }

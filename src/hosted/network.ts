@@ -1,6 +1,6 @@
 /**
- * The simulated network between hosted programs (the user's programs under test). It loses and delays messages at
- * random, by the same rules as a simulation. The random numbers come from the seed.
+ * The in-process network between hosted programs (the user's programs under test). It loses and delays messages at
+ * random, by the same fault rules as the Paxos simulator. The random numbers come from the seed.
  *
  * Client messages are exempt from network-wide fault rules, so that a wrong or missing answer can be blamed on the
  * programs. Only a rule that names a sender or a receiver can affect a client message.
@@ -72,8 +72,8 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // Burst loss does not apply to client messages. They use a shorter list of fault rules, and `bursts` is valid only
-    // for the full list.
+    // Client messages get no burst loss: `bursts` holds indexes into `faultSettings.rules`, which do not match the
+    // rules in `#clientFaults`.
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,

@@ -34,8 +34,8 @@ const chmodCommand = (files: readonly string[]): string => `chmod +x ${shellQuot
 
 type ScriptFirstLine = {
   /**
-   * The interpreter from the `#!` line, and its argument if there is one. As in operating systems, everything after the
-   * interpreter is a single argument.
+   * The interpreter from the `#!` line, and its argument if there is one. As on Linux, everything after the interpreter
+   * is a single argument.
    */
   readonly interpreterCommand: readonly string[];
   readonly hasWindowsLineEnd: boolean;

@@ -6,8 +6,8 @@
 export type ProgramOutput = {
   addLines(lines: readonly string[]): void;
   /**
-   * Returns the log line that best explains a crash: the last line that looks like an error. If no recent line does,
-   * returns the last line, skipping stack frames.
+   * Returns the log line that best explains a crash: the latest recent line that looks like an error, or else the last
+   * line that is not a stack frame. `errorHintLinesMax` defines "recent".
    */
   lastErrorLine(): string;
 };
@@ -18,8 +18,8 @@ const linesPerWindowMax = 200;
 const lineWindowMs = 100;
 const lastErrorLengthMax = 500;
 /**
- * Programs often print hints after an error message. For about this many lines after an error, we still quote the error
- * rather than the program's last line.
+ * Programs often print hints after an error message. `lastErrorLine` keeps returning the error until about this many
+ * more lines have followed it.
  */
 const errorHintLinesMax = 20;
 const errorPattern = /\b(?:\w*error|\w*exception|panic\w*|fatal|not found|no such file)\b/i;

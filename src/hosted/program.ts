@@ -197,9 +197,8 @@ export class Program {
   }
 
   /**
-   * Returns a hint for a user whose Python program seems to print nothing. The user has set PYTHONUNBUFFERED, but we do
-   * not pass that variable on, so the output may be stuck in a buffer. Returns '' if the variable is not set, or if the
-   * program does not run Python.
+   * Returns a hint if the program runs Python and the user has set PYTHONUNBUFFERED; otherwise ''. We do not pass that
+   * variable on, so the program's output may be stuck in a buffer.
    */
   bufferedOutputHint(): string {
     if ((process.env[flushVariable] ?? '') === '' || !this.#runsPython()) return '';

@@ -101,11 +101,11 @@ function createSequentialStore(random: Random): KeyValueStore {
   return {
     read(key, from) {
       const all = writes.get(key) ?? [];
-      // Picks a random point in the history of writes, and reads the key as of that point. The point must not be
-      // earlier than:
+      // Writes are numbered. Pick a random write number, and read the key as it was after that write. The number is at
+      // least that of:
       //
       // - the last write that this reader has seen;
-      // - the oldest value of the key that we still store.
+      // - the oldest write to this key that we still store, if older ones may have been dropped.
       const knownFrom = all.length < oldValuesPerKeyMax ? 0 : (all[0]?.writeNumber ?? 0);
       const moment = Math.max(knownFrom, random.between(seen.get(from) ?? 0, now));
       seen.set(from, moment);

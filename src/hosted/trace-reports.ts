@@ -1,6 +1,6 @@
 /**
- * Writes trace records on behalf of hosted programs, their clients and the services. (paxos-tui's own nodes report
- * their records themselves.)
+ * Writes trace records for hosted programs, their clients, and built-in services such as `lin-kv`. Unlike paxos-tui's
+ * own nodes, these do not write records themselves.
  */
 import type { Journal } from '../cluster/journal.js';
 import type { NodeId } from '../paxos/ballot.js';

@@ -9,11 +9,11 @@ import type { HostedWorkloadName, MessageBody } from '../paxos/hosted.js';
 export type HostedWorkload = {
   nextRequest(client?: number): MessageBody;
   /**
-   * A read request for the end of the run. Once the faults are over, all nodes should give the same answer to it. Null
-   * if the workload has no such request.
+   * A read to send to every node after the faults have ended. All nodes should give the same answer. Null if the
+   * workload has no such request; see `probeRequest`.
    */
   readonly finalRead: MessageBody | null;
-  /** Returns a request that shows whether a node works again. Only workloads without `finalRead` use it. */
+  /** Returns a request that tests whether a node has recovered from the faults. Used only if `finalRead` is null. */
   probeRequest(): MessageBody;
   /**
    * Returns requests to send at the end of the run, to detect nodes that have lost data. Used only if `finalRead` is
@@ -181,7 +181,9 @@ function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedW
 const objectOf = (value: unknown): { readonly [name: string]: unknown } =>
   typeof value === 'object' && value !== null ? { ...value } : {};
 
-/** The final read also covers this many retired keys. A key is retired after `writesPerKeyMax` writes. */
+/**
+ * The final read covers the keys in use, and up to this many keys that were replaced after `writesPerKeyMax` writes.
+ */
 const replacedKeysMax = 10;
 
 function createTransactionWorkload(

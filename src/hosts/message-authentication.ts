@@ -7,13 +7,13 @@
  * receiver's incarnation id (16), the index of this part (1), the number of parts (1), and the content. The tag covers
  * everything after it.
  *
- * - A key and nonce must never be used twice: ChaCha20 derives the Poly1305 key from them, and two tags made with the
- *   same Poly1305 key reveal that key. So each process has its own ChaCha20 key: the HMAC of its incarnation id under
- *   the cluster's key. The nonce is the datagram's number, which only increases: a resent message is a new datagram. It
- *   takes years to use up all 6-byte numbers; after that, sending throws.
+ * - Reusing a key and nonce would let an attacker forge tags. So each process has its own ChaCha20 key: the HMAC of its
+ *   incarnation id under the cluster's key.
+ * - The nonce is the datagram's number, which only increases: a resent message is a new datagram. It takes years to use
+ *   up all 6-byte numbers; after that, sending throws.
  * - The tag is not truncated. The chance of guessing the tag of a 64 KB datagram is below 2^-90.
- * - To ask for the receiver's incarnation id, a process sends 16 zero bytes in that field, and 0 as the number of
- *   parts.
+ * - A receiver accepts only datagrams addressed to its current incarnation id. A sender asks for that id by sending 16
+ *   zero bytes in its place, and 0 as the number of parts.
  * - A receiver accepts each datagram number only once per sender incarnation id, so replayed datagrams have no effect.
  * - A receiver remembers an incarnation id only after a correct tag, so that strangers cannot fill its memory.
  */
@@ -58,14 +58,11 @@ type SenderState = {
   readonly incarnationId: Buffer;
   readonly key: Uint8Array;
   /**
-   * The sequence numbers received most recently, in a ring buffer. Number n is stored as n + 1 at index `n %
-   * replayWindow`, so 0 marks an empty entry.
+   * A ring buffer of the most recently received sequence numbers. Number n goes to index `n % replayWindow`. We store n
+   * + 1, so that 0 can mean "empty".
    */
   readonly receivedSequenceNumbers: Float64Array;
-  /**
-   * When we last heard from this sender, as a count of all authentic datagrams received. Used for LRU eviction when we
-   * know too many senders.
-   */
+  /** LRU stamp: higher means heard from more recently. With too many senders, we evict the one with the lowest. */
   lastUsed: number;
 };
 
@@ -73,8 +70,8 @@ type VerifiedDatagram = {
   /**
    * The random id that the sending process picked at startup.
    *
-   * Datagrams from the same process share one Buffer object, so `===` works on these ids. This holds until we forget
-   * the sender.
+   * Datagrams from the same process share one Buffer object, so `===` works on these ids, until the sender is evicted
+   * from our LRU cache of senders.
    */
   readonly incarnationId: Buffer;
   /**
@@ -175,8 +172,8 @@ export function createMessageAuthentication(clusterKey: Uint8Array): MessageAuth
 }
 
 /**
- * Whether `bytes` contains the incarnation id `start` at offset `at`. Ids are not secret, so the comparison need not
- * take constant time.
+ * Whether the bytes at offset `at` equal `start`, which holds an incarnation id. Ids are not secret, so the comparison
+ * need not take constant time.
  */
 function hasIncarnationIdAt(bytes: Buffer, at: number, start: Buffer): boolean {
   for (let index = 0; index < incarnationIdBytes; index++) if (bytes[at + index] !== start[index]) return false;
@@ -193,8 +190,8 @@ export const hasOtherProtocolVersion = (bytes: Uint8Array): boolean =>
 const hasMagic = (bytes: Uint8Array): boolean => bytes[0] === magic[0] && bytes[1] === magic[1];
 
 /**
- * Checks whether the datagram is just a request for our incarnation id. If so, returns the sender's incarnation id;
- * otherwise null. Does not check the authentication tag, so that even a node with the wrong key gets an answer.
+ * Returns the sender's incarnation id if the datagram just asks for ours; otherwise null. Does not check the tag: a
+ * node with the wrong key needs our answer to notice the mismatch and warn its user.
  */
 export function requesterIncarnationId(bytes: Buffer): Buffer | null {
   const isQuestion =

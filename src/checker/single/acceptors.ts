@@ -1,8 +1,8 @@
 /**
  * Stores what the trace shows about each decree (one instance of single-decree Paxos).
  *
- * - Votes and promises are kept for the latest 512 decrees. So a restarted node's disk is checked only for these
- *   decrees.
+ * - Votes and promises are kept for the latest 512 decrees. After a restart, the node's disk is compared with them, so
+ *   a lost promise in an older decree goes unnoticed.
  * - Decided values are kept for the latest 100,000 decrees, so agreement and integrity are checked even in a long run.
  */
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
@@ -15,7 +15,7 @@ export type ValueWithEvidence<Thing> = { readonly value: Thing; readonly origin:
 
 /** What the records show about an acceptor in one decree. */
 export type AcceptorHistory = {
-  /** The highest promise that the acceptor itself reported. Accepting a proposal counts as promising its ballot. */
+  /** The highest ballot that the acceptor promised or accepted, according to its own trace records. */
   promised: ValueWithEvidence<Ballot> | null;
   /** The accepted proposal with the highest ballot. */
   accepted: ValueWithEvidence<Proposal> | null;
@@ -31,8 +31,8 @@ export type AcceptorHistory = {
     readonly origin: EvidenceRecord;
   } | null;
   /**
-   * The latest step in which the acceptor wrote a lower promise to disk. That write is a violation. If the same step
-   * also sends the lower promise, this field prevents a second report of the same bug.
+   * The latest step in which the acceptor lowered the promise on its disk. We report that write as a violation, and
+   * skip a second report if the same step also sends the promise.
    */
   lastViolatingStep: EvidenceRecord | null;
 };
@@ -53,8 +53,8 @@ export type BallotHistory = {
   /** The vote that completed the quorum; null before that. */
   quorumCompletedBy: EvidenceRecord | null;
   /**
-   * Whether we know the proposal from the proposer's own trace record. If so, the proposal has been checked against the
-   * promises that the proposer received.
+   * True if the proposal comes from the proposer's own trace record, where we check it against the promises that the
+   * proposer received. False if we inferred the proposal from another record.
    */
   readonly isReportedByProposer: boolean;
 };
@@ -76,7 +76,7 @@ export type DecreeHistory = {
 
 const liveDecreesMax = 512;
 const retiredDecreesMax = 100_000;
-/** When an old decree is compacted, a value longer than this is reduced to a prefix, its length and its hash. */
+/** A value longer than this is shortened by `compactValue` when its decree is compacted. */
 const compactValueLength = 64;
 
 export class DecreeHistories {
@@ -150,10 +150,10 @@ export const ballotKey = (ballot: Ballot): number => ballot.round * 0x20_0000 + 
 
 // Checks two properties of an acceptor.
 //
-// - Promise-monotone: the acceptor never lowers its promise, even across a restart. After losing its disk, it never
-//   votes again.
-// - Accept-respects-promise: the acceptor accepts no ballot below its promise. It sends a vote only after accepting the
-//   proposal.
+// - Promise-monotone: the acceptor never lowers its promise, even across a restart. An acceptor that lost its disk has
+//   forgotten its promises, so it must never vote again.
+// - Accept-respects-promise: the acceptor votes only for a proposal that it has accepted, and never accepts a ballot
+//   below its promise.
 
 export function acceptorHistoryOf(history: DecreeHistory, node: NodeId): AcceptorHistory {
   return getOrAdd(history.acceptors, node, () => ({
@@ -297,8 +297,8 @@ export function judgeRecovery(
 }
 
 /**
- * Handles a promise or vote that we know only from its receiver, because the acceptor was killed before reporting it.
- * After the acceptor restarts, its disk must contain this ballot or a higher one.
+ * Handles a promise or vote whose acceptor was killed before reporting it. `received` is its ballot, taken from the
+ * receiver's record. After a restart, the acceptor's disk must hold a ballot at least as high.
  */
 export function judgeUnreportedBallot(
   violations: Violations,
@@ -350,8 +350,8 @@ const loweredPromiseText = (violations: Violations, origin: EvidenceRecord, ball
   `although it had promised the higher ballot ${violations.ballotText(promised)}`;
 
 /**
- * Creates the evidence for a promise. `node` is the acceptor, and defaults to the author of the trace record. Pass
- * `node` explicitly if the record comes from the promise's receiver.
+ * Creates the evidence for a promise. `node` is the acceptor. It can be omitted if `origin` is the acceptor's own
+ * record.
  */
 function promisedEvidence(
   violations: Violations,

@@ -1,7 +1,7 @@
 /**
- * Checks the proposals and decisions of single-decree Paxos. The first part of the file is about agreement and
- * integrity. Agreement: all decisions in one decree have the same value. Integrity: the decision of a node never
- * changes, not even after a restart.
+ * Checks the proposals and decisions of single-decree Paxos, starting with two properties:
+ * - Agreement: all decisions in one decree have the same value.
+ * - Integrity: the decision of a node never changes, not even after a restart.
  */
 import { compareBallots, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import {
@@ -86,13 +86,13 @@ const decreeText = (decree: number): string => `one Paxos instance (decree ${dec
 const labelOrSupervisor = (violations: Violations, node: NodeId | null): string =>
   node === null ? 'the supervisor' : violations.label(node);
 
-// One-value-per-ballot: within a decree, each ballot carries a single value, whether proposed, accepted or decided. Two
-// further rules are checked here:
+// Checks these rules within each decree:
 //
-// - All quorums accept the same value.
+// - One-value-per-ballot: each ballot carries a single value, whether proposed, accepted or decided.
+// - No two quorums accept different values.
 // - Once a quorum has accepted a value, all higher ballots carry that value.
 //
-// These checks work even if the proposer was killed before reporting its proposal.
+// Votes also show a ballot's value, so the checks work even if the proposer was killed before reporting its proposal.
 
 /**
  * Returns the ballot's history. If the ballot already has a different value, reports a violation and returns null, so
@@ -194,9 +194,9 @@ function quorumEvidence(
 
 // Checks that every decision rests on a quorum.
 //
-// - Chosen-means-quorum: a proposer may treat a proposal as chosen only if a phase-2 quorum accepted it in this ballot.
-// - Learned-means-chosen: a learner that counts votes needs a phase-2 quorum, too. A node that is told of a decision
-//   needs another node to have known that decision first.
+// - Chosen-means-quorum: a proposer may treat a proposal as chosen only if a phase-2 quorum accepted that proposal.
+// - Learned-means-chosen: a learner that counts votes needs a phase-2 quorum, too. If a node learns a decision from
+//   another node, some node must already know that decision.
 
 export function judgeQuorum(
   violations: Violations,
@@ -295,7 +295,7 @@ export function judgeProposal(
   violations.addMissingEvent('safe-at', text, first, evidence(origin, `${who} proposed ${what}`));
 }
 
-/** Checks that a promise reports the accepted proposal with the highest ballot. */
+/** Checks that a promise reports the acceptor's highest-ballot accepted proposal. */
 export function judgePromiseReport(
   violations: Violations,
   acceptor: AcceptorHistory,
@@ -321,8 +321,9 @@ function compareReports(a: Proposal | null, b: Proposal | null): number {
 }
 
 /**
- * The rule for choosing a value in phase 2. The value is allowed if some quorum of the promises reports no accepted
- * proposal, or if the highest-ballot proposal of some quorum has this value.
+ * Whether phase 2 may propose `value`. We look for a quorum among `promises` in which either:
+ * - no acceptor has accepted a proposal, or
+ * - the highest-ballot accepted proposal has `value`.
  */
 function isProposalAllowed(promises: ReadonlyMap<NodeId, Proposal | null>, value: string, quorum: number): boolean {
   let cut: Proposal | null = null;
@@ -343,8 +344,8 @@ const reportText = (violations: Violations, report: Proposal | null): string =>
 
 export class ValidityChecker {
   /**
-   * Values that we saw no client submit, although a lost record may hold the submission. Maps decree and value to a
-   * sentence that says why the verdict is unknown.
+   * Values whose submission is missing from the trace, perhaps only because a record was lost. The key is "DECREE
+   * VALUE". The entry is a sentence that says why the verdict is unknown.
    */
   readonly #unproven = new Map<string, string>();
   /** Increases with each change of `#unproven`. */

@@ -116,8 +116,8 @@ export class DecreeStepReader {
   #persist(record: StepRecord, written: PersistRecord): void {
     if (written.type !== 'promised' && written.type !== 'accepted') return;
     const history = this.#decreeHistories.historyOf(written.decree);
-    // Ignore the writes of a node that has lost its original disk. If such a node sends a promise or vote, `#send`
-    // reports the violation.
+    // Ignore disk writes by a node that has lost its original disk. It must not send a promise or vote, which `#send`
+    // checks.
     if (history === null || !this.#canVote(record.node)) return;
     const acceptor = promises.acceptorHistoryOf(history, record.node);
     if (written.type === 'promised') {
@@ -202,8 +202,8 @@ export class DecreeStepReader {
   }
 
   /**
-   * Infers what a sender did from a received message, when the sender's own trace record is lost. Messages may be
-   * passed in any order.
+   * The sender's trace record is lost, so we infer the sender's step from the message that arrived. The order of the
+   * calls does not matter.
    */
   #inferFromMessage(record: StepRecord, cause: MessageKey, message: Message): void {
     if (!('decree' in message)) return;
@@ -251,8 +251,8 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // The acceptor has restarted since it voted. On restarting, it reported nothing about this decree. So we note
-      // that its disk held no promise.
+      // The acceptor restarted after it sent this message. Its boot record lists everything on its disk, and had no
+      // entry for this decree. So the disk held no promise.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });

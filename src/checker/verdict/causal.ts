@@ -4,9 +4,9 @@
  *
  * - The records of one process are ordered by sequence number.
  * - The record of receiving a message waits for the record of sending it.
- * - The records of a restarted node wait until its previous process has ended, unless both processes ran at the same
- *   time.
- * - If a node was started by hand, we wait for its records only as long as it keeps reporting.
+ * - The records of a restarted node wait for all records of its previous process. Exception: the new process was
+ *   started while the previous one was still running.
+ * - A node that was started by hand may not report to us. We wait for its records only while it is reporting.
  *
  * A process may send a message and be killed before it reports doing so. The record of sending will then never arrive.
  * Once we know of the exit, we stop waiting, and pass on the receiver's record with the flag `senderLost`.
@@ -51,22 +51,22 @@ type IncarnationRecords = {
   /** Whether the process ended gracefully, after it had reported everything. */
   isFullyReported: boolean;
   /**
-   * Whether a record of a later incarnation has been delivered. Late records of this incarnation are then dropped,
-   * since they would be out of order.
+   * Whether the listener has already received a record from a newer incarnation of this node. If so, we drop any record
+   * that still arrives from this incarnation, since it would be out of order.
    */
   isSuperseded: boolean;
   /**
-   * Earlier processes of this node that were still running when this process started. We check this process's records
-   * without waiting for those processes to end.
+   * Earlier incarnations of this node that were still running when this one started. A record normally waits until all
+   * earlier incarnations have ended, but it does not wait for these.
    */
   concurrentIncarnations: readonly IncarnationRecords[];
   /** The latest gaps in the sequence numbers, each with its first and last missing number. */
   readonly sequenceGaps: { readonly from: number; readonly to: number }[];
-  /** Other processes whose next record must wait for a record of this process, to keep causal order. */
+  /** The incarnations that are waiting for a record from this one. */
   blockedIncarnations: IncarnationRecords[];
   /**
-   * Set if a trace record of `node` is lost, and the lost step may have influenced this incarnation. `sequence` is this
-   * incarnation's first record that may be influenced.
+   * Set once this incarnation may depend on a step whose record is lost. `node` is the node that took that step.
+   * `sequence` is the first record of this incarnation that may depend on it.
    */
   lostCause: { readonly sequence: number; readonly node: NodeId } | null;
 };
@@ -198,8 +198,8 @@ export class CausalOrder {
   }
 
   /**
-   * Delivers the records that are ready. With `force`, the waiting records are delivered, too, as if their causes were
-   * lost.
+   * Delivers the records of `stream` in order, until one has to wait for a record of another process. With `force`, no
+   * record waits: the missing records are treated as lost.
    */
   #drain(stream: IncarnationRecords, force: boolean): void {
     for (let record = stream.queue[stream.queueHead]; record !== undefined; record = stream.queue[stream.queueHead]) {
@@ -242,8 +242,8 @@ export class CausalOrder {
   }
 
   /**
-   * A node has restarted and read `recovered` from its disk. That data may result from a step that is missing from the
-   * trace. If so, returns the node that took the missing step. Otherwise returns null.
+   * A restarted node has read `recovered` from its disk. That data may result from a step that is missing from the
+   * trace, by this node or another. Returns the node that took the missing step, or null if there is no such step.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -286,9 +286,8 @@ export class CausalOrder {
   }
 
   /**
-   * `stream` holds the records of one process. Its next record may have to wait for another process: an earlier process
-   * of the same node, or the sender of the message `cause`. Returns the records of that other process, or null if there
-   * is no need to wait.
+   * Returns the stream for which the next record of `stream` must wait, or null. That is either an earlier incarnation
+   * of the same node, or the sender of the message `cause`.
    */
   #blockerOf(stream: IncarnationRecords, cause: MessageKey | null): IncarnationRecords | null {
     if (stream.nextDeliverySequence === 0) {
@@ -309,8 +308,8 @@ export class CausalOrder {
   /**
    * Yields the node's earlier incarnations (process lifetimes), newest first.
    *
-   * Stops at the first incarnation from which we have already passed on a record. Before we passed on that record, we
-   * had finished waiting for all older incarnations.
+   * Ends after an incarnation that has already delivered a record. That record waited for all older incarnations, so we
+   * need not check them again.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;
@@ -370,5 +369,5 @@ const isSameRecord = (one: PersistRecord | null, other: PersistRecord | null): b
 
 const causeOf = (record: NodeRecord): MessageKey | null => (record.kind === 'step' ? record.cause : null);
 
-/** Combines node and incarnation in one number: ids are below 2^21 and incarnations below 2^32. */
+/** Packs a node id (below 2^21) and an incarnation (below 2^32) into one number. */
 const streamKey = (node: NodeId, incarnation: number): number => incarnation * 0x20_0000 + node;

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 
-/** The clock of a process. Processes whose clocks have the same name read the same clock. */
+/** The clock that a process reads. Equal names mean the same clock. */
 export type NodeClock = {
   readonly name: string;
   /** Whether the clock is monotonic. If somebody can set a clock, a later event may get an earlier timestamp. */
@@ -26,8 +26,8 @@ export class Clocks {
   /** Clocks of nodes that were started by hand, keyed by node and incarnation. */
   readonly #clockByIncarnation = new Map<string, NodeClock>();
   /**
-   * When each step happened, by node and incarnation, then by step number. Used to notice that the wall clock was set
-   * back. Stays empty if the run uses another clock.
+   * The time of each step, as `#sentAtMs.get(incarnationKey)[sequence]`. Filled only while the run uses
+   * `trustedWallClock`, to detect that the clock was set back.
    */
   readonly #sentAtMs = new Map<string, number[]>();
 
@@ -35,7 +35,7 @@ export class Clocks {
   fold(record: TraceRecord): void {
     if (record.kind === 'run') {
       if (record.clock !== undefined) this.#runClock = { name: record.clock, isMonotonic: true };
-      // A run without a URL is a simulation, so its clock is virtual.
+      // `url` is the dashboard's address, which is null only in a simulation.
       else this.#runClock = record.url === null ? virtualClock : trustedWallClock;
     } else if (record.kind === 'process' && record.event.type === 'reporting' && this.#runClock !== trustedWallClock) {
       const { clock } = record.event;
@@ -48,9 +48,9 @@ export class Clocks {
   }
 
   /**
-   * Detects that the wall clock was set back during the run, by a message that seems to arrive before it was sent. From
-   * then on, timestamps no longer prove an order. Only recordings of version 0.1.0 need this check, since they have
-   * only wall-clock times. Steps must be passed in causal order.
+   * Checks whether a message seems to arrive before it was sent. If so, the wall clock was set back, and timestamps no
+   * longer prove an order. Only recordings of version 0.1.0 need this check, since they have only wall-clock times.
+   * Call this for each step, in causal order.
    */
   recordStep({ node, incarnation, sequence, atMs, cause }: StepRecord): void {
     if (this.#runClock !== trustedWallClock) return;
@@ -70,7 +70,7 @@ export class Clocks {
     return this.#clockByIncarnation.get(incarnationKey(node, incarnation)) ?? this.#runClock;
   }
 
-  /** Returns the time from one report to the other. Returns null if their clocks cannot be compared. */
+  /** Returns the time between two timestamps, or null unless both come from the same monotonic clock. */
   msBetween(one: ReportTime, other: ReportTime): number | null {
     const [first, second] = [this.clockOf(one.node, one.incarnation), this.clockOf(other.node, other.incarnation)];
     return first.isMonotonic && first.name === second.name ? other.atMs - one.atMs : null;

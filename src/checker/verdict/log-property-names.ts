@@ -1,6 +1,6 @@
 /**
  * The properties of a replicated log. Each has a one-sentence statement, and a label from the paper "Paxos Made
- * Moderately Complex" (van Renesse & Altinbuken). `isChecked` tells which trace levels show enough to check it.
+ * Moderately Complex" (van Renesse & Altinbuken). `isChecked` tells whether a trace level suffices for a property.
  */
 import type { AppName } from '../../paxos/app.js';
 import { hasCodeOf } from '../../paxos/log/state-machine.js';
@@ -13,7 +13,7 @@ type PropertyDescription = {
    * name for the property.
    */
   readonly paperLabel: string | null;
-  /** Whether trace level `decisions` is enough to check the property. All other properties need `steps`. */
+  /** True if trace level `decisions` is enough to check the property; false if the check needs level `steps`. */
   readonly needsOnlyDecisions: boolean;
   /** Set if the check has to execute the app. A recording does not include the code of a user-written app. */
   readonly needsAppCode?: true;

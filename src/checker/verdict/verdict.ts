@@ -29,15 +29,13 @@ export type PropertyName =
 
 /** The slot and the nodes that a piece of evidence is about. The dashboard uses them to explain the violation. */
 export type EvidenceSubject = {
-  /** The slot or decree of the violation. Only one piece of evidence per violation needs to set this field. */
+  /** The slot or decree. If a violation has several pieces of evidence, one of them is enough to set this. */
   readonly slot?: number | undefined;
-  /**
-   * The nodes involved, such as the members of a quorum. There is no need to list the node that reported the evidence.
-   */
+  /** The nodes involved, such as the members of a quorum. May omit the node that is already in `Evidence.node`. */
   readonly nodes?: readonly NodeId[];
 };
 
-/** The key of an `EvidenceSubject`. It is a symbol so that JSON output, which prints violations whole, omits it. */
+/** The key under which `Evidence` stores its `EvidenceSubject`. A symbol keeps the field out of JSON output. */
 export const subject = Symbol('subject');
 
 /** A record of the trace, and a sentence about what it shows. */
@@ -126,8 +124,8 @@ export const decreePropertyNames = Object.keys(
 ) as readonly (keyof typeof decreePropertySentences)[];
 
 /**
- * Returns a one-sentence statement of each property. Some names mean different things in different protocols, so the
- * protocol is first inferred from its list of properties (`checked`).
+ * Returns a one-sentence statement of each property. A property such as `agreement` is worded differently for each
+ * protocol. We recognize the protocol by the properties in `checked`.
  */
 export function propertySentencesOf(checked: readonly PropertyName[]): { readonly [name in PropertyName]: string } {
   const all = {

@@ -29,7 +29,7 @@ export class Violations {
   readonly #unknown = new Set<string>();
   #unknownCount = 0;
   #unwatchedCount = 0;
-  /** Descriptions of suspected violations that may be false alarms, since some trace records are lost. */
+  /** Descriptions of suspected violations that a lost trace record could explain. */
   readonly #unexplained = new Set<string>();
   #lostCauseOf: (origin: EvidenceRecord) => NodeId | null = () => null;
   readonly #labels = new Map<NodeId, string>();
@@ -82,8 +82,8 @@ export class Violations {
   }
 
   /**
-   * A killed node may never report its last steps. Given a record that depends on such an unreported step, `lostBefore`
-   * must return the killed node. For any other record, it must return null.
+   * Sets the function that tells whether a record causally follows a step that a killed node never reported. The
+   * function returns that killed node, or null.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;
@@ -114,8 +114,7 @@ export class Violations {
    * Reports that a required event never happened. Call this only after waiting for all records that could show the
    * event.
    *
-   * If the trace is already in doubt, the event may have happened without leaving a record. In that case we report
-   * nothing.
+   * Reports nothing once `addUnknownReason` has been called, since the event's record may then be lost.
    */
   addNeverReportedEvent(
     property: PropertyName,
@@ -137,12 +136,12 @@ export class Violations {
     if (this.#unknown.size < unknownReasonsMax) this.#unknown.add(reason);
   }
 
-  /** Whether the verdict is unknown only because this dashboard missed the beginning of the run. */
+  /** Whether the verdict is unknown only because the checker attached after the run had begun. */
   get isOnlyUnwatched(): boolean {
     return this.#unknownCount > 0 && this.#unwatchedCount === this.unknownCount;
   }
 
-  /** Number of reasons for an unknown verdict, including those that are not listed. */
+  /** Number of reasons for an unknown verdict. May exceed the length of `unknownReasons`, which is capped. */
   get unknownCount(): number {
     return this.#unknownCount + this.#unexplained.size;
   }
@@ -209,7 +208,7 @@ export function batchOrDigestText(digest: number, text: string | null): string {
 export const slotProposalText = (value: string, slot: number, ballot: string): string =>
   `${value} for slot ${slot} in ballot ${ballot}`;
 
-/** Explains why the proposer `who` may not propose `what`. `hasQuorum` is true if it has received enough promises. */
+/** Explains why the proposer `who` may not propose `what`. `hasQuorum` tells whether `who` has enough promises. */
 export const forbiddenProposalText = (who: string, what: string, hasQuorum: boolean): string =>
   hasQuorum
     ? `${who} proposes ${what}, but a promise reported a vote for a different value. ` +

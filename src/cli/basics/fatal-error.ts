@@ -11,8 +11,8 @@ export function exitOnFatalError(): void {
   terminalDescriptors = [0, 1, 2].filter(isatty);
   process.on('uncaughtException', exitWithError);
   process.on('unhandledRejection', exitWithError);
-  // Remember the first error on standard output, since the stream does not keep it. During a run, a second listener
-  // shuts the run down and exits. If ours is the only listener, we exit here.
+  // Remember the first error on standard output, since the stream does not keep it. Exit here only if nobody else
+  // listens for the error: a run adds its own listener, which shuts the run down before exiting.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     stdoutError ??= error;
     if (process.stdout.listenerCount('error') === 1) exitOnOutputError(error, signalExitCodes.SIGPIPE);
@@ -64,8 +64,8 @@ export function exitProcess(code: number): never {
  */
 export function exitAfterFlush(code: number): void {
   const { stdout, stderr } = process;
-  // The flush below blocks forever if the pipe's reader has stopped reading, so let a signal end the process at once.
-  // That is safe, since all runs have ended.
+  // The flush below can block forever if nobody reads the pipe, so signals must still end the process. They can exit at
+  // once, since no cluster is left to shut down.
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => exitProcess(signalExitCodes[signal]));
   }
@@ -78,8 +78,8 @@ export function exitAfterFlush(code: number): void {
 }
 
 /**
- * Exits after a write to standard output has failed. If the reader merely closed the pipe, as in `paxos-tui presets |
- * head -n 1`, the exit code is `codeUnread`.
+ * Exits after a write to standard output has failed. `codeUnread` is the exit code to use if the reader merely closed
+ * the pipe, as `head -n 1` does.
  */
 export function exitOnOutputError(problem: NodeJS.ErrnoException, codeUnread: number): void {
   if (problem.code === 'EIO' && process.stdout.isTTY) exitProcess(signalExitCodes.SIGHUP);

@@ -22,7 +22,7 @@ export type Installation = PresetsLocation & {
   readonly pagePath: string;
 };
 
-/** Returns the paths. `codeUrl` is the URL of a file directly in src, or of a bundle in dist. */
+/** Locates the files that ship with paxos-tui. `codeUrl` is the URL of a file directly in src or in dist. */
 export function installationAt(codeUrl: string): Installation {
   const pathOf = (relative: string) => fileURLToPath(new URL(relative, codeUrl));
   const manifest: { readonly version: string } = JSON.parse(readFileSync(pathOf('../package.json'), 'utf8'));

@@ -9,10 +9,7 @@ type MissingWorkload = {
   /** Continues a sentence that begins with the preset's name. */
   readonly reason: string;
   readonly advice: string;
-  /**
-   * A preset setting to suggest to the user, which makes the first client send a request. Null if there is no such
-   * setting.
-   */
+  /** A preset setting that would make the first client send a request, such as `clients.0.value=55`, or null. */
   readonly suggestedOverride: string | null;
 };
 

@@ -244,12 +244,12 @@ type ChatFollower = {
 };
 
 function followChat(client: StandaloneClient, show: (message: string) => void): ChatFollower {
-  /** Number of the last known message; null before the first answer. */
+  /** Number of the last chat message that we know of; null until the first poll is answered. */
   let lastMessageNumber: number | null = null;
   const ownMessageNumbers = new Set<number>();
   const poll = (): void => {
-    // Do not poll while a request is pending. That request may be posting a chat message. Until the answer arrives, we
-    // cannot recognize the message as the user's own, and would show it as new.
+    // Do not poll while a request is pending, since the user may be posting a chat message. The poll could return that
+    // message before we know its number, and we would show it as somebody else's.
     if (client.requestLog.hasBackgroundRequest || client.requestLog.pendingRequests.size > 0) return;
     client.submitInBackground(lastMessageNumber === null ? 'messages' : `messages after ${lastMessageNumber}`);
   };

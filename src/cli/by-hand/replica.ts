@@ -123,8 +123,8 @@ function startReplica(
     rules: loss === 0 ? [] : [{ ...noFault, lossRatio: loss }],
     report(record) {
       if (record.kind === 'step') print(lines.formatStep(record.input, record.effects));
-      // Replicas that were started with different options refuse each other's datagrams, and would hang silently. So we
-      // print each kind of mismatch once.
+      // Replicas that were started with different options refuse each other's datagrams. Print why, or they would hang
+      // silently. Each reason is printed only once.
       if (
         record.kind !== 'refused' ||
         !configurationMismatches.has(record.reason) ||
@@ -205,14 +205,14 @@ export type ReplicaOutput = {
 };
 
 /**
- * A replica prints a hash of its executed commands after every second slot (1, 3, 5, ...), except after a no-op. The
- * user can compare these hashes to see that the replicas agree.
+ * A replica prints a hash of its executed commands after slots 1, 3, 5, ..., unless the slot holds a no-op. The user
+ * can compare these hashes to see that the replicas agree.
  */
 const slotsPerHistoryHash = 2;
 
 /**
- * After this many join requests from a replica that ignores our bootstrap probe, we warn that it may run an older
- * version.
+ * We answer a replica's `join` with a `bootstrap-probe`. If this many probes go unanswered, we warn that the replica
+ * might be an older version.
  */
 const unansweredJoinsMax = 5;
 
@@ -222,8 +222,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
   let waitedFor = '';
   const unanswered = new Map<NodeId, number>();
   /**
-   * Returns a warning if another replica seems to run version 0.1.0. That version does not answer the bootstrap probe,
-   * and without an answer the first replica cannot form the cluster.
+   * Returns a warning if another replica seems to run version 0.1.0. That version ignores the `bootstrap-probe`
+   * message, and the cluster cannot form until that message is answered.
    */
   const oldVersionLines = (input: Input, effects: readonly Effect[]): string[] => {
     if (input.type !== 'message') return [];
@@ -299,8 +299,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     }
   };
   /**
-   * Returns a line that announces the winner of an election. `candidate` is the ballot that this replica last promised.
-   * If a heartbeat or an accept message carries that ballot, the candidate has won.
+   * Returns a line that announces the winner of an election. `candidate` holds the ballot that this replica last
+   * promised. A heartbeat or an accept message with that ballot shows that the ballot's owner has won.
    */
   const newLeaderLines = (input: Input): string[] => {
     if (candidate === null || input.type !== 'message') return [];
@@ -336,8 +336,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 }
 
 /**
- * Returns the line that lists the members. `isTold` is true if the list came from the disk or from another replica. In
- * that case we do not know whether all members are running.
+ * Returns the line that lists the members. A replica that has just formed the cluster knows that all members are
+ * running. `isTold` is true if this replica only read the list from its disk or learned it from another replica.
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;
@@ -345,7 +345,7 @@ function membersLine({ number, from, members }: MemberConfiguration, isTold: boo
   return isTold ? keep : `all members are running: ${keep}`;
 }
 
-/** Explains why a replica with a new disk does not vote: its earlier promises may be lost. */
+/** Explains why this replica does not vote: it is not a member, or it has a new disk and may have lost promises. */
 function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | null): string[] {
   const last = effects.findLast((effect) => effect.type === 'configured');
   if (last === undefined || disk === null || memberOf(last.configuration, self, disk) !== null) return [];
@@ -379,8 +379,8 @@ const noOpLine = (first: number, last: number): string =>
   first === last ? `slot ${first}: no-op` : `slots ${first} to ${last}: no-op`;
 
 /**
- * Joins the lines of consecutive no-ops into one line. After a membership change, the leader may fill many slots with
- * no-ops until the change takes effect.
+ * Joins the lines of consecutive no-ops into one line. A membership change takes effect only at a later slot, and the
+ * leader may fill all slots up to that one with no-ops.
  */
 function mergeNoOpLines(lines: readonly string[]): string[] {
   const rows: string[] = [];

@@ -1,4 +1,4 @@
-/** paxos-tui course-kit FOLDER: writes our own solution to the course's assignment, which needs only Node. */
+/** paxos-tui course-kit FOLDER: writes the kit, our solution to the course's assignment. The kit needs only Node.js. */
 import { chmod, copyFile, mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { exitCodes } from '../basics/exit-codes.js';
@@ -6,10 +6,7 @@ import type { Installation } from '../basics/installation.js';
 import { exitWithUsageError } from '../basics/say.js';
 import { errorReason } from '../../schema/system-reason.js';
 
-/**
- * The first line of the course kit's main file. We look for this line to recognise a folder that holds an earlier kit,
- * which is safe to overwrite.
- */
+/** The kit's main file, and how it begins. A folder with this file holds an earlier kit, so we may overwrite it. */
 const courseKitMarker = { file: 'paxos.cjs', opening: '// The course kit of paxos-tui' };
 
 /** Writes the kit. Resolves to the exit code. */

@@ -46,11 +46,11 @@ import { datagramRefusalWords, ignoredReasonWords } from '../../views/words/mess
 
 export type ValueFeed = {
   start(): void;
-  /** Looks in `effects` for values that have been decided, and resumes reading if there is room for more values. */
+  /** Looks in `effects` for decided values, and resumes reading standard input if there is room for more values. */
   handleEffects(effects: readonly Effect[]): void;
 };
 
-/** Reading pauses when the undecided values reach this count or this total size. */
+/** We stop reading standard input while the undecided values are at this count or this total size. */
 const undecidedValuesMax = 16_384;
 const undecidedBytesMax = 4 * 1024 * 1024;
 
@@ -144,8 +144,8 @@ const lineTooLongText = (lineNumber: number, lengthMax: number): string =>
 /** Splits bytes into lines. Each line is a string with one character (U+0000 to U+00FF) for each byte. */
 export type LineSplitter = {
   /**
-   * Adds the bytes and returns the lines that are now complete. `isOverlong` means that the line after the returned
-   * ones is too long. From then on, the splitter ignores all input.
+   * Adds the bytes and returns the lines that are now complete. At a line that is too long, returns only the lines
+   * before it, sets `isOverlong`, and ignores all further input.
    */
   split(bytes: Buffer): { readonly lines: readonly string[]; readonly isOverlong: boolean };
   /** Returns the text after the last newline, or null if that text is empty. */
@@ -214,8 +214,8 @@ const noAnswerText = (role: string, request?: string): string =>
 /**
  * The expected replies to each type of request, and the warning to print if no reply comes.
  *
- * A receiver with a different version or different multicast groups refuses our requests. It prints the reason only in
- * its own terminal. Without this warning, our terminal would show nothing.
+ * We need the warning because a node with another version or other multicast groups drops our requests without
+ * replying. The reason appears only in that node's terminal.
  */
 const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = {
   'acceptor-probe': { replyTypes: ['acceptor-status'], noReplyText: noAnswerText('acceptor') },
@@ -229,7 +229,7 @@ const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = 
 type ExpectedReply = { readonly replyTypes: readonly Message['type'][]; readonly noReplyText: string };
 
 /**
- * Creates a watcher that must be called with each step of a node. The watcher returns a warning if a request has waited
+ * Returns a function to call with each `StepRecord` of a node. That function returns a warning if a request has waited
  * too long for a reply.
  */
 function createReplyWatcher(): (step: StepRecord) => string | null {
@@ -334,8 +334,8 @@ function reportProblem(name: string, reason: string): number {
 }
 
 /**
- * Returns `code`, a promise of the exit code. SIGTERM, SIGINT or a call of `end` resolves the promise, possibly before
- * the node has started.
+ * Returns `{ code, end }`. `code` resolves to the exit code on SIGTERM, on SIGINT, or when `end` is called. That can
+ * happen before the node has started.
  */
 function watchForExit() {
   let end: (code: number) => void = () => {};

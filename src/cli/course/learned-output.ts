@@ -6,7 +6,7 @@ import { writeAll } from '../../node/files.js';
 import { errorReason } from '../../schema/system-reason.js';
 
 export type LearnedValuesOutput = {
-  /** Writes whole lines, at the latest at the end of this turn of the event loop. */
+  /** Writes whole lines. They may be buffered until the end of this turn of the event loop. */
   write(bytes: Buffer): void;
   /**
    * Backpressure: true while output is piling up because the reading program is slow. The node should then pause

@@ -14,18 +14,15 @@ import { printNotice } from '../basics/say.js';
 
 export type DashboardTargetOpener = {
   open(to: HomeTarget): Promise<OpenTargetResult>;
-  /**
-   * Returns the `key=value` overrides with which the preset `to` is opened, except pace and seed. Returns [] if `to` is
-   * not a preset.
-   */
+  /** Returns the `key=value` overrides for a target, except pace and seed. Returns [] unless the target is a preset. */
   runOverridesOf(to: HomeTarget): readonly string[];
   /** Prints where recordings were saved. Returns `code`, or an error code if a recording is incomplete. */
   reportRecordings(code: number): number;
 };
 
 /**
- * Returns an object that opens whatever the user picks in the dashboard. `named` is the preset given on the command
- * line, or null. If there is one, the overrides in `options` apply only to that preset.
+ * Creates the opener for the entries of the home screen. `named` is the name of the preset on the command line, or
+ * null. The overrides in `options` apply only to that preset, or to all presets if `named` is null.
  */
 export function createTargetOpener(
   named: string | null,

@@ -139,7 +139,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
 
 const familyIndex = ({ family }: PresetEntry): number => Object.keys(presetFamilyTitles).indexOf(family);
 
-/** Returns all entries, including the files and clusters that exist now. */
+/** Returns all entries of the home screen, including the user's files and the running clusters. */
 export async function loadAllEntries(
   presets: readonly PresetEntry[],
   installation: Installation,

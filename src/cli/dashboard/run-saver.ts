@@ -154,7 +154,8 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
     const text = scenarioText(script, [`A run of ${preset.name}, seed ${preset.seed}.`], createMachine);
     return { text, note: formatQuantity(script.commands.length, 'command') };
   } catch {
-    // Real processes may fire their timers in an order that a scenario cannot repeat.
+    // The commands could not be replayed. Real processes may fire their timers in an order that a scenario cannot
+    // repeat.
     return {
       problem: 'This run cannot be saved as a scenario. Type :record to save a recording.',
     };
@@ -204,7 +205,7 @@ async function presetWithManualFaults(
   }
   const title = String(document.get('title'));
   document.set('title', title.endsWith(playedTitleSuffix) ? title : `${title}${playedTitleSuffix}`);
-  // Saves the pace too. Faults are scheduled by time, so at a different pace they would hit different messages.
+  // The preset needs the run's pace. Faults are scheduled by time, so at another pace they would hit other messages.
   const pace = clock.paceAt(earliest.atMs);
   document.set('pace', pace);
   if (pace !== 'full') document.set('headless', pace);
@@ -226,8 +227,8 @@ function writeOverrides(document: Document, changes: readonly string[]): void {
 
 type PresetClock = {
   /**
-   * Converts a record's timestamp to the time scale of a preset. On that scale, 0 is the moment when all nodes are
-   * ready, and durations are measured as if the run went at full speed.
+   * Converts a record's timestamp to the `at` time of a fault in a preset. That time counts from the moment when all
+   * nodes are ready, and leaves out the stretching by slow motion.
    */
   toPresetMs(atMs: number): number;
   paceAt(atMs: number): PaceName;

@@ -5,8 +5,7 @@ import type { Installation } from '../basics/installation.js';
 
 /** Starts the guard. Call it before the terminal is changed. */
 export function guardTerminal({ guardPath }: Installation): OrphanGuard {
-  // If the guard process exits early, we do not warn: its only job is to restore the terminal. A separate guard cleans
-  // up the cluster's nodes.
+  // This guard only restores the terminal, so its early exit is not worth a warning.
   const onUnexpectedExit = () => undefined;
   return startOrphanGuard({
     guardPath,

@@ -177,8 +177,8 @@ async function runTest(
       return { attempt: result, busyTime: cluster.busyTime() ?? (await measureOtherLoad()) };
     },
   });
-  // Once the time limit is reached, we discard a failure that more time might have cured. A pass or a conclusive
-  // failure still counts.
+  // Once grading has to stop, discard a failure that slowness could explain, since we cannot retry the test. A pass or
+  // a conclusive failure still counts.
   const isOpen = last !== null && shouldStop() && last.state !== 'passed' && !isConclusiveCause(last.cause);
   if (isOpen) removeRecording();
   return isOpen ? null : last;
@@ -231,8 +231,8 @@ function outputProblem(files: readonly (string | undefined)[], folder: string | 
   }
 }
 
-// Retries a test that failed while other software kept the machine busy. On a busy machine, even a correct program may
-// time out while waiting for a slow peer. We retry only failures that slowness can explain.
+// Retries a test that failed while other software kept the machine busy, since even a correct program can then time
+// out. We retry only failures that slowness can explain.
 
 export type RetryOptions = {
   /** Runs an attempt. Attempts count from 0. Returns null if there is no further attempt. */

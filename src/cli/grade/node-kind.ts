@@ -34,7 +34,7 @@ const nodeTests = {
 } as const satisfies { readonly [name: string]: NodeTest };
 
 const timeLimitMs = 15_000;
-/** Failures that slowness alone can cause: the nodes may not have exchanged all data before the final reads. */
+/** Failures that slowness alone can cause: a timeout, or a missing value or wrong sum because a node lags behind. */
 const slownessViolations: readonly Attempt['cause'][] = ['late', 'nothing-lost', 'right-sum'];
 
 export type NodeGradingOptions = {
@@ -102,8 +102,8 @@ function startCommandOf(submission: string): Pick<HostedRunPlan, 'command' | 'co
 /**
  * Returns the path of each submission's program. There are two cases with --bin:
  * - The submissions are folders. Then `bin` is the name of the program in each folder.
- * - The user gave --bin a glob, and the shell expanded it. Then `bin` is the first program, and `submissions` are the
- *   other programs.
+ * - The shell expanded a glob, so `--bin *.py` became `--bin a.py b.py c.py`. Then `bin` is a.py, and the other
+ *   programs arrive as `submissions`.
  */
 export function programPaths(bin: string | undefined, submissions: readonly string[]): readonly string[] {
   if (bin === undefined) return submissions;

@@ -29,7 +29,7 @@ const resultLabelOf = (result: TestResult | undefined): string =>
 export const countPassed = ({ results }: Grade): number =>
   [...results.values()].filter(({ state }) => state === 'passed').length;
 
-/** Whether every test either passed or could not be judged because the machine was too busy. */
+/** Whether all tests that did not pass were left unjudged because the machine was too busy. */
 export const isInconclusive = ({ problem, results }: Grade): boolean =>
   problem === null && [...results.values()].every(({ state }) => state === 'passed' || state === 'too busy');
 
@@ -104,8 +104,8 @@ export function gradesCsv(grades: readonly Grade[], tests: readonly GradeTest[])
 }
 
 /**
- * Formats a CSV cell. The text comes from the submissions, so a spreadsheet must not run it as a formula. Text that
- * begins like a formula therefore gets a leading apostrophe.
+ * Formats a CSV cell. Text from a submission is untrusted. If it begins like a formula, we prepend an apostrophe so
+ * that a spreadsheet does not run it.
  */
 function csvCell(text: string): string {
   const plain = printable(text);

@@ -14,9 +14,9 @@ const faultsWanted = 4;
 
 /**
  * Returns lines that suggest a harder test: the user's own command line (`words`) plus options that inject faults.
- * Returns no lines if the run was already hard enough:
- * - a partition, pause or restart occurred, or
- * - the run had latency or loss, and the user did not ask for `--nemesis`.
+ * Returns no lines if a partition, pause or restart occurred.
+ *
+ * Latency or loss is also hard enough, unless the user asked for `--nemesis` and none of its faults occurred.
  */
 export function harderTestLines(
   words: readonly string[],

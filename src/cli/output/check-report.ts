@@ -54,8 +54,7 @@ export type ReplayFinding = {
   readonly isSame: boolean;
   readonly steps: number;
   /**
-   * Number of steps that were not compared. These steps follow a gap in the records, so the state before them is
-   * unknown.
+   * Number of steps that could not be replayed. They follow a gap in the records, so the state before them is unknown.
    */
   readonly skipped: number;
   readonly difference: {
@@ -64,9 +63,7 @@ export type ReplayFinding = {
     readonly sequence: number;
     readonly atMs: number;
     readonly recorded: readonly string[];
-    /**
-     * The effects that our Paxos code returns in the replay. Null if the code rejects the recorded input as impossible.
-     */
+    /** The effects of this step in the replay, to compare with `recorded`. Null if the replay rejected its input. */
     readonly now: readonly string[] | null;
   } | null;
 };
@@ -83,8 +80,8 @@ export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFin
 
 export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
   const { checked, notChecked } = verdict;
-  // The state of every property that is absent from `verdict.violations`. Although that list is capped, it always
-  // includes the first violation of each property. So an absent property really had no reported violation.
+  // A property with no entry in `verdict.violations` gets this state. The cap on that list cannot hide a violated
+  // property, since the first violation of each property is always kept.
   const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
   const words = propertySentencesOf([...checked, ...notChecked]);
   const judged = checked.map((property): PropertyFinding => {

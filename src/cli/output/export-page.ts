@@ -38,8 +38,8 @@ export function runPageText(
 ): PageResult {
   const shown = records.filter(({ atMs, kind }) => atMs <= toMs || kind === 'run');
   if (shown.length > pageRecordsMax) {
-    // Suggests a `--to` time at which the page is 98% full. We leave a margin because records are only roughly sorted
-    // by time, so `--to` may select a few more records than we count here.
+    // Suggests a `--to` time that selects 98% of `pageRecordsMax` records. We leave a margin because records are only
+    // roughly sorted by time, so `--to` may select a few more records than we count here.
     const fitting = shown[Math.floor(0.98 * pageRecordsMax)];
     const limit = `a web page can hold at most ${formatThousands(pageRecordsMax)} records, and this run has more`;
     const window = `${fromMs > 0 ? `--from ${Math.floor(fromMs)}ms ` : ''}--to ${Math.floor(fitting?.atMs ?? toMs)}ms`;

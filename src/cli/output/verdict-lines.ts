@@ -23,7 +23,7 @@ export function printExpectation({ expectation }: RunResult): void {
   process.stdout.write(`${printable(expectationText(expectation))}\n`);
 }
 
-/** Prints the verdict after every record was checked. The verdict is the last output, so `tail` shows it. */
+/** Prints the final verdict. It is the last output, so `tail` shows it. */
 export function printResult(verdict: Verdict, result: RunResult, seedText: string, options: RunOptions): void {
   const { checked, notChecked } = verdict;
   const safety = {

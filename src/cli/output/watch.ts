@@ -48,12 +48,11 @@ export type RunResult = {
 export type WatchContext = {
   /** Whether this process exit is part of the run's final shutdown. Such exits are left out of the log. */
   readonly isTeardown: (record: ProcessRecord) => boolean;
-  /** Whether the end of the recording is missing. This value is needed only after the last record. */
+  /** Whether the end of the recording is missing. The caller may set this as late as after the last record. */
   readonly isCutShort: boolean;
   /**
-   * Whether the records come from a file. The printer holds records back to put them in order. In a live run, it
-   * releases them when the stream goes quiet. With a file it keeps waiting, since earlier records may still be in the
-   * unread part.
+   * Whether the records come from a file. We buffer records to print them in order. A live run flushes the buffer when
+   * no record arrives for a while. With a file, such a pause means nothing: earlier records may still be unread.
    */
   readonly isRecorded?: boolean;
   /** Whether to print nothing. */
@@ -97,11 +96,10 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // The recording may stop in the middle of the shutdown, when some nodes are already gone. A successful run could
-      // then look unfinished. So if the run had succeeded before the shutdown, we report that success, unless the run
-      // failed later.
+      // The recording may stop in the middle of the shutdown, which makes a successful run look unfinished. So we
+      // prefer a success from before the shutdown, unless the run failed afterwards.
       //
-      // A timeout must not count as such a failure, so we pass 0 as the elapsed time.
+      // `state(0)` evaluates the expectation as if no time had passed, so that a missed deadline is not such a failure.
       const inTime = expectation.state(0);
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -115,9 +113,9 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // We want the result from just before the shutdown. The shutdown is a series of `ending` records, one per node.
-        // But the user may also stop a node earlier, and that looks the same. So we save the result at every such
-        // series, and the last series wins.
+        // Save the run's result just before the shutdown, which is a series of `ending` records, one per node. A user
+        // who stops a node in mid-run causes an `ending` record too. We cannot tell the two apart yet, so each new
+        // series overwrites `beforeEnd`.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -136,7 +134,7 @@ export function watchSession(
   return watch;
 }
 
-/** Keeps the earlier result (`before`), unless only the later one (`now`) meets the expectation. */
+/** Returns the first of the two results that meets the expectation. If neither does, returns `before ?? now`. */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 

@@ -13,8 +13,8 @@ export type DecisionReport = {
   readonly decree: Decree;
   readonly state: 'decided' | 'undecided';
   /**
-   * A certificate (the votes that prove a decision) for each value known to be decided. More than one certificate
-   * proves a safety violation.
+   * One certificate (the votes that prove a decision) for each value decided in this decree. Two certificates mean two
+   * decided values, which is a safety violation.
    */
   readonly certificates: readonly Certificate[];
   /** The violations of the whole run. */

@@ -156,8 +156,8 @@ function startExplorePool(coreUrl: URL, beginning: Omit<StartShardMessage, 'type
 }
 
 /**
- * Creates a function for sending tasks to a thread, one at a time. Each call returns a promise of the result. If the
- * thread fails, the promise of its current or next task rejects.
+ * Returns a function that sends one task at a time to `thread` and resolves to the result. If the thread fails, the
+ * pending call and all later calls reject.
  */
 function createShardRequest(thread: Worker): SendShardTask {
   let failure: unknown = null;

@@ -94,8 +94,8 @@ function writeAnswers(file: string, before: string, after: string, what: string)
 }
 
 /**
- * Overwrites the file in place. If the write fails, as on a full disk, restores the old text. The old text still fits,
- * since the file is truncated only after a successful write.
+ * Overwrites the file in place. If the write fails, restores the old text. That works even on a full disk: we truncate
+ * only after a successful write, so the file still has its old disk space.
  */
 function overwriteOrRestore(file: string, text: string): void {
   const descriptor = openSync(file, 'r+');

@@ -17,7 +17,7 @@ const textsSchema = v.pipe(v.array(textSchema), v.maxLength(1_000));
 
 const reportFileSchema = v.object({
   format: v.literal('paxos-tui seeds 1'),
-  /** Digest of the protocol code (the core) that ran the seeds. Null if the program ran from its sources. */
+  /** Digest of the protocol code that ran the seeds. The build computes it, so it is null in a run from source. */
   core: v.nullable(textSchema),
   /** The command line of the run. With `--seed N` added, this command repeats one seed. */
   command: textSchema,
@@ -212,7 +212,7 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   const held = failed === 0 ? 'no property was violated' : `${formatThousands(failed)} FAILED`;
   const unseen = sights.filter((sight) => sightings[sight] === undefined);
   const isTame = unseen.length > 0 && seeds > seedsForFullCoverage;
-  // A run with only a few seeds misses most goals, and listing them all would push the result off the screen.
+  // A few seeds miss most coverage goals. Shorten that list, or it would push the result off the screen.
   const missing = unseen.slice(0, isTame ? undefined : missingGoalsShownMax).map(describeCoverageGoal);
   const more = unseen.length > missing.length ? `, and ${unseen.length - missing.length} more` : '';
   return [

@@ -122,7 +122,8 @@ class TextTrafficFormatter implements TrafficFormatter {
 }
 
 /**
- * Whether to print the record. A node's first start is not printed: a simulated node has no process id or port to show.
+ * Whether to print the record. A node's restarts are printed, but not its first start. `spawned` is never printed,
+ * since a simulated node has no real process id to show.
  */
 function isPrinted(record: SupervisorRecord): boolean {
   if (record.kind !== 'process') return record.kind !== 'end';

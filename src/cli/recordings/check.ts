@@ -65,7 +65,7 @@ class RecordingCheck {
   readonly #cost = new RunCostFold();
   readonly #decided = new Map<number, readonly string[]>();
   #run: RunStartRecord | null = null;
-  /** Replays the steps of the recording and compares their effects. Null if the steps cannot be replayed. */
+  /** Re-executes each step and compares its effects with the recorded ones. Null if the run cannot be replayed. */
   #retracer: ReplayChecker | null = null;
 
   fold(record: TraceRecord): void {

@@ -27,7 +27,8 @@ export async function replayRecording(
 /** Number of records that are printed and checked per batch. In a live run, a worker sends batches of the same size. */
 const recordsPerBatch = 500;
 /**
- * If more than this many records follow a request to stop a node, the request was not part of the run's final shutdown.
+ * After a request to stop a node, we hold back at most this many records. The final shutdown produces fewer, so more
+ * records mean that the run went on.
  */
 const heldRecordsMax = 20_000;
 /** Limit on the output that is buffered for a slow consumer. Above it, we pause reading the recording. */
@@ -70,15 +71,15 @@ async function waitForDrain(): Promise<void> {
 }
 
 /**
- * Finds the final shutdown in a recording. Requests to stop nodes may be that shutdown, or may come from a user in the
- * middle of the run. Only later records can tell, so this class holds records back until it knows.
+ * Finds the final shutdown in a recording. A request to stop a node looks the same in the shutdown as in mid-run. So
+ * this class holds back the following records until it knows whether the run goes on.
  */
 class TeardownDetector {
   /** Records that are ready to be printed, in order. */
   readyRecords: TraceRecord[] = [];
   #held: TraceRecord[] | null = null;
   #wasEnding = false;
-  /** Sequence number of the record with which the supervisor last began to stop nodes. */
+  /** Sequence number of the first record in the latest series of `ending` records. */
   #teardownSequence = Number.POSITIVE_INFINITY;
   #isTeardownKnown = false;
 

@@ -92,8 +92,8 @@ class DecisionSearch {
   }
 
   /**
-   * Passes a record to the checkers only. Use this for the end record that we make up for a truncated recording. That
-   * record must not affect our explanation of why nothing was decided.
+   * Like `fold`, but only feeds the checkers. Use this for the synthetic end record of a truncated recording. If
+   * `#finalReason` saw that record, it would mistake the last stop of a node for the run's shutdown.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);
@@ -110,7 +110,7 @@ class DecisionSearch {
   }
 }
 
-/** Returns the highest decree or slot number that the record opens or applies. Defaults to `firstDecree`. */
+/** Returns the decree that the record opens, or the highest slot that it applies. Defaults to `firstDecree`. */
 function highestDecreeIn(record: TraceRecord): number {
   if (record.kind === 'decree') return record.decree;
   if (record.kind !== 'step') return firstDecree;

@@ -5,7 +5,7 @@ import { whyNotWritable } from '../output/record-file.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 
-/** Runs a preset. `nameOrPath` is null for the home screen. Resolves to the exit code. */
+/** Runs a preset, or opens the home screen if `nameOrPath` is null. Resolves to the exit code. */
 export async function runPreset(
   nameOrPath: string | null,
   options: RunOptions,

@@ -1,6 +1,6 @@
 /**
  * Lectures. A lecture is a series of steps. Each step shows one moment of a simulated run, with a text about this
- * moment. All runs are simulated completely before the lecture begins, so the lecture is the same on every machine.
+ * moment. The runs are deterministic and are simulated in advance, so the lecture is the same on every machine.
  */
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
@@ -96,7 +96,7 @@ function paragraphsOf(text: string): readonly Paragraph[] {
   return paragraphs;
 }
 
-/** Simulates a preset, a scenario or a broken version. Returns its records, or why it cannot be simulated. */
+/** Simulates a preset, a scenario or a broken version of Paxos. Returns the records, or the reason for failing. */
 async function playRun(
   name: string,
   settings: readonly string[],
@@ -111,7 +111,7 @@ async function playRun(
     if (!read.ok) return `${file}: ${read.reason}`;
     const replay = replayScenario(read.text, createMachine);
     if (!replay.ok) return `${file}:${replay.line}: ${replay.reason}`;
-    // A scenario has no title of its own, so it gets the title of the lecture.
+    // Scenario files have no title, so use the title of the lecture that shows this run.
     return [...replay.trace, endRecordOf(replay.trace)].map((record) =>
       record.kind === 'run' ? { ...record, preset: { ...record.preset, name: 'lecture', title } } : record,
     );
@@ -119,8 +119,8 @@ async function playRun(
   const overrides = settings.map((line) => line.replace(/: */, '='));
   const loaded = await loadPreset(name, { ...installation, overrides, seed: defaultSeed });
   if (!loaded.ok) return loaded.reason;
-  // Store the speed at which the simulation really runs. If the preset still said slow motion, the screen would show
-  // countdowns that are too long.
+  // The simulation runs at the headless pace, not at the preset's slow motion. Store that pace, or the screen would
+  // show countdowns that are too long.
   const preset = { ...loaded.preset, pace: loaded.preset.headlessPace ?? 'full' };
   const records: TraceRecord[] = [];
   const untilMs = Math.max(0, ...preset.events.map(({ atMs }) => atMs)) + afterLastFaultMs;

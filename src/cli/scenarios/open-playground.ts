@@ -1,6 +1,7 @@
 /**
- * Opens scenarios, questions, broken versions and lectures in the dashboard: as a playground, where the user delivers
- * each message, or as a recording with a step-by-step explanation (a guide).
+ * Opens teaching material in the dashboard, in one of two ways:
+ * - as a playground, where the user delivers each message;
+ * - as a recording with a step-by-step explanation (a guide).
  */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -44,8 +45,8 @@ export async function openPlayground(scenario: string | null, installation: Inst
 }
 
 /**
- * Opens a recording with step-by-step explanations. These examples may violate a property on purpose, so a violation
- * does not trigger saving a recording.
+ * Opens a trace with step-by-step explanations. `onViolation` does nothing, since the trace may violate a property on
+ * purpose.
  */
 const openRecords = (trace: readonly TraceRecord[], guide: Guide): OpenTargetResult => ({
   ok: true,
@@ -107,8 +108,8 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 }
 
 /**
- * Opens the example run for a question of `paxos-tui ask`, shortly before the decisive moment. With `withoutRule` = 0,
- * the nodes run correct Paxos. With 1, they break the first Paxos rule that the answer depends on, and so on.
+ * Opens the example run for a question of `paxos-tui ask`, shortly before the decisive moment. `withoutRule` picks the
+ * one Paxos rule that the nodes break, counting from 1 in the question's `rules`. With 0, they run correct Paxos.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,

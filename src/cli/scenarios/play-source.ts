@@ -35,8 +35,8 @@ const defaultNames = ['Amy', 'Ben', 'Cal', 'Dan', 'Eva', 'Fay', 'Gus', 'Hal', 'I
 const defaultAcceptors = 5;
 
 /**
- * Creates the script for free play, in which nodes are named after people. A node can be both acceptor and proposer.
- * For example, 5 acceptors and 2 proposers make five nodes: all are acceptors, and the first two are also proposers.
+ * Creates the script for a playground without a scenario. Nodes are named after people, and their roles overlap: with 5
+ * acceptors and 2 proposers, the first two acceptors are also the proposers.
  */
 export function createFreePlayScript({ names, acceptors, proposers }: FreePlayOptions): PlayScriptResult {
   const wanted = Math.max(acceptors ?? (names === undefined ? defaultAcceptors : 0), proposers ?? 0);

@@ -1,7 +1,4 @@
-/**
- * Finds the scenarios that ship with paxos-tui by name, and lists them by topic. The list shows the rule that each
- * scenario demonstrates.
- */
+/** Looks up a built-in scenario by name. Also lists these scenarios by topic, with the rule that each demonstrates. */
 import { createReadStream } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
