@@ -31,7 +31,7 @@ export type StandaloneClusterOptions = {
   readonly toleratedFailures: number | null;
   readonly app: AppName;
   readonly skipSlot: number | null;
-  /** Whether the file may name other hosts. Nodes on several hosts need a shared key. */
+  /** Whether the file may name other hosts. If not, such a file is refused with a hint that it needs a key. */
   readonly allowsRemoteHosts?: boolean;
 };
 

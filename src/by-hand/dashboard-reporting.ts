@@ -44,10 +44,7 @@ export type DashboardReportingOptions = {
 export class DashboardReporting {
   readonly initialDashboardSearch: Promise<void>;
   readonly #link: DashboardLink;
-  /**
-   * Whether the node has started. A dashboard that connects before the start needs no state dump, since the node's
-   * first trace record will contain the state.
-   */
+  /** Whether the node has started. A dashboard that connects after the start must first be sent the node's state. */
   #hasStarted = false;
   /** Fake `boot` inputs that only carry the node's state to a dashboard. The node never processes them. */
   readonly #stateDumps = new WeakSet<Input>();
@@ -212,7 +209,7 @@ const closeTimeoutMs = 500;
 const bufferedBytesMax = 4 * 1024 * 1024;
 
 export class DashboardLink {
-  /** Resolves when a hub has accepted this node, or when no hub has answered in time. */
+  /** Resolves when a dashboard has accepted this node, or when no dashboard has answered in time. */
   readonly initialDashboardSearch: Promise<void>;
   #socket: WebSocketClient | null = null;
   /** The records for the hub; null until a hub has accepted this node. */
@@ -317,7 +314,7 @@ export class DashboardLink {
     this.#socket = socket;
   }
 
-  /** Handles a frame of the hub. The first frame shows that the hub has accepted this node, so reports can begin. */
+  /** Handles a frame from the dashboard. The first frame means that the node is accepted and can begin to report. */
   #handleFrame(frame: DashboardFrame | null, socket: WebSocketClient, zeroMs: number): void {
     if (this.#isClosing) return;
     if (this.#outbox === null) {

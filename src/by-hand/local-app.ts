@@ -27,8 +27,8 @@ function appFilePrefix({ ports, hosts = null }: ReplicaAddresses): string {
 const isStaleAppFile = (name: string, stem: string): boolean => !isProcessAlive(Number(name.slice(stem.length)));
 
 /**
- * Writes the name of this replica's app to a file, where clients and dashboards can look it up. Returns a function that
- * removes the file. A failed write is ignored.
+ * Writes the name of this replica's state machine (`app`) to a file, for clients and dashboards to look up. Returns a
+ * function that removes the file. A failed write is ignored, since the replica can run without the file.
  */
 export function recordRunningApp(places: ReplicaAddresses, app: AppName): () => void {
   try {
@@ -46,9 +46,7 @@ export function recordRunningApp(places: ReplicaAddresses, app: AppName): () => 
   }
 }
 
-/**
- * Returns `cluster` with the app that this host's running replicas use. If no replica runs here, keeps the given app.
- */
+/** Returns a copy of `cluster` whose `app` is the one that this host's replicas run, if any are running. */
 export function withRunningApp<Cluster extends ReplicaAddresses & { readonly logSettings: LogSettings }>(
   cluster: Cluster,
 ): Cluster {

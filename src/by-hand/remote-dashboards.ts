@@ -69,9 +69,8 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
 }
 
 /**
- * How often a new dashboard asks the replicas whether the cluster already has a dashboard. A replica does not reply
- * directly. It forwards the existing dashboard's next announcement, but only to addresses that have asked recently. So
- * we must keep asking.
+ * How often a new dashboard asks the replicas whether another dashboard is open. An open dashboard announces itself
+ * periodically, and replicas forward each announcement only to addresses that asked recently. So we keep asking.
  */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;

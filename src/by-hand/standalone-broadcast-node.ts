@@ -39,8 +39,8 @@ export function clusterIdOfGroups({ groups }: MulticastSettings): string {
 }
 
 /**
- * Derives a cluster id from a name. The id normally comes from the multicast addresses. That does not work behind the
- * relay (course/relay-main.ts), where each node is given different addresses.
+ * Derives a cluster id from a name instead of the multicast addresses. Needed when a relay (course/relay-main.ts)
+ * forwards the datagrams, since each node is then given different addresses.
  */
 export const clusterIdOfName = (name: string): string => shortDigest(`run ${name}`);
 
@@ -69,8 +69,7 @@ export async function startStandaloneBroadcastNode(start: BroadcastNodeOptions):
     storage: createMemoryStorage(),
     chatFile: null,
   });
-  // Waits for the first dashboard search to finish, so that an already open dashboard receives this node's start
-  // record.
+  // If a dashboard is already open, connect to it first, so that it receives this node's start record.
   await dashboardReporting.initialDashboardSearch;
   dashboardReporting.markStarted();
   worker = runs;

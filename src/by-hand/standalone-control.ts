@@ -97,7 +97,7 @@ const notReportingText = (configuration: ClusterLayout, node: NodeId): string =>
 type ReportingNode = { readonly incarnation: number; readonly link: WorkerLink };
 
 export class StandaloneNodes implements RequestReceivers {
-  /** Nodes that the configuration file names. All others are clients or, in an atomic broadcast, additional nodes. */
+  /** The nodes that the configuration file lists. Other nodes, such as clients, may connect too. */
   readonly #named: readonly NodeId[];
   readonly #configuration: ClusterLayout;
   readonly #reportingNodes = new Map<NodeId, ReportingNode>();
@@ -152,7 +152,7 @@ export class StandaloneNodes implements RequestReceivers {
     // Records the connection before sending the node its first frame, since the node may start reporting right after
     // that frame.
     this.#record(node, incarnation, { type: 'reporting', port, disk, ...(clock === undefined ? {} : { clock }) });
-    // Restarts are counted only for nodes with a fixed id. A client of a replicated log picks a new id at each start.
+    // `onFound` tracks restarts by node id, so it skips nodes that pick a new id at each start.
     if (this.#isNumbered(node)) this.onFound(node, incarnation);
     link.send({ type: 'faults', settings: this.runtimeSettings.faultSettings });
     link.send({ type: 'pace', pace: this.runtimeSettings.pace });
@@ -180,13 +180,13 @@ export class StandaloneNodes implements RequestReceivers {
     for (const { link } of this.#reportingNodes.values()) link.send(frame);
   }
 
-  /** Accepts no further nodes. The hub tells the connected nodes that the dashboard closes. */
+  /** Forgets the connected nodes and accepts no new ones. The WebSocket hub notifies the nodes of the shutdown. */
   close(): void {
     this.#isClosed = true;
     this.#reportingNodes.clear();
   }
 
-  /** Whether the node has the same id at each start. */
+  /** Whether the node keeps its id across restarts. A client of a replicated log picks a random id at each start. */
   #isNumbered(node: NodeId): boolean {
     return multicastGroupOf(this.#configuration, node) !== null || this.#named.includes(node);
   }

@@ -43,7 +43,7 @@ export type StandaloneNodeOptions = StandaloneOptions & {
   readonly openSocket?: (onDatagram: (arrival: ReceivedDatagram) => void) => UdpSocket;
   /** The folder of the disk; null if the storage is memory. */
   readonly diskFolder: string | null;
-  /** The folder for the log of a chat replica; null for all other nodes. */
+  /** The folder in which a replica of the chat app writes the chat to a file; null for all other nodes. */
   readonly logFolder: string | null;
   /** Called if the disk fails. The process must then print the failure and exit. */
   readonly fail: (failure: WorkerFailure) => void;
@@ -148,8 +148,7 @@ export async function startStandaloneNode(start: StandaloneNodeOptions): Promise
     (await openUdpSocket({ port: ownPortOf(start), isPortRequired: true, onDatagram }));
   post = udp.send;
   const node = createNodeWorker(start, cluster, udp, remoteDashboards);
-  // Waits for the first dashboard search to finish, so that an already open dashboard receives this node's start
-  // record.
+  // If a dashboard is already open, connect to it first, so that it receives this node's start record.
   await node.watched.initialDashboardSearch;
   node.watched.markStarted();
   worker = node.worker;
@@ -233,7 +232,7 @@ function replicaIdHint(own: number, hosts: readonly string[], { addresses }: Hos
         `Use --id ${fitting} instead of --id ${own}`;
 }
 
-/** Opens the disk and the chat log, and connects the worker to the socket. Closes the socket if opening fails. */
+/** Opens the node's files and creates its worker. Closes the socket if that fails. */
 function createNodeWorker(
   start: StandaloneNodeOptions,
   cluster: string,
@@ -322,24 +321,22 @@ function createPeerTracker(
     known,
     /** Learns the sender's address from a datagram, if the node will accept the datagram. */
     learnAddress({ bytes, sender, peerIndex }: ReceivedDatagram): void {
-      // A client learns addresses only from authenticated datagrams. A datagram without a `peerIndex` is not
-      // authenticated.
+      // If this node is a client, it trusts only authenticated datagrams. Only those have a `peerIndex`.
       if (!replicas.has(node) && peerIndex === undefined) return;
       const decoded = decodeHeader(bytes);
       if (!decoded.ok) return;
       const { from, to, ...header } = decoded.header;
       const port = peerIndex ?? sender.port;
       if (header.cluster !== cluster || header.configurationDigest !== configurationDigest) {
-        // The sender's configuration differs from ours, so the datagram is refused. A replica still sends a greeting
-        // back to a client, so that the client can detect the mismatch and tell its user. Otherwise the client would
-        // wait forever.
+        // The sender's configuration differs from ours. If we are a replica and the sender is a client, we still reply,
+        // so that the client sees the mismatch instead of waiting forever.
         if (replicas.has(node) && from >= firstClientId) send(greetingTo(from), port);
         return;
       }
       if (to !== node) return;
       if (replicas.has(from)) {
-        // Updates the address of a replica that has moved, overriding the configuration file. We trust the new address
-        // only if the datagram was authenticated with the cluster's key, that is, has a `peerIndex`.
+        // A replica that has moved to another host gets a new address. We trust only datagrams that were authenticated
+        // with the cluster's key; the socket sets `peerIndex` only on those.
         if (peerIndex === undefined || replicas.get(from)?.port === port) return;
         moves.recordAddress(from, `${sender.address}:${sender.port}`);
         replicas.set(from, peerOf(from, port));
@@ -407,12 +404,11 @@ function readStartCount(path: string): number {
   }
 }
 
-// Duplicate-id check: detects two hosts running the same replica id. Each of the two processes would miss some of the
+// Duplicate-id check: detects two processes that run the same replica on different hosts. Each would miss some of the
 // replica's messages.
 //
-// For example, the configuration file puts replica 1 on host A, but the user starts replica 1 on host B. The new
-// process first asks host A whether replica 1 is already running there. A cluster on one host needs no check, since a
-// second process cannot bind the replica's port.
+// Suppose the configuration file puts replica 1 on host A, but the user starts it on host B. Host B then asks host A
+// whether replica 1 is running there. On a single host, a second process would simply fail to bind the port.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
 type DuplicateIdMessage = {
@@ -430,12 +426,12 @@ class DuplicateIdCheck {
   #found: (isThere: boolean) => void = () => {};
 
   constructor(cluster: string, replica: number) {
-    // With port forwarding, our own query can come back to us. The random id in `process` lets us recognise and ignore
-    // that query.
+    // With port forwarding, the address that we query may lead back to this process. The random id in `process` lets us
+    // ignore our own query.
     this.#self = { cluster, replica, process: randomBytes(8).toString('hex') };
   }
 
-  /** Handles a question or an answer of the duplicate-id check. */
+  /** Handles a message from another process that runs this replica: answers its query, or notes its answer. */
   handleNotice(bytes: Uint8Array, from: number, socket: NotifyingSocket): void {
     const said = parseMessage(bytes);
     if (said === null || said.cluster !== this.#self.cluster || said.replica !== this.#self.replica) return;

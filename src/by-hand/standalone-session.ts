@@ -121,8 +121,8 @@ class StandaloneClusterSession implements StandaloneSession {
   }
 
   /**
-   * Opens the hub, creates the discovery file and returns null. If another dashboard created the file first, returns
-   * that dashboard instead.
+   * Opens the hub and creates the discovery file, through which nodes find this dashboard. Returns null on success. If
+   * another dashboard created the file first, returns the contents of that file.
    */
   async startWatching(): Promise<DiscoveryRecord | null> {
     const { clockAtStartMs, startedAtMs, tokens, journal } = this.#run;
@@ -263,8 +263,8 @@ export function removeStaleDiscoveryFiles(
 }
 
 /**
- * Removes a discovery file if it is stale. Another process may replace the file between the check and the removal. So
- * the file is first renamed and then checked. A file that is not stale gets its old name back.
+ * Removes a discovery file if it is stale. We first move the file to a private name, so that no other process can
+ * replace it between the check and the removal. A file that is not stale gets its old name back.
  */
 function removeDiscoveryFileIfStale(
   place: DiscoveryFile,
@@ -282,7 +282,7 @@ function removeDiscoveryFileIfStale(
     try {
       linkSync(aside, place.path);
     } catch {
-      // Another process has created a new discovery file, so the old one is not needed.
+      // Another process has created a new file at `place.path` meanwhile. That file stays.
     }
   }
   rmSync(aside, { force: true });
@@ -296,8 +296,8 @@ function readFileOrNull(path: string): string | null {
   }
 }
 
-// The port through which nodes on other hosts reach the hub. Connections to this port use TLS with the cluster's key.
-// The hub itself listens only on loopback.
+// A TLS port for nodes on other hosts. The dashboard's WebSocket hub listens only on loopback, so this listener
+// authenticates each connection with the cluster's key and then hands it to the hub.
 
 export type RemoteListener = { readonly port: number; close(): void };
 

@@ -89,10 +89,11 @@ export function undecidedReason(
 }
 
 /**
- * Decides whether a truncated recording had the expected outcome. A success or a definite failure stands. Anything
- * else, including a timeout, becomes 'unknown'.
+ * Returns the outcome of a recording that stops before its run ended. `last` is the result at that point, and `inTime`
+ * is the same result without the expectation's timeout.
  *
- * `last` is the result so far. `inTime` is the result that we would get if there were no time limit.
+ * We keep `last` if it is a success, or if `inTime` fails too. Otherwise the run might still have succeeded, so the
+ * outcome is 'unknown'.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;
@@ -186,7 +187,7 @@ function allLearnedText(view: ClusterView): string {
 // - every running client has an answer to each operation of its workload
 // - every running replica has applied all decided slots
 //
-// At trace level `decisions` and below, clients report only how many operations they sent and how many were answered.
+// We only count operations, since the trace levels `decisions` and `counters` report only a client's totals.
 
 type OperationCounts = { invoked: number; answered: number; incarnation: number };
 
@@ -196,8 +197,8 @@ class LogAnswerTracker {
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
   /**
-   * For each replica, the latest answer that a client received from it. We use this to notice when the replica's own
-   * trace lags behind. The replica may then have applied more slots than we have seen.
+   * For each replica, the latest answer that a client received from it. An answer carries the number of the step that
+   * sent it. If we have not seen that step yet, the replica may have applied more slots than its trace shows so far.
    */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;

@@ -31,7 +31,7 @@ export class DecreeBlockedReason {
   private preemptions = 0;
   private preemptedAtMs = 0;
   private rivals = new Set<NodeId>();
-  /** Clients that submitted a value, and proposers that received one. A node that exits loses its value. */
+  /** The clients and proposers that hold a value to be decided. A node forgets that value when it exits. */
   private nodesWithValue = new Set<NodeId>();
   /**
    * The acceptors that voted in each ballot. When a quorum has voted, the value is chosen, even if no node has counted
@@ -113,7 +113,7 @@ export class DecreeBlockedReason {
     return duelText(view, this.rivals, this.ballots);
   }
 
-  /** Whether a value is waiting at a running client or proposer. */
+  /** Whether a running client or proposer holds a value to be decided. */
   #hasValue({ nodes }: ClusterView): boolean {
     return [...this.nodesWithValue].some((node) => {
       const holder = nodes.get(node);
@@ -248,8 +248,8 @@ const nodesWithRole = (view: ClusterView, role: Role): readonly NodeView[] =>
   [...view.nodes.values()].filter((node) => node.roles.includes(role));
 
 /**
- * Returns why a node is unavailable, or null if it is available. Set `needsSeat` if the node must vote or propose. A
- * node that has lost its disk then counts as unavailable, too.
+ * Returns why a node is unavailable, or null if it is available. If `needsSeat` is set, the node must be able to vote
+ * or propose, which rules out a node that has lost its disk.
  */
 function unavailableReason(node: NodeView, needsSeat: boolean): string | null {
   if (node.processState === 'paused') return 'paused';

@@ -49,10 +49,7 @@ export class LogBlockedReason {
    * (`leaving`) must keep running until then.
    */
   private incompleteChange: BlockedEffect | null = null;
-  /**
-   * A membership change that the leader is delaying, because the new configuration lacks a quorum of responsive
-   * members.
-   */
+  /** A membership change that is blocked, because too few members of the new configuration respond. */
   private blockedChange: BlockedEffect | null = null;
   /** The first slot that no replica has applied, according to the records. */
   private nextSlot = 0;
@@ -63,7 +60,7 @@ export class LogBlockedReason {
   /** The client of each unanswered membership change, by session and sequence number. */
   private changes = new Map<string, NodeId>();
   private hasLeader = false;
-  /** Clients with an unanswered request, by session and sequence number. */
+  /** Maps each unanswered request ("session.sequence") to its client. */
   private pendingRequests = new Map<string, NodeId>();
   /**
    * Incremented to reset the inactivity timer. This happens on every answer to a client, and on a request that starts
@@ -92,8 +89,8 @@ export class LogBlockedReason {
 
   waitingText({ nodes }: ClusterView): string | null {
     const all = [...nodes.values()];
-    // Suppresses the stall warning while any node is not reporting to the dashboard, since that node might be the cause
-    // of the wait.
+    // We warn only about waits that nothing can explain. A node that is not reporting might be down, which would
+    // explain this wait.
     if (all.some(({ processState }) => processState === 'unheard')) return null;
     const clients = new Set(this.pendingRequests.values());
     const waiting = all.filter(({ node, processState }) => clients.has(node) && processState === 'up');
@@ -212,8 +209,8 @@ export class LogBlockedReason {
   }
 
   /**
-   * Returns the first slot that no running replica has applied. A stopped replica may be further ahead, but cannot
-   * share its decisions. So the running replicas need a quorum to decide those slots again.
+   * Returns the first slot that no running replica has applied. Stopped replicas are left out: if only they have
+   * applied a slot, the running replicas need a quorum to decide that slot again.
    */
   #nextOf({ nodes }: ClusterView): number {
     const living = [...nodes.values()].filter(({ processState, lossRatio }) => processState === 'up' && lossRatio < 1);
@@ -257,9 +254,7 @@ export class LogBlockedReason {
     return `${sentence}, and ${partitionCause(faultSettings)} ${label(waits)} from ${formatList(apart.map(label))}`;
   }
 
-  /**
-   * Says that too few members are available for a quorum, either in the next slot or after a later membership change.
-   */
+  /** Returns a sentence if the current configuration, or a later one, has too few available members for a quorum. */
   #missingMembersSentence(view: ClusterView): string | null {
     const next = this.#nextOf(view);
     for (const configuration of this.#configurationsFrom(next)) {
@@ -406,18 +401,19 @@ const partitionCause = ({ groups }: FaultSettings): string =>
   groups.length > 0 ? 'the partition separates' : 'cut links separate';
 
 /**
- * Chooses the word for the working nodes in a status sentence: "available" or "reporting". We say "reporting" if some
- * node sends no reports to the dashboard, since that node might be available, too.
+ * Returns the word for a sentence such as "2 acceptors are available". If some node does not report to the dashboard,
+ * we cannot know how many are available, so the sentence counts those that are "reporting".
  */
 const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Returns the end of a sentence that names the members needed for a quorum, such as ", so r1 must come back". The text
- * is empty if all missing members still have their disks, since any of them will do.
+ * Returns the end of the "no quorum" sentence when some of the `silent` members have lost their disks. Only the other
+ * silent members can restore the quorum, so the text names them: ", so r1 must come back". Returns '' if no disk is
+ * lost.
  *
- * A member that has lost its disk cannot help. If too few disks are left for a quorum, the text says that the log
- * cannot continue. Even replacing members is then impossible, since a membership change itself needs a quorum.
+ * If too few disks are left for a quorum, the text says that the log cannot continue. Replacing members is no way out,
+ * since a membership change also needs a quorum.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

@@ -6,9 +6,7 @@ import { getOrAdd } from '../../paxos/update.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import { formatQuantity, formatList } from '../../views/words/words.js';
 
-/**
- * Phrases from the sentences that explain why a cluster is stuck. The dashboard recognises the cause by these phrases.
- */
+/** The dashboard looks for these phrases in a status sentence to tell why the cluster is stuck. */
 export const obstacleWords = {
   noLeader: 'there is no leader yet',
   noWinner: 'the node that assigns the roles is not elected yet',

@@ -52,10 +52,10 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Records the configuration that an acceptor has just written to disk, and checks that it may follow the acceptor's
+   * Records the configuration that an acceptor has just persisted, and checks that it is a valid successor of the
    * previous one.
    *
-   * The disk record contains `[c]` for a configuration c, or `[c, c]` if the acceptor knows that c is active.
+   * The disk record normally lists the configuration once. Listing it twice marks it as active.
    */
   recordPersistedConfigurations(
     node: NodeId,
@@ -106,10 +106,8 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Notes that a node has begun to use a configuration.
-   *
-   * A quorum of acceptors must have stored the configuration first. We can check that only if we have seen all steps
-   * that led to this one. The caller says so by setting `isCausal`.
+   * Notes that a node has begun to use a configuration. A quorum of acceptors must have stored the configuration first.
+   * We check that only if `isCausal` is set, which means that we have seen every step that led to this use.
    */
   recordActiveConfiguration(
     node: NodeId,
@@ -131,8 +129,8 @@ export class ConfigurationChecker {
       );
     };
     if (!this.#inForce.has(configuration.number)) {
-      // We see this configuration number for the first time. If a different configuration later has the same number,
-      // log/acceptors.ts reports the conflict.
+      // Only the first configuration with each number is checked here. log/acceptors.ts reports a second, different
+      // one.
       this.#inForce.set(configuration.number, configuration);
       const flaw = this.#flawOf(configuration);
       if (flaw !== null) charge(flaw);
@@ -202,7 +200,7 @@ export class ConfigurationChecker {
 
 /**
  * Returns the `members` that are missing in `other`, or have a different disk there. In `other`, `noDisk` matches any
- * disk, since version 0.1.0 wrote `noDisk` in place of some disk ids.
+ * disk, because release 0.1.0 wrote `noDisk` in place of some disk ids.
  */
 const membersMissingIn = ({ members }: MemberConfiguration, other: MemberConfiguration): readonly Member[] =>
   members.filter(({ node, disk }) => {

@@ -20,13 +20,13 @@ type DecidedSequences = { allDecidedUpTo: number; readonly outOfOrder: Set<numbe
 
 /** Number of recent lines whose text is kept. Of older lines, only a digest remains. */
 const recentLinesMax = 4_096;
-/** Maximum number of values that are remembered as decided while an earlier slot is still undecided. */
+/** Limit on `#decidedAhead`, which holds the values of decided slots that come after an undecided slot. */
 const outOfOrderValuesMax = 100_000;
 
 export class DeliveredLog {
   readonly #sessions = new Map<number, DecidedSequences>();
   readonly #digests = new Uint32List();
-  /** For each slot, the total number of lines in all earlier slots. */
+  /** For each slot, how many lines a learner prints for all earlier slots. */
   readonly #linesBelowSlot = new Uint32List();
   readonly #recentLines: DeliveredLine[] = [];
   readonly #decidedAhead = new Set<string>();
@@ -46,18 +46,18 @@ export class DeliveredLog {
     return this.#linesBelowSlot.length;
   }
 
-  /** Returns the digest of a line, counted from 0. Returns undefined for a line beyond the known log. */
+  /** Returns the digest of the expected output line with this index (from 0), or undefined if it is not known yet. */
   lineDigestAt(line: number): number | undefined {
     return this.#digests.at(line);
   }
 
-  /** Returns a line, or null if it is not known yet or no longer kept. */
+  /** Returns the expected output line with this index, or null if it is not known yet or no longer kept. */
   lineAt(line: number): DeliveredLine | null {
     if (line < this.lineCount - recentLinesMax || line >= this.lineCount) return null;
     return this.#recentLines[line % recentLinesMax] ?? null;
   }
 
-  /** Returns the number of lines in all slots below this one; null if the number is not known yet. */
+  /** Returns how many lines a learner prints for the slots below `slot`; null if that is not known yet. */
   lineCountBelow(slot: number): number | null {
     return slot === this.nextSlot ? this.lineCount : (this.#linesBelowSlot.at(slot) ?? null);
   }

@@ -66,7 +66,7 @@ export class SubmittedValues {
 
   /**
    * Records that a client received an acknowledgement, and checks that the value is really decided. The check is
-   * skipped if `senderLost` is set: the acknowledging node was killed before it could report that step.
+   * skipped if the node that sent the acknowledgement was killed before it could report sending it (`senderLost`).
    */
   recordAnswer(session: number, sequence: number, origin: EvidenceRecord, senderLost: boolean): void {
     const submission = this.#sessions.get(session)?.get(sequence);
@@ -119,7 +119,7 @@ export class SubmittedValues {
 
   /**
    * Whether a value with no known submission might come from a client that was killed before it could report. If so,
-   * the verdict becomes 'unknown'. `found` begins the explanation, for example 'slot 7 contains "42"'.
+   * adds a reason for the verdict 'unknown'. That reason begins with `found`, such as 'slot 7 contains "42"'.
    */
   isSubmitterUnknown(found: string): boolean {
     if (!this.#wasClientKilled) return false;

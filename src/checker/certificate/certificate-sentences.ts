@@ -18,12 +18,9 @@ import { compactValue } from '../single/acceptors.js';
 import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';
 
 type CertificateNames = {
-  /**
-   * Returns a node's label. The argument may also be the id in a ballot, which can differ from the node's id. For
-   * example, after node 3 is removed and added again, its ballots carry the id 103.
-   */
+  /** Returns the label for a node id, or for the proposer id in a ballot (see `nodeOf`). */
   readonly nodeLabel: (node: NodeId) => string;
-  /** Returns a client's label. `nodeLabel` would be wrong here: it would label client 103 as node 3. */
+  /** Returns a client's label. Unlike `nodeLabel`, this does not pass the id through `nodeOf`. */
   readonly clientLabel: (node: NodeId) => string;
   readonly ballotText: BallotFormatter;
   readonly value: (value: string) => string;
@@ -32,8 +29,8 @@ type CertificateNames = {
 
 type ProtocolWording = Pick<CertificateNames, 'value' | 'operation'> & {
   /**
-   * Converts the proposer id in a ballot to a node id. In a replicated log the two can differ: node 3, removed and
-   * added again, proposes as 103.
+   * Converts the proposer id in a ballot to a node id. In a replicated log, a node's proposer id grows by 100 when it
+   * is removed and added again: node 3 then proposes as 103.
    */
   nodeOf(node: NodeId): NodeId;
 };

@@ -102,7 +102,7 @@ export class DecisionCertifier {
         decrees: () => new DecreeEventsFold(latest, new Set(configuration.acceptors)),
         log: ofSlots,
         broadcast: ofSlots,
-        // Placeholders: these two modes run the user's own programs, for which there are no certificates.
+        // Placeholders: we do not explain the decisions of the user's own programs.
         guests: () => new DecreeEventsFold(latest),
         course: () => new DecreeEventsFold(latest),
       });
@@ -147,8 +147,8 @@ export class DecisionCertifier {
   }
 
   /**
-   * Returns certificates of values that a quorum has accepted although no node knows this yet. The result is empty as
-   * soon as a node knows the decision.
+   * Explains the values that are chosen but not learned yet. Returns an empty list once any node has learned the
+   * decision.
    */
   certificatesFromVotes(decree: Decree): readonly Certificate[] {
     const events = this.#events.latest.eventsOf(decree);

@@ -76,8 +76,8 @@ export class HighestPromises {
   }
 
   /**
-   * Handles a restart: marks the acceptor's promise as forgotten. If the promise is then recovered from the disk,
-   * `record` removes the mark.
+   * Marks the promise of a restarted acceptor as forgotten. If the acceptor recovers the promise from its disk, a call
+   * of `this.record()` clears the mark.
    */
   restart(acceptor: NodeId): void {
     const { promised } = this.beforeVoteOf(acceptor);
@@ -284,7 +284,7 @@ export class DecreeEventsFold {
   }
 }
 
-/** Reconstructs a submission or a vote from a received message. Used when the sender's own trace record is lost. */
+/** Reconstructs a client's request or an acceptor's vote from its message, if the sender's trace record is lost. */
 function inferLostReport(
   events: DecreeEvents,
   { node, atMs }: StepRecord,

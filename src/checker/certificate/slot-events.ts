@@ -1,7 +1,6 @@
 /**
- * Collects the steps of each slot in causal order, as input for the certificate that explains why a value was chosen.
- * One promise covers many slots. So promises are stored by ballot, and looked up whenever a value is proposed in that
- * ballot.
+ * Collects the promises, proposals and votes of each slot, so that a certificate can explain why its value was chosen.
+ * One promise covers many slots, so promises are stored by ballot and looked up for each proposal.
  */
 import {
   type Ballot,
@@ -65,7 +64,7 @@ export class SlotEventsFold {
     return { acceptors: configuration.members.map(({ node }) => node), quorum: configuration.quorums };
   }
 
-  /** Returns the commands of the batch, each with the client's call. The call is null if no record shows it. */
+  /** Returns each operation in the batch with the client's request for it (`call`), or null if none was recorded. */
   callsOf(batch: string): readonly { readonly operation: string; readonly call: ClientCall | null }[] {
     return (commandsOf(batch) ?? []).map(({ session, sequence, operation }) => {
       return { operation, call: this.#calls.get(`${session}.${sequence}`) ?? null };

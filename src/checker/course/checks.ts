@@ -23,7 +23,7 @@ class Findings {
   readonly firstFindings: CourseFinding[] = [];
   count = 0;
 
-  /** Counts a finding. `finding` is called only if the result is kept, since a file may have a million findings. */
+  /** Counts a finding. Only the first few are built and kept, since a file may have a million. */
   add(finding: () => CourseFinding): void {
     this.count++;
     if (this.firstFindings.length < keptFindingsMax) this.firstFindings.push(finding());
@@ -115,8 +115,7 @@ function findWrongCounts(learned: ValueFile, counts: TallyByValue, proposed: Tal
     const times = (seen.get(value) ?? 0) + 1;
     seen.set(value, times);
     const count = counts.get(value)?.count ?? 0;
-    // If the value was learned too often, the finding names the first surplus line. If the value was learned too
-    // rarely, the finding names the last line with this value.
+    // Points to the first surplus copy of the value, or to the last copy if there are too few.
     if (times !== Math.min(wanted + 1, count)) continue;
     const line = index + 1;
     const than = count > wanted ? 'too often' : 'too rarely';
@@ -231,10 +230,10 @@ export type CourseCheckName =
 
 export type CourseCheck = {
   readonly name: CourseCheckName;
-  /** The number of the check in the multicast course; null for an additional check. */
+  /** The check's number in the course assignment; null for a check that we added. */
   readonly number: 1 | 2 | 3 | null;
   readonly state: 'OK' | 'Failed' | 'not asked';
-  /** Whether this check is expected to fail: too few acceptors were running to decide any value. */
+  /** Whether a failure is expected. True for 'all-learned' if too few acceptors were running for a quorum. */
   readonly mustFail: boolean;
   /** A sentence without a full stop. */
   readonly text: string;
@@ -269,7 +268,7 @@ export function runCourseChecks({ learnedFiles, proposedFiles, acceptors }: Cour
   return isDecidable ? always : [...always, checkNothingLearned(files)];
 }
 
-/** Whether all checks are OK, except for those that must fail. */
+/** Whether no check failed. Expected failures (`mustFail`) are ignored. */
 export const hasPassed = (checks: readonly CourseCheck[]): boolean =>
   checks.every(({ state, mustFail }) => state !== 'Failed' || mustFail);
 
@@ -278,7 +277,7 @@ type CheckedFiles = {
   readonly proposed: TallyByValue;
   readonly submittedLineCount: number;
   readonly fileNames: string;
-  /** Example: "1 of 3 acceptors running". Null if there were enough acceptors to decide. */
+  /** Describes the lack of a quorum, such as "1 of 3 acceptors running". Null if there was a quorum. */
   readonly tooFewAcceptorsText: string | null;
 };
 
@@ -343,7 +342,7 @@ function checkAllLearned({ learned, proposed, fileNames, tooFewAcceptorsText }: 
     tooFewAcceptorsText !== null && isNothing
       ? `this failure is expected: nothing can be learned with only ${tooFewAcceptorsText}`
       : `${formatList(each)} ${of}`;
-  // If nothing was learned, a list of all missing values would not help.
+  // Without a quorum, every value is expected to be missing, so we do not list them.
   const kept = tooFewAcceptorsText !== null && isNothing ? [] : findings.firstFindings;
   return {
     ...createCheck('all-learned', 3, findings, good, bad),
@@ -363,8 +362,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
-  // A value that was never learned or never proposed also has the wrong count. Other checks already list such values,
-  // so here we fail without listing them again.
+  // This check also fails if a value was never learned or never proposed. Checks 2 and 3 already list such values, so
+  // we only refer to those checks.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const others = 'some values were not learned as often as they were proposed; see checks 2 and 3';
   const bad =

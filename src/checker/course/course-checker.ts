@@ -18,8 +18,8 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * How often the value was submitted, as of the last moment when a quorum of acceptors was running. Later submissions
-   * cannot have been decided yet.
+   * Like `submittedCount`, but frozen while no quorum of acceptors is running. Nothing can be decided during that time,
+   * so a learner must not print the value more often than this.
    */
   countWithQuorum: number;
 };

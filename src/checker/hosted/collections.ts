@@ -41,7 +41,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
 
   protected abstract recordOutcome(operation: HostedOperation): void;
 
-  /** Compares the last final read of each node with the acknowledged data. */
+  /** Checks that each node's data, as read at the end of the run, contains all acknowledged writes. */
   protected abstract findReadProblems(): readonly FinalReadProblem[];
 
   finish(): void {

@@ -1,6 +1,6 @@
 /**
  * A directed graph of the dependencies between transactions, with a search for its shortest cycles. An edge T1 -> T2
- * means that T1 comes before T2 in every order that explains the reads.
+ * means that T1 must come before T2 in any serial order.
  */
 
 /**
@@ -10,7 +10,7 @@
  * - `openWrite`: like `write`, but T1 or T2 got no answer, and so may have been aborted.
  * - `read`: T2 read what T1 had written.
  * - `overwrite`: T2 replaced what T1 had read (anti-dependency).
- * - `staleRead`: T1 read an older version than T2 wrote. The order of the two versions is known only from real time.
+ * - `staleRead`: like `overwrite`, but only real time shows that T2's write is newer than what T1 read.
  */
 export const dependencyKinds = { write: 0, openWrite: 1, read: 2, overwrite: 3, staleRead: 4 } as const;
 export type DependencyKind = (typeof dependencyKinds)[keyof typeof dependencyKinds];
@@ -23,9 +23,10 @@ export type Dependency = {
 };
 
 /**
- * A two-state automaton that restricts which edges a path may follow. Returns the next state (`memory`), or null if an
- * edge of this kind is forbidden here. For example, snapshot isolation uses the state to remember whether the previous
- * edge was an anti-dependency.
+ * Restricts which edges a search may follow. `memory` is one bit about the path so far, such as "the previous edge was
+ * an `overwrite`". Returns the new bit, or null if the path must not continue with an edge of this kind.
+ *
+ * A search `state` is a transaction together with that bit: 2 * transaction + memory.
  */
 export type PathRule = (memory: 0 | 1, kind: DependencyKind) => 0 | 1 | null;
 
@@ -47,8 +48,8 @@ export class DependencyGraph {
   }
 
   /**
-   * Returns the edges of a cycle that `rule` permits, or null if there is none. The cycle is the shortest one, unless
-   * finding the shortest takes too long.
+   * Searches for a cycle, following only the edges that `rule` allows. Returns the cycle's edges, or null. The cycle is
+   * the shortest one, unless finding the shortest takes too long.
    */
   findCycle(rule: PathRule): readonly Dependency[] | null {
     const { component, memberCount } = this.#components(rule);
@@ -65,15 +66,15 @@ export class DependencyGraph {
    * Finds a path of dependencies that contradicts real time: the path leads from T1 to T2, but T2 was answered before
    * T1 began. Returns the edges of the path, or null.
    *
-   * Such a path plus one real-time edge forms a cycle. Cycles with several real-time edges need no search, since they
-   * always imply a cycle with just one.
+   * This covers all cycles that involve real time. If a cycle has the real-time edges A -> B and C -> D, then A -> D or
+   * C -> B is one too, which gives a shorter cycle with fewer such edges.
    *
    * If the dependencies alone form a cycle, this search may miss a path, but `findCycle` then reports that cycle.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
-    // For each transaction, finds the earliest answer time among the transactions that are reachable from it. One pass
-    // is enough, since `finished` lists a transaction's successors before the transaction itself.
+    // For each transaction, finds the lowest `answeredAt` among the transactions that are reachable from it. One pass
+    // is enough, since `finished` is in depth-first post-order: successors come first.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
     for (const state of finished) {
@@ -90,10 +91,7 @@ export class DependencyGraph {
     });
   }
 
-  /**
-   * Calls `visit` for each outgoing edge of a transaction, if `rule` allows the edge. `rule` is an automaton with the
-   * states 0 and 1. The argument `state` is 2 * transaction + the automaton's state.
-   */
+  /** Calls `visit` for each edge that `rule` allows from `state` (2 * transaction + memory; see `PathRule`). */
   #forEachNext(state: number, rule: PathRule, visit: (next: number, edge: Dependency) => void): void {
     const node = state >> 1;
     const end = this.#firstEdge[node + 1] ?? 0;
@@ -138,8 +136,8 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Each transaction t appears twice in this search, as 2t and 2t + 1, once for each state of the automaton that
-    // restricts the path. The automaton starts in state 0, so only even numbers are roots.
+    // Starts a depth-first search at each transaction t. A path begins with `memory` 0, which is state 2t (see
+    // `PathRule`).
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];
@@ -169,7 +167,7 @@ export class DependencyGraph {
     return { component, memberCount, finished };
   }
 
-  /** Searches for the shortest path from any of the starts. Raises the length limit until it finds a path. */
+  /** Finds the shortest path from one of `starts` to a state that `isEnd` accepts, by iterative deepening. */
   #shortestPath(
     starts: readonly number[],
     rule: PathRule,

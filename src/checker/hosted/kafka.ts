@@ -23,11 +23,11 @@ class KeyLog {
   readonly messages = new Map<number, SeenMessage>();
   /** Acknowledged messages, sorted by offset. */
   readonly acknowledged: SeenMessage[] = [];
-  /** Gaps in ascending order. No gap contains another, so the list is sorted by both `after` and `before`. */
+  /** The ranges of offsets that polls skipped, in ascending order. No range contains another. */
   readonly gaps: Gap[] = [];
   /** The highest offset that a poll returned. */
   lastPolled = -1;
-  /** Each client's committed offset, according to its latest commit or its latest query of committed offsets. */
+  /** Each client's committed offset, as it last committed it or read it back, whichever happened later. */
   readonly committed = new Map<NodeId, number>();
   /** The highest offset that a client asked to commit. */
   highestCommit = -1;
@@ -153,8 +153,8 @@ export class KafkaChecker implements WorkloadChecker {
 
   /**
    * Checks the committed offsets that a program returned. An offset that is too high is a violation, since a client
-   * that resumed there would skip messages. For example, if clients have asked to commit offsets up to 5, the limit is
-   * 6, the next offset to read. Before any commit, the limit is 0.
+   * that resumed there would skip messages. If the highest requested commit is 5, the program may return at most 6, the
+   * next offset to read. Before any commit, it may return at most 0.
    *
    * An offset that is too low only gets a remark in the verdict, since this workload allows clients to read messages
    * again.
@@ -200,8 +200,8 @@ export class KafkaChecker implements WorkloadChecker {
     const first =
       one === other || one.completion === null ? asked : evidence(one.completion.origin, this.#told(one, key));
     const last = evidence(other.completion.origin, this.#told(other, key));
-    // If the trace has gaps, the record of the client's send may be missing, and a real message would look invented. So
-    // `nothing-invented` is reported only for a complete trace.
+    // `nothing-invented` means that a poll returned a message that no client sent. It is reported only for a complete
+    // trace, since otherwise the record of the send may just be missing.
     if (property === 'nothing-invented') this.violations.addNeverReportedEvent(property, sentence, first, last);
     else this.violations.addViolation(property, sentence, first, last);
   }

@@ -140,8 +140,8 @@ const matchesForm = {
 } satisfies { readonly [form: string]: (value: unknown, request: MessageBody) => boolean };
 
 /**
- * Whether an answer lists the same operations as the requested transaction, in the same order. Writes must be
- * unchanged. Each read must have a result that `isResult` accepts.
+ * Whether an answer lists the same operations as the requested transaction, in the same order. Each write must repeat
+ * the requested value. Each read must have a result that `isResult` accepts.
  */
 const matchesTransaction = (answer: unknown, asked: unknown, isResult: (found: unknown) => boolean): boolean =>
   Array.isArray(answer) &&

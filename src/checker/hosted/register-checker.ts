@@ -7,10 +7,7 @@ import { type HistoryEvent, LinearizabilitySearch, type SequentialModel } from '
 import { getOrAdd } from '../../paxos/update.js';
 
 type RegisterHistory = {
-  /**
-   * The recent part of the key's history. Operations are pruned once they can no longer affect the linearizability
-   * check.
-   */
+  /** The recent operations on the key. `#forgetPast` drops those that can no longer affect the check. */
   accesses: Map<HostedOperation, Access>;
   /** Older writes, by value. They are kept so that a counterexample can show the write that a stale read saw. */
   readonly pastWrites: Map<string, Access>;
@@ -72,8 +69,8 @@ export class RegisterChecker implements WorkloadChecker {
       return;
     }
     key.isCheckFinished = true;
-    // Adds back any pruned write whose value a recent operation has read, so that the counterexample can show that
-    // write.
+    // A recent operation may have read the value of a write that `#forgetPast` dropped. We add such writes back, so
+    // that the counterexample can show them.
     const written = new Set(recent.map(({ writtenValue }) => writtenValue));
     const older = recent.flatMap(({ observedValue }) =>
       observedValue === null || written.has(observedValue) ? [] : (key.pastWrites.get(observedValue) ?? []),
@@ -102,8 +99,8 @@ export class RegisterChecker implements WorkloadChecker {
     }
     const [one, other, ...rest] = told;
     if (one === undefined || other === undefined) return;
-    // The trace may have gaps, and a missing write could explain the answers. So this call reports the violation only
-    // if the trace is complete.
+    // This call reports the violation only if the trace is complete. Otherwise a write that is missing from the trace
+    // could make the history linearizable.
     this.violations.addNeverReportedEvent(
       'linearizability',
       counterexampleSummary(shortenedText(name), proof, label),
@@ -113,7 +110,7 @@ export class RegisterChecker implements WorkloadChecker {
     );
   }
 
-  /** Drops operations on which no later one can depend, so that checking a key does not get slower over time. */
+  /** Drops old operations that can no longer affect the check, so that it does not get slower over time. */
   #forgetPast(key: RegisterHistory, accesses: readonly Access[]): void {
     const pendingFrom = Math.min(...[...this.#pending].map(({ callIndex }) => callIndex));
     const relevant = relevantAccesses(accesses, pendingFrom);
@@ -147,8 +144,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // Look for proof that the value `seen` was stale. The proof is an operation that found or wrote a different value.
-  // That operation must have begun after the write of `seen` was acknowledged.
+  // `culprit` read the value `seen`. That value was stale if an earlier operation read or wrote a different value, and
+  // began after the write of `seen` was acknowledged.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -188,7 +185,7 @@ function describeAccess(access: Access, label: NodeLabel): string {
 
 /**
  * Whether two `cas` operations both replaced the same old value. If that value was written only once, this is a lost
- * update: only one of the two could have found the value.
+ * update: only one of the two should have succeeded.
  */
 const changedSameValue = (one: Access, other: Access): boolean =>
   one.writtenValue !== null &&
@@ -286,21 +283,21 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
 /**
  * Shortens the history for the linearizability check, by dropping old operations that can no longer matter.
  *
- * We cut the history at a moment when the register's value is certain. For example: a write of 5 finishes, then no
- * operation is running, and then a read returns 5. The register must have held 5 during the pause.
+ * We cut the history at a pause in which no operation is running and the register's value is certain. For example, if 5
+ * is written before the pause and read after it, the register held 5 throughout, since no value is written twice.
  *
- * `pendingFrom` is the position of the earliest call that may still be answered.
+ * The cut never comes after `pendingFrom`, the index of the earliest call that may still be answered.
  */
 export function relevantAccesses(accesses: readonly Access[], pendingFrom: number): readonly Access[] {
   const spans = [...accesses].sort((a, b) => a.from - b.from);
   const writerOf = new Map(spans.flatMap((span, at) => (span.writtenValue === null ? [] : [[span.writtenValue, at]])));
-  // If a value was written twice, we cannot tell which of the writes a read saw. So we keep all operations.
+  // If a value was written twice, we cannot tell which write a read saw, so the history cannot be shortened.
   if (writerOf.size < spans.filter(({ writtenValue }) => writtenValue !== null).length) return accesses;
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // Walk backwards to find the latest point at which we can cut off the old history. An operation after the cut may
-  // have read a value that was written before the cut. So we track the oldest write whose value those operations read.
+  // Walks backwards to find the latest possible cut. `earliest` is the oldest write whose value is read at or after
+  // `at`. If that write comes before `at`, it gives us the register's value at the cut.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -320,11 +317,11 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
 /**
  * Cuts the history before index `at`, and returns the operations that still matter:
  * - the write of the value that was current at the cut
- * - earlier unanswered operations that may still take effect
+ * - `open`: earlier unanswered operations that may still take effect
  * - all later operations
  *
- * Returns null (no cut here) if the earlier part has both a failed `cas` and such an unanswered operation. The
- * unanswered operation may already have taken effect and caused the `cas` to fail.
+ * Returns null if a `cas` failed before the cut and `open` is not empty. An operation in `open` may have caused that
+ * failure. After a cut, we would wrongly allow that operation to take effect again.
  */
 function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: number): readonly Access[] | null {
   const [past, rest] = [spans.slice(0, at), spans.slice(at)];
@@ -391,8 +388,8 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether the result of operation `one` may depend on the given write. A failed `cas` cannot depend on a write that was
- * certainly overwritten before the `cas` began.
+ * Whether the result of operation `one` may depend on the given write. Any unexpected value can make a `cas` fail, so
+ * for a failed `cas` we rule out the writes that were certainly overwritten before it began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;
@@ -410,7 +407,7 @@ function mayBeLinearizable(accesses: readonly Access[]): boolean {
 /** Returns the position of the operation's answer, or of its call if there is no answer. */
 const lastEventIndexOf = ({ operation }: Access): number => operation.completion?.index ?? operation.callIndex;
 
-/** Returns the operation as it was known at this position: without its answer if the answer came later. */
+/** Removes the operation's answer if that answer comes after index `until` in the history. */
 function accessAsOf(access: Access, until: number): Access {
   if ((access.operation.completion?.index ?? 0) <= until) return access;
   return { ...access, until: Number.POSITIVE_INFINITY, operation: { ...access.operation, completion: null } };

@@ -3,8 +3,8 @@
  * is then current for a single period: from its write, through all its reads, until it is overwritten. It is enough to
  * check that these periods can be arranged without overlap, rather than to try all orders of operations.
  *
- * Only a failed compare-and-set (`cas`) needs backtracking, since it may come either before or after the period of its
- * expected value.
+ * A failed compare-and-set (`cas`) is the exception. It may come before or after the period of the value that it
+ * expected, so we try the alternatives by backtracking.
  */
 
 /** The span of an operation, from its call to its answer. Its end is infinite if there is no answer. */
@@ -13,7 +13,7 @@ type OperationSpan = { readonly from: number; readonly until: number };
 /** The value of a register that was never written. */
 export const noValue = '';
 
-/** One operation on the register. A field is null if the operation did not read, expect or write a value. */
+/** One operation on the register. Fields that do not apply to the operation are null. */
 export type RegisterAccess = OperationSpan & {
   /** The value that the operation read or replaced. */
   readonly observedValue: string | null;
@@ -33,15 +33,15 @@ type RegisterValue = {
 type ValueChain = readonly RegisterValue[];
 
 /**
- * The guesses made so far in the backtracking search for a linearization. A failed `cas` does not say which value it
- * found, so the search has to guess the order of the operations around it.
+ * The guesses made so far in the backtracking search. Each guess explains why a `cas` failed: for example, its expected
+ * value was not written yet, or was already overwritten.
  */
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
   /**
-   * The order in which we assume that values were written. The pair [1, 7] means that 1 came before 7. If `cas`
-   * operations changed 1 to 2 and then to 3, those values also came before 7.
+   * Assumed orders between chains, each chain named by its first value. The pair [1, 7] puts the whole chain 1 -> 2 ->
+   * 3 before the chain that begins with 7.
    */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
@@ -60,7 +60,7 @@ const noAssumptions: OrderAssumptions = {
 /** Maximum number of orders that are tried. After that, the result is unknown. */
 const triedOrdersMax = 500;
 
-/** Checks a history. Returns null if a value was written twice, since this method does not apply then. */
+/** Checks a history. Returns null if a value was written twice, since this algorithm needs unique values. */
 export function checkLinearizable(accesses: readonly RegisterAccess[]): boolean | 'unknown' | null {
   const written = accesses.flatMap(({ writtenValue }) => writtenValue ?? []);
   if (new Set(written).size < written.length || written.includes(noValue)) return null;
@@ -140,13 +140,13 @@ function valueChainsOf(accesses: readonly RegisterAccess[]): readonly ValueChain
     for (let { replacedBy } = founder; replacedBy !== null; { replacedBy } = replacedBy) chain.push(replacedBy);
     return chain;
   });
-  // Values that replaced each other in a cycle (1 -> 2 -> 1) are in none of `chains`. Such a history is impossible.
+  // A cycle such as cas(1, 2), cas(2, 1) has no first value, so `chains` omits it. Neither `cas` could have run first.
   return chains.flat().length === registerValues.size ? chains : null;
 }
 
 type ChainBounds = { readonly valueChain: ValueChain; readonly latestStart: number; readonly earliestEnd: number };
 
-/** Orders the chains so that each operation takes effect between its call and its answer. Returns null on failure. */
+/** Puts the `ValueChain`s in an order that respects real time and `assumptions`. Returns null if there is none. */
 function orderChains(
   chains: readonly ValueChain[] | null,
   assumptions: OrderAssumptions,
@@ -169,8 +169,9 @@ function orderChains(
 }
 
 /**
- * Takes a chain of values, such as 1 -> 2 -> 3. Among all reads and writes of these values, finds the latest start and
- * the earliest end. Returns null if the timing of these operations rules out the chain's order.
+ * Returns the latest start and the earliest end among the operations on a `ValueChain`'s values. A chain must come
+ * first if its earliest end is before another chain's latest start. Returns null if real time contradicts the order
+ * within this chain.
  */
 function boundsOf(
   valueChain: ValueChain,
@@ -194,9 +195,8 @@ function boundsOf(
  * Tries to insert the failed `cas` operations (`refused`) into `order`. Each needs a point at which the register does
  * not hold the value that it expected. Returns null if all of them fit.
  *
- * Otherwise returns the operation on which the search should branch next. Normally that is the first one that does not
- * fit. If the search has already branched on that operation (it is in `decided`), we return an earlier one that is not
- * in `decided`, if there is any.
+ * Otherwise returns the `cas` about which the caller should guess next, normally the first that does not fit. `decided`
+ * holds those with a guess already. If the misfit is among them, we prefer an earlier `cas` without a guess.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -223,8 +223,8 @@ function firstUnplacedAccess(
 }
 
 /**
- * A compare-and-set has failed, so the register did not hold the expected value at that time. Returns the possible
- * explanations, for the backtracking search to try. The likeliest comes last, since the search pops them from a stack.
+ * Returns the possible reasons why the compare-and-set `access` failed, each as an extension of `assumptions`. The
+ * likeliest comes last, since the caller tries them in reverse order.
  */
 function assumptionsFor(
   access: RegisterAccess,
@@ -266,8 +266,8 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // Picks which unanswered writes to try. If a failed `cas` expected the value of a write, we try that write. The
-    // remaining writes are interchangeable, so we try only the earliest.
+    // An unanswered write may have replaced the expected value. Writes whose values no failed `cas` expects all have
+    // the same effect on the check, so we try only the earliest of them. We try each of the other writes.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -1,6 +1,6 @@
 /**
  * Checks the workloads that need no search of the history: `echo`, `unique-ids` and `consensus`. Also checks the
- * decisions and invariants in `protocol`, a simulation of the user's own protocol.
+ * decisions and invariants in a simulation of a user-written protocol.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import {
@@ -146,7 +146,6 @@ export class ProtocolChecker implements WorkloadChecker {
     this.violations.addViolation('agreement', text, evidence(first.origin, before), evidence(record, now));
   }
 
-  /** Reports a broken invariant. `text` comes from the step's record, where the simulation has put it. */
   #reportBrokenInvariant(record: StepRecord, text: string): void {
     const start = evidence(this.#firstStep ?? record, 'the run began');
     const end = evidence(record, `${this.#label(record)} took the step that broke the invariant`);

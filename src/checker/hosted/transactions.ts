@@ -86,8 +86,8 @@ const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
 /**
- * Caps the anti-dependency edges of one read. Normally a read needs a single edge, to the next write of its key. If the
- * order of the writes is unknown, the read gets an edge to each of up to this many candidates.
+ * A read normally gets one edge, to the write that replaced the value it read. If that write is unknown, the read gets
+ * edges to several candidate writes. This is the limit on those edges.
  */
 const unorderedWritesMax = 8;
 
@@ -97,8 +97,8 @@ const { write, openWrite, read, overwrite, staleRead } = dependencyKinds;
 const cycleRules: { readonly [Model in ConsistencyModel]: PathRule } = {
   'read-uncommitted': (memory, kind) => (memory === 0 && kind === write ? 0 : null),
   'read-committed': (memory, kind) => (memory === 0 && kind <= read ? 0 : null),
-  // Snapshot isolation allows write skew: a cycle with two anti-dependencies in a row. So the search for forbidden
-  // cycles never follows two anti-dependencies in a row.
+  // Snapshot isolation allows a cycle that has two consecutive `overwrite` edges (write skew). We search only for
+  // forbidden cycles, so we never follow an `overwrite` edge directly after another.
   'snapshot-isolation': (memory, kind) => {
     if (kind === staleRead) return null;
     if (kind !== overwrite) return 0;
@@ -277,7 +277,7 @@ export class TransactionChecker implements WorkloadChecker {
     );
   }
 
-  /** Reports the anomaly with the fewest transactions, as a violation of the weakest model that forbids it. */
+  /** Reports the anomaly that involves the fewest transactions, under the weakest isolation level that forbids it. */
   #judgeAll(): void {
     this.#judgedAnswerCount = this.#answerCount;
     const [anomaly] = this.#findAnomalies().sort(
@@ -324,8 +324,8 @@ export class TransactionChecker implements WorkloadChecker {
     const models = consistencyModels.slice(0, consistencyModels.indexOf(this.#model) + 1);
     const graph = this.#createGraph();
     const found = this.#findWrongReads().filter(({ model }) => models.includes(model));
-    // Checks the requested consistency model first, since it forbids every cycle that a weaker model forbids. The
-    // weaker models are tried only if that search finds a cycle.
+    // If the requested model finds no forbidden cycle, no weaker model will. Otherwise we search under each model, so
+    // that the report can name the weakest one that is violated.
     if (graph.findCycle(cycleRules[this.#model]) !== null) {
       for (const model of models) {
         const cycle = graph.findCycle(cycleRules[model]);
@@ -345,8 +345,8 @@ export class TransactionChecker implements WorkloadChecker {
       if (from !== undefined) graph.add(from.place, to.place, kind, key.number);
     };
     /**
-     * For each key, the committed transactions whose writes we cannot put in order. For a list, these are the
-     * transactions that appended an element which no read has returned. The transactions are sorted by call time.
+     * For each key, the committed transactions whose writes we cannot put in order, sorted by call time. If the key
+     * holds a list, these are the transactions that appended an element that was never read.
      */
     const unordered = new Map<KeyHistory, Transaction[]>();
     for (const transaction of this.#transactions) {
@@ -373,10 +373,10 @@ export class TransactionChecker implements WorkloadChecker {
           continue;
         }
         for (const each of replacements.get(versionId(key, value))?.writers ?? []) link(reader, each, overwrite, key);
-        // Orders the reader before the writes that are certainly newer than the value it read:
+        // Adds edges from the reader to the writes that are certainly newer than the value it read:
         //
-        // - If it read the initial value, every write is newer.
-        // - If it read the value of write W, every write that began after W was answered is newer.
+        // - If it read the initial value, these are all writes.
+        // - If it read the value of write W, these are the writes that began after W's answer.
         const answeredAt = value === null ? -1 : (writer?.answeredAt ?? Number.POSITIVE_INFINITY);
         const from = firstPlace(writers, ({ calledAt }) => calledAt > answeredAt);
         for (const each of writers.slice(from, from + unorderedWritesMax))
@@ -395,8 +395,8 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Adds the write-write edges for a list: from the writer of each element to the writer of the next element. `unread`
-   * holds the transactions whose appends no read has returned. Their appends come after all elements that were read.
+   * Adds the write-write edges for a list: from the writer of each element to the writer of the next element. The
+   * transactions in `unread` appended elements that were never read, so they come after all the other writers.
    */
   #linkList(key: KeyHistory, unread: readonly Transaction[], link: LinkFunction): void {
     if (!this.hasLists) return;
@@ -404,9 +404,8 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // A transaction that got no answer may have been aborted. The `read-uncommitted` check looks for cycles among
-      // committed transactions only, so it must skip edges to or from such a transaction. We mark these edges as
-      // `openWrite`.
+      // An unanswered transaction may have been aborted, so its edges get the kind `openWrite`. `read-uncommitted`
+      // skips them, since that level allows aborted writes to be visible. The stronger levels follow them.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -504,7 +503,7 @@ export class TransactionChecker implements WorkloadChecker {
     return [...found.values()];
   }
 
-  /** Checks that a list contains the elements of a transaction in the order in which the transaction appended them. */
+  /** Checks that a transaction's appends to one key were read in the order in which it made them. */
   #judgeOwnOrder(transaction: Transaction, report: ReportAnomaly): void {
     if (!this.#isCommitted(transaction)) return;
     const last = new Map<KeyHistory, string>();
@@ -522,11 +521,10 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Reports two reads that show the same list in different orders, such as [a, b] and [b, a].
+   * Reports two reads of one key that show different orders, such as [a, b] and [b, a].
    *
-   * The report names the weakest isolation level that is violated. We compare the two lists again, this time with only
-   * their committed elements. If the lists still conflict, even `read-uncommitted` is violated. Otherwise the conflict
-   * involves an append that was aborted or never answered, and we report `read-committed`.
+   * `read-uncommitted` lets reads see uncommitted appends, so it is violated only if the committed elements alone
+   * conflict. Otherwise the conflict involves an aborted or unanswered append, which violates `read-committed`.
    */
   #judgeConflict(key: KeyHistory, reader: Transaction, elements: readonly string[], report: ReportAnomaly): void {
     const longest = key.order.map(({ element }) => element);
@@ -543,8 +541,8 @@ export class TransactionChecker implements WorkloadChecker {
   /**
    * Explains why no order of these transactions is possible, with one sentence for each dependency.
    *
-   * If `isBackInTime` is true, the dependencies form only a chain: A must come before B, and B before C. The
-   * contradiction is then that C was answered before A began.
+   * If `isBackInTime` is true, `cycle` is not a cycle but a path, such as A -> B -> C. The contradiction is then that C
+   * was answered before A began.
    */
   #tellCycle(model: ConsistencyModel, cycle: readonly Dependency[], isBackInTime = false): Anomaly {
     const places = [...new Set(cycle.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b);

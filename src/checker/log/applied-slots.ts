@@ -55,8 +55,8 @@ export class AppliedSlots {
   ) {}
 
   /**
-   * Records the start of a replica. The replica resumes from the snapshot on its disk, so it may apply later slots a
-   * second time. Slots in the snapshot count as applied, even if a kill kept the replica from reporting them.
+   * Records the start of a replica. It resumes from the snapshot on its disk, and may apply the slots after that
+   * snapshot again. Slots in the snapshot count as applied, even if a kill kept the replica from reporting them.
    */
   recordBoot(node: NodeId, nextSlot: Slot, origin: EvidenceRecord): void {
     this.#byNode.set(node, { nextSlot, origin });
@@ -138,7 +138,7 @@ export class AppliedSlots {
     this.#judgeState(slot, { value: { digest, text }, origin });
   }
 
-  /** Checks a reported state. Two snapshots of the same slots must be equal, and each must match its digest. */
+  /** Checks that a snapshot matches its digest, and equals any other snapshot taken at `slot`. */
   #judgeState(slot: Slot, told: ValueWithEvidence<ReportedState>): void {
     const { digest, text: own } = told.value;
     if (told.origin.node !== null && own !== null && digestOfText(own) !== digest) {
@@ -157,7 +157,7 @@ export class AppliedSlots {
       keepNewest(this.#states, reportedStatesMax);
       return;
     }
-    // The state that the checker computed itself is the reference for all others.
+    // A snapshot without a node is the checker's own. Later snapshots at this slot are compared with it.
     if (told.origin.node === null) this.#states.set(slot, told);
     if (known.value.digest === told.value.digest) return;
     // Another version of the program may write the same state differently, so we convert both states to this version's

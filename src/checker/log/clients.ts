@@ -2,10 +2,10 @@
  * Compares the requests and answers of clients with the decided log.
  *
  * - Validity: each decided command was requested by a client.
- * - Executed-once: the client gets the result that its command has in the log.
+ * - Executed-once: the client gets the result of executing its command once, in its first slot.
  * - Acknowledged-not-lost: each answered command is in the log.
- * - Linearizability: each operation has a position in the log, and these positions must agree with real time. The
- *   position of a read is between two slots.
+ * - Linearizability: the order of operations in the log agrees with real time. A read that bypasses the log is
+ *   ordered after the last slot that its replica had applied.
  */
 import type { AppName } from '../../paxos/app.js';
 import { nodeId, type NodeId } from '../../paxos/ballot.js';
@@ -50,7 +50,7 @@ export class ClientChecker {
   readonly #sessions = new Map<number, Map<number, ClientOperation>>();
   /** Answered operations that have no known position in the log yet. */
   readonly #unplacedAnswers = new Set<ClientOperation>();
-  /** Reads that cannot be checked until our replay of the log reaches the slot at which they were served. */
+  /** The reads whose replica was ahead of our replay of the log. They are checked once the replay catches up. */
   readonly #readsAhead = new Set<ClientOperation>();
   /** The sessions of each client. A client begins a new session at each start. */
   readonly #sessionsOf = new Map<NodeId, number[]>();
@@ -116,8 +116,8 @@ export class ClientChecker {
   /**
    * Checks for commands that were executed in this client's name, but that the client never reported sending.
    *
-   * A client's reports arrive in order, and `origin` is the latest one. If a command was executed after `origin`, its
-   * report may still come. So we check only the commands executed before `origin`.
+   * `origin` is the client's latest trace record. We check only commands that were executed before the time of that
+   * record, since the client may still report the later ones.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -201,8 +201,8 @@ export class ClientChecker {
     const { command, slot } = executed;
     const asked = this.#sessions.get(command.session)?.get(command.sequence);
     if (asked === undefined) {
-      // Only the checker has executed this command so far. No replica has reported applying it, so no client can have
-      // seen its effect, and there is nothing to check.
+      // The checker's replay ran this command ahead of the replicas. No replica has reported applying it, so no client
+      // can have seen its effect, and there is nothing to check.
       if (!executed.isReported) return;
       if (this.#wasKilled) this.#commandsWithoutCall.add(executed);
       else this.#judgeCommandWithoutCall(executed);
@@ -217,7 +217,7 @@ export class ClientChecker {
     this.#judgeAnswer(asked, false);
   }
 
-  /** Called at the end of the trace. Checks the commands and answers that were still waiting for more records. */
+  /** At the end of the trace, checks the commands that still lack a request and the answers that lack a slot. */
   endTrace(): void {
     for (const executed of this.#commandsWithoutCall.takeAll(() => true)) this.#judgeCommandWithoutCall(executed);
     for (const asked of [...this.#unplacedAnswers]) this.#judgeAnswer(asked, true);
@@ -272,8 +272,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // The answer matches none of the `results` that we computed. But some results are unknown (null), and one of those
-    // might match. So we do not judge the read yet.
+    // We could not compute the correct answer for every slot at which the read was served (null in `results`). A
+    // missing one might match, so we postpone the check.
     if (!isOver && results.includes(null)) {
       if (this.#isAhead(asked) && this.#readsAhead.size < answersWithoutSlotMax) this.#readsAhead.add(asked);
       return;
@@ -297,9 +297,7 @@ export class ClientChecker {
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
 
-  /**
-   * Checks the answer to a read when the trace does not show what data the replica had, because the replica was killed.
-   */
+  /** Checks a read whose replica was killed before it could report the slot at which it served the read. */
   #judgeLostRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): void {
     const finding = this.#lostReads.judgeRead(asked, answer, isOver);
     if (finding === 'waits') return;
@@ -511,9 +509,9 @@ export class ReadsOfKilledReplicas {
   /**
    * Checks that a read's answer matches some state that the read could have seen.
    *
-   * If no state matches, the checker may simply not have computed the right state yet. So the check waits until the log
-   * contains an operation that began after the read was answered. By then all possible states are known, and a mismatch
-   * is a violation.
+   * If no state matches, the checker may not have computed the right state yet. So we wait until the log contains an
+   * operation that began after the read was answered. The read cannot have seen that operation or anything after it, so
+   * a mismatch is then a violation.
    */
   judgeRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): 'settled' | 'waits' | 'unknown' {
     const { operation, origin, client } = asked;

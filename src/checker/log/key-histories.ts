@@ -1,7 +1,7 @@
 /**
  * Checks linearizability key by key, for apps in which each operation uses one key. The check uses only the clients'
- * calls and answers, not the replicated log. These events are ordered by a monotonic clock, so there are no false
- * alarms. If the search for a valid order takes too long, the key is skipped here and left to the log-based checks.
+ * calls and answers, not the replicated log. It skips a key unless one monotonic clock timed all of them, since a clock
+ * that jumps could cause false alarms. It also skips a key whose search takes too long; log-based checks still apply.
  */
 import type { AppName } from '../../paxos/app.js';
 import { startApp } from '../../paxos/log/state-machine.js';
@@ -27,15 +27,12 @@ type KeyHistory = {
 };
 
 /**
- * How long events are buffered so that late records can still be put in time order. If a record arrives even later, the
- * linearizability search gives up on that record's key.
+ * How long calls and answers are buffered, so that late arrivals can be sorted by time. If one arrives even later, we
+ * stop checking its key.
  */
 const reportDelayMaxMs = 1_000;
 
-/**
- * The linearizability search gives up after trying this many operations. The count is reset whenever all calls have
- * been answered.
- */
+/** The `budget` of each key's `LinearizabilitySearch`. */
 const triedOperationsMax = 20_000;
 
 /** The linearizability search gives up on a key whose serialised state grows longer than this. */
@@ -93,7 +90,7 @@ export class KeyHistories {
     update(this.#historyOf(this.#model, key, ''), { isAbandoned: true, pendingEvents: [] });
   }
 
-  /** Stops checking all keys, since earlier events are missing. Checks that use the replicated log still run. */
+  /** Turns this checker off, for use when earlier events are missing. The log-based checks are not affected. */
   stopJudging(): void {
     this.#model = null;
     this.#keys.clear();
@@ -121,7 +118,7 @@ export class KeyHistories {
     const history = this.#historyOf(this.#model, key, clock.name);
     if (!clock.isMonotonic || clock.name !== history.clockName) history.isAbandoned = true;
     if (history.isAbandoned) return;
-    // This event is too late: events with later times were already searched.
+    // The search has already passed this event's time, and cannot go back.
     if (atMs < history.searchedUntilMs) history.isAbandoned = true;
     let at = history.pendingEvents.length;
     while (at > 0 && isAfter(history.pendingEvents[at - 1], timed)) at--;
@@ -211,12 +208,11 @@ function createAppModel(app: AppName): SequentialModel {
   };
 }
 
-// Checks linearizability without looking at the replicated log: could a single object, executing one operation at a
-// time, have given these answers? The algorithm is Wing & Gong (1993), with Lowe's just-in-time linearization (2017).
+// `LinearizabilitySearch` asks: could a single object, executing one operation at a time, have given these answers? The
+// algorithm is Wing & Gong (1993), with Lowe's just-in-time linearization (2017).
 //
 // An unanswered operation may take effect at any time, or never. So the search tracks every state that the object could
-// be in. Whenever no operation is waiting for an answer, the search forgets the history and keeps only the possible
-// states.
+// be in. Answered operations are forgotten, since those states already include their effects.
 
 /**
  * An object that executes one operation at a time. States are serialised as strings, and equal states must give equal
@@ -236,7 +232,7 @@ export type HistoryEvent =
   | { readonly type: 'answer'; readonly id: number; readonly result: string };
 
 /**
- * One possible state of the object. Some unanswered operations may already have taken effect in this state.
+ * One possible state of the `SequentialModel`. Some unanswered operations may already have taken effect in this state.
  * `pendingResults` holds their results, sorted by operation id.
  */
 type SearchState = { readonly state: string; readonly pendingResults: readonly PendingResult[] };
@@ -252,7 +248,7 @@ export class LinearizabilitySearch {
   #spent = 0;
   finding: LinearizabilityResult = 'linearizable';
 
-  /** The search gives up after `budget` tries. It gets a fresh budget whenever all operations are answered. */
+  /** The search gives up after `budget` calls of `model.apply`. The count resets whenever no operation is pending. */
   constructor(
     private readonly model: SequentialModel,
     private readonly budget: number,

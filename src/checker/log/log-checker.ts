@@ -100,8 +100,8 @@ class ReplicaLogChecker {
       this.#clients.judgeCommandsWithoutCall(node, record);
       return;
     }
-    // If the client's trace record is lost, infer its call from the request that this replica received. Requests from
-    // other replicas are skipped, since they are only forwarded copies.
+    // If the client's trace record is lost, reconstruct its request from the message that this replica received.
+    // Requests from other replicas are skipped, since they are only forwarded copies.
     const isHeard = senderLost && input.type === 'message' && !this.#replicaNodes.has(input.from);
     if (isHeard && input.message.type === 'client-request') {
       this.#clients.inferCalls(input.from, input.message.session, input.message.commands, record);

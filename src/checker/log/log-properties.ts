@@ -1,7 +1,7 @@
 /**
- * Checks the properties of a replicated log, given the nodes' starts, promises, votes, proposals and applied slots.
- * step-reader.ts extracts these facts from the trace: from whole steps at trace level `steps`, and from protocol events
- * at trace level `decisions`. The checks are the same for both levels.
+ * Checks the properties of a replicated log, given the nodes' starts, promises, votes, proposals and applied slots. The
+ * functions in step-reader.ts extract these facts from the trace, so the trace levels `steps` and `decisions` can share
+ * the checks.
  */
 import type { Ballot, NodeId, Slot } from '../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
@@ -35,7 +35,7 @@ type LogPropertiesOptions = {
    * in its log, and its learners are separate from its acceptors.
    */
   readonly isBroadcast: boolean;
-  /** Called when the value of a slot is chosen, and again if the votes of the slot are counted again. */
+  /** Called when a slot's value is chosen. May be called again if the slot's configuration is reported late. */
   readonly chosen?: (history: SlotHistory) => void;
 };
 
@@ -125,9 +125,7 @@ export class LogProperties {
     return this.#candidate(ballot, slot, digest, text, origin);
   }
 
-  /**
-   * Records that an acceptor wrote a proposal to disk. The proposal is durable before any other node receives the vote.
-   */
+  /** Records that an acceptor wrote a proposal to disk. That write counts as the acceptor's vote. */
   recordAccepted(
     acceptor: Acceptor,
     ballot: Ballot,
@@ -240,7 +238,7 @@ export class LogProperties {
     return claims === null || pledges === null ? (claims ?? pledges) : Math.min(claims, pledges);
   }
 
-  /** Notes that a node has reported. Every so often, retries the checks that were waiting for more reports. */
+  /** Notes a trace record from `node`. Every so often, retries the checks that are waiting for more records. */
   recordReport(node: NodeId, origin: EvidenceRecord): void {
     this.reportTimes.recordReport(node, origin);
     if (--this.#toReview > 0 || this.waiting === 0) return;
@@ -248,7 +246,7 @@ export class LogProperties {
     this.reviewPendingEvidence(false);
   }
 
-  /** Retries the checks that were waiting for more reports. `isOver` is true at the end of the trace. */
+  /** Retries the checks that are waiting for more trace records. `isOver` is true at the end of the trace. */
   reviewPendingEvidence(isOver: boolean): void {
     this.pendingQuorums.reviewPendingQuorums(isOver);
     this.promiseCrossCheck.reviewPendingPromises(isOver);
@@ -291,8 +289,8 @@ export class LogProperties {
   }
 
   /**
-   * Checks that every voter so far is a member of the slot's configuration. Runs when the slot is first applied, since
-   * only then is its configuration certain. Later votes are checked as they arrive.
+   * Checks that all known voters are members of the slot's configuration. Runs when the slot is first applied, since we
+   * may not know that configuration earlier. Later votes are checked as they arrive.
    */
   #judgeSeats(history: SlotHistory): void {
     for (const candidate of history.candidates) {

@@ -15,7 +15,7 @@ import { formatList, formatQuantity } from '../../views/words/words.js';
 import { type ChosenValues, type SlotHistory, valueTextOf } from './slots.js';
 import { getOrAdd, keepNewest } from '../../paxos/update.js';
 
-/** A node's protocol events may arrive up to this much later than its other records. */
+/** A node's record of promises and votes may arrive up to this much later than its other records. */
 const eventReportDelayMaxMs = 1_000;
 
 export class ReportTimes {
@@ -53,8 +53,8 @@ export class ReportTimes {
   }
 
   /**
-   * Whether all of the node's records up to the time of `before` have arrived. We assume so once the node has sent a
-   * record more than `eventReportDelayMaxMs` newer. False if the two clocks cannot be compared.
+   * Whether all of the node's records up to the time of `before` have arrived. We assume so once its latest record is
+   * more than `eventReportDelayMaxMs` newer than `before`. False if the clocks of those two records are not comparable.
    */
   hasReportedSince(node: NodeId, before: EvidenceRecord): boolean {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;
@@ -105,9 +105,8 @@ export class PromiseCrossCheck {
   /**
    * Checks again whether the acceptors really made the promises that leaders counted.
    *
-   * An acceptor's trace record of a promise may just be late, so we wait for it. We report a violation once the
-   * acceptor's records have passed the moment when the leader counted the promise, or once the trace has ended
-   * (`isOver`).
+   * The acceptor's record of a promise may just be late. So a missing promise is a violation only once we have all of
+   * the acceptor's records up to the time of the count, or the trace has ended (`isOver`).
    */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
@@ -120,9 +119,8 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Whether the acceptor made this promise, or might have made it. A killed acceptor might have made the promise
-   * without reporting it. If that acceptor has restarted since, its disk settles the question: the disk must contain an
-   * equal or higher promise.
+   * Whether the acceptor made this promise, or might have made it just before a kill. Once a killed acceptor has
+   * restarted, we assume an unreported promise only if its disk held an equal or higher one.
    */
   #wasGiven({ acceptor, ballot }: CountedPromise): boolean {
     if (this.#promised.get(acceptor)?.has(ballotKey(ballot)) === true) return true;
@@ -167,7 +165,7 @@ type PendingQuorum = {
  * A replica may apply a slot before the votes for that slot appear in the trace. The quorum check of that slot then has
  * to wait. At most this many checks can wait; further checks are skipped.
  *
- * Skipping does not hide a bug: the first slot without a quorum is reported long before the limit is reached.
+ * Skipping does not hide a bug, since the checks that are already waiting still run.
  */
 const pendingQuorumsMax = 10_000;
 
@@ -202,8 +200,8 @@ export class PendingQuorums {
   }
 
   /**
-   * Schedules a check that a quorum accepted the applied value. The check normally waits for the votes to show up in
-   * the trace. Set `isCausal` if no more votes will show up: the check then runs at once.
+   * Schedules a check that a quorum accepted the value that `node` applied. The check waits for late votes, unless
+   * `isCausal` is set. That flag means that we have seen every step that led to this one, including the votes.
    */
   addPendingQuorum(
     history: SlotHistory,
@@ -218,10 +216,7 @@ export class PendingQuorums {
     if (isCausal) this.#judgeQuorum(claim, true);
   }
 
-  /**
-   * A replica may have applied a value before the checker saw a quorum of votes for that value. Now the votes have
-   * arrived, so the checker stops waiting for them.
-   */
+  /** Ends the slot's pending quorum check if the value that is now chosen is the one that was applied. */
   recordChosenValue({ slot, chosen }: SlotHistory): void {
     if (this.#pending.size === 0) return;
     if (this.#pending.get(slot)?.digest === chosen?.digest) this.#close(slot);
@@ -251,8 +246,8 @@ export class PendingQuorums {
       return;
     }
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
-    // Finds the members from which a vote for this value might still arrive. The value may have been proposed in
-    // several ballots. A member that voted in one of them might still vote in another.
+    // Finds the members from which a vote for this value might still arrive. A quorum must vote in a single ballot, so
+    // we wait for each member that is missing from any ballot with this value.
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));

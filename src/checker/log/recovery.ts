@@ -101,8 +101,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // A hand-started node may have been running before the dashboard attached. Its `boot` input is then a dump of its
-  // memory, which may omit records that are on disk. So we cannot check such a node for lost records.
+  // If a dashboard attaches to a running hand-started node, `boot.recovered` is built from the node's memory, not read
+  // from its disk. It may omit records that are on disk, so we skip this check.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -125,8 +125,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
 }
 
 /**
- * Checks that the promise and configuration records that the acceptor wrote are still on its disk. A snapshot includes
- * the configurations, so it can replace their record.
+ * Checks that the acceptor's disk still has its latest promise and configurations. The record of the configurations may
+ * be gone if there is a snapshot, which includes them.
  */
 function judgeDurableState(
   { violations }: LogProperties,
@@ -137,7 +137,8 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // A lost promise is a violation even if the disk still holds a vote at that ballot or a higher one.
+  // `held.promised` also counts votes, since a vote implies a promise. `recordBoot` reports it if that ballot is too
+  // low. Here we report a lost `log-promised` record that a vote would otherwise hide.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost its promise for ballot ${violations.ballotText(before)}`;
@@ -189,7 +190,7 @@ export function judgeCheckpoint(
   judgeVotesOnDisk(logProperties, acceptor, held, 'rewrites the data on its disk and forgets', origin);
 }
 
-/** Whether a value has this digest. Comparing it with the slot's known value is faster than hashing it again. */
+/** Whether `value` has this digest. To avoid hashing, we first compare `value` with the text known for the digest. */
 const hasDigest = (value: string, digest: number, history: SlotHistory): boolean =>
   value === valueTextOf(history, digest) || digestOfText(value) === digest;
 
@@ -219,7 +220,7 @@ function judgeVotesOnDisk(
     // - the decided value
     // - a snapshot that covers the slot
     //
-    // A different value at the same ballot is always a violation.
+    // None of these excuses a stored vote with the same ballot but a different value (`isOther`).
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);

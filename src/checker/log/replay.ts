@@ -1,7 +1,7 @@
 /**
- * The checker's own execution of the decided log. Its results are compared with the answers that clients received. Like
- * a replica, the replay keeps client sessions, so that a command decided twice is executed only once. To check a read
- * against an earlier state, the replay can re-execute recent slots.
+ * Replays the decided log inside the checker, to compute the answers that clients should have received. Like a replica,
+ * the replay keeps client sessions, so that a command decided twice is executed only once. It can also recompute the
+ * state at a recent slot, to check a client's read that was served there.
  */
 import type { NodeId, Slot } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/app.js';
@@ -41,11 +41,11 @@ type ExecutableSlot = Pick<ReplayedCommand, 'slot' | 'isReported' | 'node' | 'or
 /** Functions that the replay calls, in the order of the log. */
 export type ReplayListener = {
   onExecuted(executed: ReplayedCommand): void;
-  /** Called after the last command of a slot has been executed. Only at this point can a read see the app's state. */
+  /** Called after the last command of each slot. Clients can read the app's state only between slots. */
   onSlotExecuted(): void;
   /** Called if the slot's value cannot be parsed as a batch of commands. Replicas execute nothing for such a slot. */
   onMalformedSlot(slot: number, origin: EvidenceRecord): void;
-  /** Called if the sequence number was used for another operation before. */
+  /** Called if the command reuses the sequence number of a different, earlier operation (`before`). */
   onReusedNumber(slot: number, command: Command, before: string, origin: EvidenceRecord): void;
   /** Called with the checker's own snapshot, at each point of the log where the replicas take theirs. */
   onSnapshot(snapshot: Snapshot, origin: EvidenceRecord): void;
@@ -63,7 +63,7 @@ type ReplayedSession = {
 /** How many recent operations each session remembers, to detect a sequence number reused for a different operation. */
 const operationsPerSessionMax = 1_024;
 
-/** Minimum number of slots that the replay can go back. */
+/** We can recompute the app's state for at least this many recent slots. */
 const replayableSlotsMin = 256;
 const endSessionOperation = 'end-session';
 const sessionEndedResult = 'session ended';
@@ -145,7 +145,7 @@ export class LogReplay {
     this.executeDecidedSlots();
   }
 
-  /** Whether the checker's replay lags behind a replica, because the value of an applied slot is unknown. */
+  /** Whether the replay is stuck behind a replica. That happens when the value of an applied slot is unknown. */
   lacksValues(): boolean {
     return this.nextSlot <= this.highestAppliedSlot();
   }
@@ -204,8 +204,8 @@ export class LogReplay {
     const history = this.slots.findHistory(this.nextSlot);
     if (history === null) return null;
     const { slot, firstAppliedBy, chosen } = history;
-    // Normally we execute a slot once a replica reports having applied it. But a replica may be killed before it
-    // reports. So we also execute a chosen slot once a later slot has been applied, or when the trace ends.
+    // The replay normally waits until a replica reports that it applied the slot. A killed replica may never report
+    // that. So a quorum of votes is enough once a later slot has been applied, or the trace has ended.
     const mayPass = this.#isOver || slot < this.highestAppliedSlot();
     const isPassed = firstAppliedBy === null && chosen !== null && mayPass;
     const decided = isPassed ? { ...chosen, node: nodeOfMemberId(chosen.ballot.node) } : firstAppliedBy;

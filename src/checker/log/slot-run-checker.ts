@@ -78,8 +78,8 @@ export class SlotRunChecker {
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
   /**
-   * Kills to be handled later. We may hear that a process was killed before we have seen it start. The kill then waits
-   * here until we see the start. Maps each node to the incarnation numbers of such processes.
+   * For each node, the killed incarnations whose start we have not processed yet. Each kill is passed to `observeKill`
+   * when that start is processed.
    */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */
@@ -200,10 +200,7 @@ export class SlotRunChecker {
       );
   }
 
-  /**
-   * Whether the user started this node by hand, and `incarnation` is the first of its processes that we saw. If we do
-   * not know yet which process was first, we assume that it is this one.
-   */
+  /** Whether `incarnation` is the first that we saw of a hand-started node. Also true if we have seen none yet. */
   #isFirstLife(node: NodeId, incarnation: number): boolean {
     return this.isByHand && (this.#firstIncarnations.get(node) ?? incarnation) === incarnation;
   }
@@ -232,7 +229,7 @@ type ServingNodes = {
   /** Describes the nodes that serve the clients, such as "3 replicas". */
   readonly nodesText: string;
   isClient(node: NodeId): boolean;
-  /** Whether enough members still have their registered disks to form a phase-1 and a phase-2 quorum. */
+  /** Whether the members that have not lost their disks can form a phase-1 and a phase-2 quorum. */
   hasQuorums(): boolean;
 };
 
@@ -248,7 +245,7 @@ class ProgressChecker {
     private readonly servingNodes: ServingNodes,
   ) {}
 
-  /** Processes a record. `passedMs` is the time since the previous record, as `faultFreeTime` measured it. */
+  /** Processes a record. `passedMs` is the time since the previous record, capped in case the computer slept. */
   fold(record: TraceRecord, passedMs: number): void {
     if (record.kind === 'process') this.#process(record);
     else if (record.kind === 'step' && this.servingNodes.isClient(record.node)) this.#client(record);
@@ -296,8 +293,8 @@ class ProgressChecker {
   }
 }
 
-// Tracks whether the cluster is free of faults: every node is running and unpaused, and the network works. Also
-// measures the time between records. Long gaps are capped, since the computer may have been asleep.
+// Tracks whether the cluster is free of faults: every node is running and unpaused, and the network works. The progress
+// check counts a client's waiting time only while that is so.
 
 /**
  * How long clients may wait for an answer in a fault-free cluster before progress counts as violated. The limit grows
@@ -316,7 +313,7 @@ export class FaultFreeTime {
 
   constructor(
     preset: Pick<Preset, 'rules' | 'groups' | 'pace'>,
-    /** Identifies clients, since a client's exit does not count as a fault. */
+    /** A client that exits is not counted among `#unavailableNodes`. */
     private readonly isClient: (node: NodeId) => boolean,
   ) {
     this.#isNetworkWhole = hasNoNetworkFaults({ seed: 0, rules: preset.rules, groups: preset.groups });
@@ -327,7 +324,7 @@ export class FaultFreeTime {
     return this.#isNetworkWhole && this.#unavailableNodes.size === 0;
   }
 
-  /** Returns the longest time that a client may wait at the current pace. */
+  /** Returns `operationWaitMaxMs`, stretched if the run is in slow motion. */
   get clientWaitMaxMs(): number {
     return operationWaitMaxMs * this.#stretch;
   }

@@ -26,17 +26,11 @@ export type Candidate = {
   readonly voters: Acceptor[];
   /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
   lastVote: EvidenceRecord | null;
-  /**
-   * The length of `voters`, except that it stops growing once a quorum is reached. A violation message names only this
-   * many voters.
-   */
+  /** How many of `voters` had voted at `lastVote`. A violation message names only those voters. */
   votesAtLastVote: number;
-  /** True if we no longer need to check that the leader was allowed to propose this value. */
+  /** Whether we have checked that the leader was allowed to propose this value, or found that we cannot check it. */
   isProposalJudged: boolean;
-  /**
-   * Set once this value's conflict with the slot's chosen value has been reported, so that a recount does not repeat
-   * the violation.
-   */
+  /** Whether we have reported that this value conflicts with the slot's chosen value. Prevents a second report. */
   isConflictReported?: true;
 };
 
@@ -50,9 +44,7 @@ export type SlotHistory = {
   /** The history hash of all slots up to this one. */
   historyHash: number | null;
   historyOrigin: EvidenceRecord | null;
-  /**
-   * The text of the first value seen in this slot, or null if no text is known. `textDigest` is that value's digest.
-   */
+  /** The first value whose full text we saw in this slot, or null. `textDigest` is its digest. */
   valueText: string | null;
   textDigest: number;
   otherValueTexts: Map<number, string> | null;
@@ -61,11 +53,11 @@ export type SlotHistory = {
 /** What we keep of an old slot after its proposals and votes are dropped. */
 type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 
-/** Full histories are kept for this many slots below the highest applied one. */
+/** The `SlotHistory`, with all proposals and votes, is kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * If a slot is applied but has no known quorum yet, the records of its votes may just be late. So we keep its full
- * history until the log has grown by this many more slots. Even the fastest log needs a few seconds to grow this much.
+ * If we have seen too few votes for an applied slot, the missing votes may just be late. So we keep its `SlotHistory`
+ * for this many extra slots, which is a few seconds even at the highest throughput.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
@@ -128,7 +120,7 @@ export class SlotLedger {
   /** Drops the histories of slots far below this one. */
   retireSlots(highestApplied: number): void {
     const floor = highestApplied - liveSlotsMax;
-    // For speed, waits until 1,024 slots can be dropped together. Most calls return here.
+    // For speed, histories are dropped in batches of at least 1,024. Most calls return here.
     if (floor < this.#floor + 1_024) return;
     for (const [slot, { firstAppliedBy, historyHash, chosen }] of this.#whole) {
       const isUnsettled = firstAppliedBy !== null && chosen === null;
@@ -192,12 +184,12 @@ export function valueTextOf(history: SlotHistory, digest: number): string | null
 
 export class ChosenValues {
   /**
-   * The configuration is known for every slot below this one. This limit is `window` slots ahead of the applied log,
-   * since a membership change takes effect `window` slots later.
+   * The first slot whose configuration is not known yet. It is `window` slots ahead of the applied log, since a
+   * membership change takes effect `window` slots later.
    */
   #configurationsKnownBelow = 0;
 
-  /** `onChosen` is called when a slot's value is chosen. A recount of the slot's votes may call it again. */
+  /** `onChosen` is called when a slot's value is chosen. `recountVotesFromSlot` may call it again for that slot. */
   constructor(
     private readonly violations: Violations,
     private readonly slots: SlotLedger,
@@ -300,7 +292,7 @@ export class ChosenValues {
     );
   }
 
-  /** C2: once a value is chosen, every higher ballot must have the same value. */
+  /** Checks that once a value is chosen, every higher ballot has the same value (invariant C2 above). */
   #judgeHigherBallot(history: SlotHistory, chosen: Candidate, other: Candidate): void {
     if (other.digest === chosen.digest || compareBallots(other.ballot, chosen.ballot) < 0) return;
     const what = slotProposalText(

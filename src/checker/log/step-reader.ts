@@ -1,7 +1,7 @@
 /**
- * Passes the steps of a replicated log's nodes to the checks, in causal order. A step shows everything that a node
- * received, wrote and sent. At trace level `decisions`, nodes report only protocol events; the second part of the file
- * reads these events.
+ * Extracts promises, votes and applied slots from trace records, and passes them to `LogProperties`. `readStep` handles
+ * trace level `steps`, whose records show everything that a node received, wrote and sent, in causal order.
+ * `readProtocolEvents` handles the shorter records of trace level `decisions`.
  */
 import { type Ballot, type Proposal, type Slot, compareBallots, formatBallot, slotPlus } from '../../paxos/ballot.js';
 import type { Effect, PersistRecord } from '../../paxos/effect.js';
@@ -276,8 +276,8 @@ const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
 /**
- * In an atomic broadcast, a promise may list the slot's chosen value even if the acceptor never voted for that value.
- * Returns whether this exception applies.
+ * Whether this is an atomic broadcast and `value` is the slot's chosen value. An acceptor may list that value in a
+ * promise without having voted for it.
  */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
@@ -358,10 +358,7 @@ function inferLostReport(
   }
 }
 
-/**
- * According to the message, all slots below the returned one are decided. Returns 0 if the message says nothing about
- * decisions.
- */
+/** Returns n if the message says that all slots below n are decided; otherwise 0. */
 function decidedBelowIn(message: Message): number {
   if (message.type === 'slot-accept' || message.type === 'heartbeat') return message.decided;
   return message.type === 'decisions' ? message.first + message.proposals.length : 0;
@@ -370,8 +367,8 @@ function decidedBelowIn(message: Message): number {
 /**
  * Notes that `receiver` may apply the slots before `below` even though the checker has not yet seen their votes.
  *
- * This happens when `receiver` hears of decisions from a node whose trace records are lost. Without those records, the
- * checker cannot put the votes first.
+ * Causal order normally shows us the votes before the decision. That order breaks if `receiver` learns the decision
+ * from a node whose trace records are lost.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;
@@ -388,8 +385,8 @@ function recordDecisionTexts(logProperties: LogProperties, first: Slot, proposal
 
 export function readProtocolEvents(logProperties: LogProperties, record: ProtocolEventsRecord): void {
   const { facts } = record;
-  // A node's first record after a start repeats the events stored on its disk. These events were already checked when
-  // they first happened.
+  // After a start, a node's first record also lists the votes that it recovered from its disk. Those were
+  // already checked when the node cast them.
   const isStart = facts.some(({ type }) => type === 'booted');
   for (const fact of facts) readProtocolEvent(logProperties, record, fact, isStart);
 }
