@@ -18,6 +18,7 @@ import { printNotice } from '../basics/say.js';
 import type { RunOptions } from '../basics/run-options.js';
 import type { Effect, Input } from '../../paxos/effect.js';
 import type { DatagramRefusalReason, NodeRecord, RefusedDatagramRecord } from '../../schema/trace.js';
+import { plainIgnoredReason } from '../../views/words/recorded-words.js';
 
 export type ClientOptions = {
   readonly config?: string | undefined;
@@ -238,7 +239,7 @@ export function createClientRequestLog(
     } else if (effect.type === 'failover' && !silent.has(effect.from)) {
       silent.add(effect.from);
       listener.onFailover(effect.from, effect.to);
-    } else if (effect.type === 'ignored' && from === null) listener.onRefused(effect.reason);
+    } else if (effect.type === 'ignored' && from === null) listener.onRefused(plainIgnoredReason(effect.reason));
   };
 
   return {
