@@ -91,8 +91,6 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
       /read-committed: .*G1/,
     ],
     ['decree.mjs', '-w consensus -- alone', /agreement: n\d decided \d+, but n\d decided \d+/],
-  ] as const;
-  const more = [
     ['echo.sh', '-w echo --node-count 1 -- late', /same-payload: n0 answered "nothing yet" to "please say 0"/],
     [
       'unique-ids.py',
@@ -113,6 +111,8 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     ['kv.mjs', '-w lin-kv -- memory', /linearizability: c\d .*\. But c\d had already/],
     ['kv.mjs', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- leader', /linearizability: c\d .*/],
     ['register.sh', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- forgetful', /linearizability: c\d .*/],
+  ] as const;
+  const more = [
     ['logs.mjs', '-w kafka --node-count 2 -- mixes', /growing-offsets: n\d returned log "\d" in the wrong order/],
     [
       'logs.mjs',

@@ -13,7 +13,7 @@ const ours = fileURLToPath(new URL('../../course', import.meta.url));
 const isLong = process.env.PAXOS_TUI_LONG === '1';
 /** Unless PAXOS_TUI_LONG is set, skips cases that other tests cover too or that take most of a minute. */
 const isForEachRun = ([name]: readonly [string, ...(readonly unknown[])]): boolean =>
-  isLong || !['ours', 'words', 'deaf'].includes(name);
+  isLong || !['ours', 'deaf'].includes(name);
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 let folder: string;
 
