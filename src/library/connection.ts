@@ -60,7 +60,11 @@ export async function openConnection(
 ): Promise<Connection> {
   const running = key === undefined ? await listRunningClusters() : [];
   if (config === undefined)
-    return attachToOnly(running, 'you have no running cluster: start one, for example with "paxos-tui run2"', listener);
+    return attachToOnly(
+      running,
+      'you have no running cluster. Start one first: for example, "paxos-tui run2" starts the preset named run2',
+      listener,
+    );
   const described = describeCluster(config, presetsFolder);
   const matching = running.filter(({ preset }) => preset.name === config || hasSameAddresses(preset, described));
   if (matching.length > 0) return attachToOnly(matching, '', listener);
@@ -152,8 +156,8 @@ async function attachToOnly(
 const noDecrees = async (): Promise<SessionAnswer> => ({
   ok: false,
   reason:
-    'cannot start the next decree (instance of Paxos) by hand: in a replicated log, each command gets its own ' +
-    'instance automatically',
+    'you cannot start the next instance of Paxos yourself: a replicated log starts one automatically for each ' +
+    'command',
 });
 
 async function openLogClient(

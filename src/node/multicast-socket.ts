@@ -49,7 +49,9 @@ export async function openMulticastSocket(options: MulticastSocketOptions): Prom
   return {
     port: group.port,
     send: () => {
-      throw new Error('a node of an atomic broadcast sends only to groups');
+      throw new Error(
+        'this node tried to send to a single node, but an atomic broadcast uses only multicast addresses',
+      );
     },
     cast: (bytes, { address, port }) => sender.send(bytes, port, address),
     drain: createSocketDrain(() => received),

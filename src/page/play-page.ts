@@ -26,8 +26,8 @@ export class PlayPage {
     document.title = `${title} – paxos-tui`;
     elementById('title').textContent = 'Play Paxos by hand';
     elementById('teaches').textContent =
-      'The nodes are friends who use Paxos to choose a film. You are the network, and deliver every message. A ' +
-      `quorum is any ${quorumSize} of the ${acceptorCount} acceptors.`;
+      'Some friends use Paxos to choose a film. You are the network: you deliver every message. ' +
+      `${acceptorCount} of the friends are acceptors, and any ${quorumSize} acceptors form a quorum.`;
     const film = create('input', { id: 'film', type: 'text', value: 'Oppenheimer', 'aria-label': 'film' });
     elementById('actions').replaceChildren(
       create('b', { id: 'friend' }),

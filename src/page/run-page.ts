@@ -55,7 +55,8 @@ export class RunPage {
     this.#recorded = runStoryOf(records, { fromMs });
     this.#story = this.#recorded;
     const { preset } = this.#recorded.feed.cluster;
-    if (preset === null) throw new Error('the recording does not begin with a description of the run');
+    if (preset === null)
+      throw new Error('the recording is damaged: its first record, which lists the nodes and settings, is missing');
     this.#configuration = preset.configuration;
     document.title = `${preset.title} – paxos-tui`;
     elementById('title').textContent = preset.title;
@@ -120,7 +121,10 @@ export class RunPage {
     if (message === undefined || !('ballot' in message)) return '';
     const ballot = diagramNames.ballotText(message.ballot);
     const [round, ...proposer] = ballot.split('.');
-    return `Ballot ${ballot} is round ${round} of proposer ${proposer.join('.')}. A higher ballot beats a lower one.`;
+    return (
+      `Ballot ${ballot} has two parts: the round number, ${round}, and the name of the proposer, ` +
+      `${proposer.join('.')}. A higher ballot beats a lower one.`
+    );
   }
 
   /**

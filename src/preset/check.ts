@@ -219,7 +219,8 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
   const replicas = decisionUnitOf(configuration) === 'decree' ? count : count - configuration.clients.length;
   if (ports.length !== count && ports.length !== replicas) {
     // Client ports are optional: a client always sends first, so replicas learn its port from the datagram.
-    const wish = replicas === count ? 'one for each node and each client' : 'one for each replica and each client';
+    const wish =
+      replicas === count ? 'one port for each node, including the clients' : 'one for each replica and each client';
     const shorter = replicas === count ? '' : ` or ${replicas} ports (one for each replica)`;
     return { path, text: `expected ${count} ports (${wish})${shorter}, found ${ports.length}` };
   }
@@ -281,14 +282,16 @@ function nodeReferenceProblems(shape: PresetShape, configuration: ClusterLayout,
     if (!nodes.includes(id))
       return [{ path, text: `this cluster has no node ${found}; its node ids are 0 to ${nodes.length - 1}` }];
     if (typeof written !== 'string' || written === label) return [];
-    return [{ path, text: `this cluster has no node ${found}; the node with id ${id} is ${label}` }];
+    return [{ path, text: `this cluster has no node ${found}. Did you mean ${label}?` }];
   });
   const again = shape.faults.flatMap(({ start }, index): readonly Problem[] =>
     start !== undefined && shape.faults.findIndex((other) => other.start === start) < index
       ? [
           {
             path: ['faults', index, 'start'],
-            text: 'an earlier entry in "faults" already starts this node; to start it again, use "restart"',
+            text:
+              '"faults" has two "start" entries for this node, but only one is allowed. To bring the node back ' +
+              'after it has stopped, use "restart"',
           },
         ]
       : [],

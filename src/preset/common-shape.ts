@@ -90,8 +90,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of a run without the dashboard (--headless). For runs with the dashboard, see "pace". ' +
-        'Changing the speed can move a planned fault to a different step of Paxos.',
+      'Like "pace", but for runs without the dashboard (--headless). At another speed, a fault that is planned ' +
+        'for a fixed time may hit an earlier or later step of Paxos.',
     ),
     'full',
   ),
@@ -115,7 +115,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   crashes: v.optional(
     describe(
       v.array(crashShape(naming), expectedMessage('a list of crashes')),
-      'Nodes that crash at a chosen step of the protocol.',
+      'Planned crashes. Each makes a node crash at the step of the protocol that you specify.',
     ),
     [],
   ),
@@ -144,8 +144,9 @@ export const traceLevelFieldShape = {
   trace: v.optional(
     describe(
       oneOfShape(traceLevels),
-      'How much of the run is recorded. "steps": every step of every node. "decisions": only protocol events, ' +
-        'such as promises and votes. "counters": only counts, and events such as the start or crash of a node.',
+      'How much of the run is recorded. "steps" records everything that each node does. "decisions" records ' +
+        'the decisions and the events that lead to them, such as promises and votes. "counters" records only ' +
+        'counts, and events such as the start or crash of a node.',
     ),
     'steps',
   ),

@@ -22,14 +22,14 @@ export function presetKindOf(data: unknown): PresetKindResult {
   }
   if (ofDecrees !== undefined && replicas !== undefined) {
     const text =
-      `a preset cannot have both "${replicas}" and "${ofDecrees}": ` +
-      'each replica is already proposer, acceptor and learner';
+      `a preset cannot have both "${replicas}" and "${ofDecrees}", because each replica is already proposer, ` +
+      'acceptor and learner. Remove one of the two settings';
     return { ok: false, problem: { path: ['nodes'], text } };
   }
   if (ofDecrees !== undefined && ofLog !== undefined) {
     const text =
-      `this setting is only for presets with replicas, but this preset has ${ofDecrees} instead. ` +
-      'Remove the setting, or list only "replicas" under "nodes"';
+      `this setting needs a cluster of replicas, but this preset has ${ofDecrees}. ` +
+      'Remove the setting, or change "nodes" to something like "nodes: {replicas: 3}"';
     return { ok: false, problem: { path: [ofLog], text } };
   }
   return { ok: true, kind: replicas !== undefined || ofLog !== undefined ? 'log' : 'decrees' };

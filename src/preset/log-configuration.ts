@@ -103,7 +103,7 @@ export function problemOfClients(shape: LogShape): Problem | null {
     if (load !== undefined && !Number.isInteger(Math.round(load.reads * 1e6) / 1e4)) {
       return {
         path: [...path, 'load', 'reads'],
-        text: `expected a whole percentage, such as 25% or 0.25, found ${load.reads}`,
+        text: `expected a multiple of 1%, such as 25% (also written 0.25), found ${load.reads}`,
       };
     }
     const operations = operationCountOf(client);
@@ -115,8 +115,8 @@ export function problemOfClients(shape: LogShape): Problem | null {
     }
     if (!hasValidSessionEnd(client)) {
       const text =
-        `a client can send nothing after "${endSessionCommand}". ` +
-        'Put it at the end of a list, and send it only once ("times" and "keys" repeat it)';
+        `a client may send "${endSessionCommand}" only once, as its last operation. Make it the last entry of ` +
+        'one list in "lanes". Do not use the settings "times" and "keys", which repeat every operation';
       return { path: [...path, 'lanes'], text };
     }
   }

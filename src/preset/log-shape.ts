@@ -83,10 +83,10 @@ const clientShape = v.pipe(
     lanes: v.optional(
       describe(
         v.array(laneShape, expectedMessage('a list of lists of operations, such as [[put A 9, get A], [get B]]')),
-        'The operations that the client sends, in lists that run in parallel. ' +
-          'With [[put A 9, get A], [get B]], the client sends "put A 9" and "get B" ' +
-          'at the same time. It sends "get A" once "put A 9" is answered. ' +
-          'In an operation, $client is replaced by 0 for the first client, 1 for the second, and so on.',
+        'The operations that the client sends, as one or more lists. Each list is sent in order, independently ' +
+          'of the others. With [[put A 9, get A], [get B]], the client sends "put A 9" and "get B" at the same ' +
+          'time. It sends "get A" once "put A 9" is answered. In an operation, $client stands for the number of ' +
+          'this client, counting from 0.',
       ),
     ),
     keys: v.optional(
@@ -122,8 +122,8 @@ const clientShape = v.pipe(
   ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    '"keys", "times" and "pause" work only if you list the operations to send. ' +
-      'Add a line such as "lanes: [[put A 9, get A]]"',
+    'the settings "keys", "times" and "pause" also need the setting "lanes", which holds lists of operations ' +
+      'to send. For one list of two operations, add "lanes: [[put A 9, get A]]"',
   ),
 );
 
@@ -136,7 +136,8 @@ const quorumSizeShape = (phase: 1 | 2) =>
 
 const quorumsPattern = /^([1-9]\d?)\+([1-9]\d?)$/;
 const quorumsMessage = (issue: { readonly input: unknown }): string =>
-  `${expectedMessage('two quorum sizes')(issue)}. For example, write {phase1: 4, phase2: 2} or its short form "4+2"`;
+  `${expectedMessage('two quorum sizes')(issue)}. For 4 replicas in phase 1 and 2 in phase 2, write {phase1: ` +
+  '4, phase2: 2} or "4+2"';
 
 /** The schema of the short form of quorum sizes: `4+2` means 4 for phase 1 and 2 for phase 2. */
 const quorumsTextShape = v.pipe(
@@ -156,8 +157,8 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. Adding or removing a replica takes effect this many ' +
-        'slots later: with a window of 10, a change decided in slot 5 applies from slot 15.',
+      'How many slots the leader may work on at the same time. This number also delays the adding or removing ' +
+        'of a replica: with "window: 10", such a change decided in slot 5 applies from slot 15.',
     ),
     defaultLogSettings.window,
   ),
@@ -190,7 +191,8 @@ const logSettingsShape = sectionShape({
   'log-dir': v.optional(
     describe(
       singleLineShape('a folder'),
-      'Folder for chat logs. Replica 0 writes the messages that it has learned to learner0.txt, and so on.',
+      'If the replicas run the chat application, each one saves the chat in this folder. The file of replica 0 ' +
+        'is named learner0.txt, and so on.',
     ),
   ),
 });
@@ -232,8 +234,8 @@ export const logShape = sectionShape({
         v.array(clientShape, expectedMessage('a list of clients')),
         v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
       ),
-      'Each client runs in its own process. With the setting "lanes", it sends the operations that you list. ' +
-        'With the setting "load", it sends random operations. With neither, it sends what you type.',
+      'The clients, each in its own process. To give a client a list of operations, use the setting "lanes". ' +
+        'For random operations, use "load". A client with neither setting sends what you type.',
     ),
     [],
   ),
@@ -246,7 +248,8 @@ export const logShape = sectionShape({
         outcome: v.optional(
           describe(
             oneOfShape(['answered']),
-            '"answered" means that every operation is answered, and all running replicas have executed the same slots.',
+            'With "answered", the run must meet two conditions: the clients have a reply to every operation, ' +
+              'and all running replicas have executed the same slots.',
           ),
           'answered',
         ),

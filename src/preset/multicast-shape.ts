@@ -122,14 +122,18 @@ const broadcastSettingsShape = sectionShape({
     defaultBroadcastSettings.window,
   ),
   batch: v.optional(
-    describe(wholeNumberShape(1, batchLengthMax), 'Maximum number of values in a slot.'),
+    describe(
+      wholeNumberShape(1, batchLengthMax),
+      'The leader may combine several values into one batch, which is decided in a single slot. This is the ' +
+        'maximum number of values in a batch.',
+    ),
     defaultBroadcastSettings.batchMax,
   ),
   'acceptors-max': v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'The most acceptors that you may start. A quorum is a majority of this number: ' +
-        'with 5, a quorum is 3 acceptors, even if you start fewer than 5.',
+      'Maximum number of acceptors. A quorum is a majority of this number: with 5, a quorum is 3 acceptors, ' +
+        'even if you start fewer than 5.',
     ),
   ),
 });

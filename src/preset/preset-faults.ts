@@ -97,14 +97,16 @@ const messageTypeShape = (protocol: Protocol, about: string) => {
 
 const lossBurstShape = sectionShape({
   enter: ratioShape('Probability, for each message, that a burst of losses begins, such as 0.05 or 5%.'),
-  leave: ratioShape('Probability, for each message during a burst of losses, that the burst ends.'),
+  leave: ratioShape(
+    'Probability that a burst of losses ends at the next message. With 10%, a burst lasts about 10 messages.',
+  ),
   loss: v.optional(ratioShape('Probability that a message is lost during a burst.'), 1),
 });
 
 export const faultRuleShape = ({ nodeShape, protocol }: NodeNaming) =>
   sectionShape({
-    from: v.optional(nodeShape('The rule applies only to messages from this node.')),
-    to: v.optional(nodeShape('The rule applies only to messages to this node.')),
+    from: v.optional(nodeShape('Only messages from this node are affected.')),
+    to: v.optional(nodeShape('Only messages to this node are affected.')),
     types: v.optional(
       describe(
         v.array(
@@ -147,7 +149,8 @@ export const crashShape = (naming: NodeNaming) =>
     crashSectionShape(naming),
     `${naming.linkExample[1]} before-persist accept`,
     'Crashes a node while it handles a message. Give the node, the moment of the crash, and the message type. ' +
-      'For example, "before-persist accept" means: after receiving an accept, but before writing to disk.',
+      `With "${naming.linkExample[1]} before-persist accept", node ${naming.linkExample[1]} receives an accept ` +
+      'message and crashes before it writes to disk.',
     (text) => {
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
@@ -168,8 +171,8 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     ),
     on: messageTypeShape(
       protocol,
-      'Type of the message that triggers the crash. With "before-send", this is a message that the node is about to ' +
-        'send. Otherwise it is a message that the node has just received.',
+      'Type of the message that triggers the crash. With "before-send", the node crashes before it sends such ' +
+        'a message. With the other three moments, it crashes after it receives one.',
     ),
     nth: v.optional(
       describe(
@@ -301,8 +304,8 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   ),
   honest: v.optional(
     naming.nodeShape(
-      'The disk of this node stops lying (see "lie") and saves the writes that it had only pretended to save. ' +
-        'Writes that a crash has already lost stay lost.',
+      'Undoes the fault "lie": the disk of this node really saves its writes again, including those that it ' +
+        'had only pretended to save. Writes that a crash has already lost stay lost.',
     ),
   ),
 });
@@ -350,14 +353,20 @@ export const plannedFaultShape = (naming: NodeNaming) =>
     ),
     v.check(
       (fault) => fault.wipe === undefined || fault.restart !== undefined,
-      '"wipe" can only be used with "restart"',
+      'this entry in "faults" has the setting "wipe", which erases a disk during a restart, but no "restart". ' +
+        'Add "restart" with the node to restart, or remove "wipe"',
     ),
-    v.check((fault) => fault.node === undefined || fault.loss !== undefined, '"node" can only be used with "loss"'),
+    v.check(
+      (fault) => fault.node === undefined || fault.loss !== undefined,
+      'the setting "node" is allowed only in a fault with "loss", where it limits the message loss to one node. ' +
+        `Remove "node". Other faults name their node directly, as in "kill: ${naming.linkExample[1]}"`,
+    ),
   );
 
 export function timedEventOf(fault: PlannedFault): TimedEvent {
   const [action] = nodeActionNames.flatMap((name) => buildNodeAction(name, fault) ?? []);
-  if (action === undefined) throw new Error('a fault without an action passed validation');
+  if (action === undefined)
+    throw new Error('an entry in "faults" has no action, and the check of the preset did not notice this');
   return { atMs: fault.at, action };
 }
 

@@ -211,7 +211,7 @@ export function writeFlag(writer: ByteWriter, flag: boolean): void {
 
 /** Writes UTF-8 directly into the buffer. The buffer needs room for three bytes for each UTF-16 unit. */
 function writeUtf8(writer: ByteWriter, text: string, bytesMax: number): number {
-  if (!text.isWellFormed()) throw new RangeError('the value is not valid Unicode (half of a surrogate pair)');
+  if (!text.isWellFormed()) throw new RangeError('the value is not valid Unicode: it contains an incomplete character');
   const at = reserveBytes(writer, 3 * text.length);
   const { written } = utf8Encoder.encodeInto(text, writer.bytes.subarray(at));
   if (written > bytesMax) throw new RangeError(`the value has ${written} bytes, but the limit is ${bytesMax}`);

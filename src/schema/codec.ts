@@ -107,7 +107,8 @@ export function createCodec<Value extends WithType>(table: LayoutTable<Value>): 
     layoutOf(value) {
       const layouts = byType.get(value.type) ?? [];
       const layout = layouts.findLast(({ newFieldName }) => newFieldName === null || newFieldName in value);
-      if (layout === undefined) throw new Error(`a ${value.type} has no code`);
+      if (layout === undefined)
+        throw new Error(`cannot encode "${value.type}" as bytes: no binary format is defined for this type`);
       return layout;
     },
   };

@@ -135,9 +135,12 @@ export const messageTypeOf = (code: number): DatagramMessage['type'] | null => c
 
 /** Writes a message's type code and fields. Throws a RangeError if the message exceeds the limits of the format. */
 export function writeMessage(writer: ByteWriter, message: Message): void {
-  if (message.type === 'json') throw new Error('a message of a hosted program cannot be encoded as a datagram');
+  if (message.type === 'json')
+    throw new Error('cannot send a JSON message as a datagram: only the built-in Paxos messages have a binary format');
   if (isPartOutOfRange(message))
-    throw new RangeError(`part ${message.part} of ${message.parts} is out of range (parts count from 0)`);
+    throw new RangeError(
+      `a message is split into parts 0 to ${message.parts - 1}, so it cannot have a part ${message.part}`,
+    );
   const layout = codec.layoutOf(message);
   writeUint8(writer, layout.code);
   layout.write(writer, message);

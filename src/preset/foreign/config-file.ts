@@ -107,8 +107,8 @@ function replicaLineMistake(
   if (first !== undefined && isLoopback(first) !== isLoopback(replica)) {
     const local = isLoopback(replica) ? host : `${first.host} in line ${first.lineNumber}`;
     return (
-      `some replicas have network addresses, but ${local} cannot be reached over the network. ` +
-      "Replace it with the network address of that replica's computer"
+      `the file mixes network addresses with the local address ${local}, which other computers cannot reach. ` +
+      'Give every replica the network address of its computer'
     );
   }
   if (!/^\d{1,5}$/.test(port) || Number(port) < 1 || Number(port) > 65_535) {
@@ -129,7 +129,9 @@ function checkReplicaIds(lines: readonly ReplicaLine[], f: number | null): Mista
   const wish = `expected a replica id from 0 to ${lines.length - 1}`;
   return {
     lineNumber: stranger.lineNumber,
-    reason: `${wish}, found ${stranger.id}. Correct this id, or remove the ids from all lines`,
+    reason:
+      `${wish}, found ${stranger.id}. Correct the id. Or remove the id from every line: the replicas are then ` +
+      'numbered in order',
   };
 }
 

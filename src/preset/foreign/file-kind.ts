@@ -35,7 +35,7 @@ export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, t
   if (kind === null || kind === wanted) return null;
   const name = shellQuoted([file]);
   const what = {
-    config: `it lists the replicas of a log. To start a replica, run: paxos-tui replica --id 0 --config ${name}`,
+    config: `it lists the addresses of replicas. To start a replica, run: paxos-tui replica --id 0 --config ${name}`,
     groups: `it lists multicast addresses. To start an acceptor, run: paxos-tui course acceptor 1 ${name}`,
     hosts: `it lists the nodes of a whole cluster. To start them all, run: paxos-tui ${name}`,
     'run script': `it is a shell script that starts a cluster. To start that cluster, run: paxos-tui ${name}`,
@@ -132,9 +132,9 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
   }
   if (!/(?:^|[\s/])(?:acceptor|learner)\.sh\s+\S/m.test(text)) return null;
   return [
-    `${file}: run this script with bash, not with paxos-tui. It needs a folder that holds the nodes' programs`,
+    `${file}: run this script with bash, not with paxos-tui. The script needs a folder with the nodes' programs`,
     'to create that folder, run "paxos-tui course-kit paxos"',
-    `then run "bash ${shellQuoted([file])} paxos 100", where 100 is the number of values for each client`,
+    `then run "bash ${shellQuoted([file])} paxos 100", which makes each client submit 100 values`,
     'to start the same nodes without the script, run "paxos-tui multicast"',
   ].join('\n');
 }

@@ -77,7 +77,12 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   const sum = `${roles} and ${formatQuantity(learners, 'learner')} make ${seats} nodes`;
   // Points to the first node beyond the sum of the role counts, or to the last node if there are too few.
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
-  return { lineNumber, reason: `${sum}, but the file lists ${nodes} (a node's line ends in "con")` };
+  return {
+    lineNumber,
+    reason:
+      `${sum}, but the file lists ${nodes}. Only lines that end in "con" (consensus node) count as nodes. Correct ` +
+      'the numbers, or add or remove such lines',
+  };
 }
 
 const parseRoleName = ([word = '']: readonly string[]): RoleName | null =>
@@ -91,7 +96,10 @@ function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: read
   const role = parseRoleName(words) ?? next;
   const [, count = '', ...rest] = words;
   if (counts.has(role))
-    return `there is already a ${role} line. Replace this second one with a line such as "${next} 3"`;
+    return (
+      `the number of ${role.toLowerCase()} is given twice. Use this line for the number of ${next.toLowerCase()} ` +
+      `instead, as in "${next} 3"`
+    );
   counts.set(role, Number(count));
   if (!/^\d{1,4}$/.test(count) || rest.length > 0) {
     return `expected the number of ${role.toLowerCase()}, as in "${role} 3", found "${words.join(' ')}"`;

@@ -49,7 +49,7 @@ export function readHostsFile(text: string, file: string): UncheckedPresetResult
     file,
     read.hosts,
     clients,
-    'This cluster has the nodes that your file lists. The clients wait for you to type a value.',
+    'The nodes of this cluster come from your file. The clients wait for you to type a value.',
   );
 }
 
@@ -64,8 +64,8 @@ export function readConfigFile(text: string, file: string, wishedF: number | nul
   if (!read.ok) return invalidFile(file, read.mistakes);
   const { toleratedFailures, ports } = read.config;
   const data: LogInput = {
-    title: `${formatQuantity(ports.length, 'replica')} of a message log`,
-    teaches: 'This cluster has the replicas that your file lists. The client waits for you to type messages.',
+    title: `${formatQuantity(ports.length, 'replica')} of a chat`,
+    teaches: 'The replicas of this cluster come from your file. The client waits for you to type messages.',
     f: toleratedFailures,
     log: { app: 'chat' },
     clients: [{}],

@@ -82,7 +82,7 @@ function rowElements(rows: readonly SlideRow[], nodeX: NodeX): readonly string[]
   let free = drawn.reduce((rest, row) => rest - row.height, rowsBottom - rowsTop);
   if (free < 0) {
     const gap = drawRow(
-      { arrows: [], boxes: [], note: 'earlier events of this step are left out' },
+      { arrows: [], boxes: [], note: 'earlier events do not fit on this slide' },
       nodeX,
       colours.quiet,
     );

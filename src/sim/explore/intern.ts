@@ -87,7 +87,8 @@ export function intern<Item>(table: InternTable<Item>, key: string, item: Item, 
 
 export function itemOf<Item>(table: InternTable<Item>, number: number): Item {
   const item = table.items[number];
-  if (item === undefined) throw new RangeError(`nothing is interned as ${number} of ${table.items.length}`);
+  if (item === undefined)
+    throw new RangeError(`the search looked up entry ${number} in a table that has only ${table.items.length} entries`);
   return item;
 }
 

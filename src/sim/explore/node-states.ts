@@ -180,7 +180,7 @@ function startNode(
 ): { readonly node: SingleDecreeNode; readonly timers: readonly Timer[] } {
   const { proposers, acceptors, learners } = configuration;
   const leader = consensusNodes(configuration).at(-1);
-  if (leader === undefined) throw new RangeError('a cluster without nodes');
+  if (leader === undefined) throw new RangeError('cannot start the search: the cluster has no nodes');
   const node = core.create({ configuration, self: seat, client: null });
   core.step(node, { type: 'boot', incarnation, canVote: true, session: 0, recovered });
   const message = { type: 'start', election: 1, leader, roles: { proposers, acceptors, learners } } as const;

@@ -32,7 +32,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'forgets-accepted': describeBug(
     'accept-respects-promise',
     'Bug: an acceptor does not save its accepted value to disk, so a restart can erase a chosen value.',
-    'The database ScyllaDB had a similar bug: its stored accepted values could expire (issue 6149, 2020).',
+    'The database ScyllaDB had a similar bug: a value that a node had accepted could expire (issue 6149, 2020).',
   ),
   'accepts-below-promise': describeBug(
     'accept-respects-promise',
@@ -76,18 +76,19 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'answers-before-sync': describeBug(
     'promise-monotone',
-    'Bug: a node sends its promise or vote before it is safely on disk. If the node crashes just then, it forgets ' +
-      'what it sent.',
+    'Bug: a node first sends its promise or vote, and only then saves it to disk. After a crash in between, ' +
+      'the node has forgotten what it sent.',
   ),
   'wiped-disk-votes': describeBug(
     'promise-monotone',
     'Bug: a node that lost its disk continues to vote, as if it had never promised anything.',
-    'Paxos Made Live (2007), section 5.1, describes this problem. A replica that has lost its disk may vote again ' +
-      'only after it has watched a new instance of Paxos from start to finish.',
+    'Paxos Made Live (2007), section 5.1, describes this problem. There, a replica that has lost its disk does ' +
+      'not vote until a new instance of Paxos has run from start to finish. By then, its forgotten promises no ' +
+      'longer matter.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
-    'Bug: half of the acceptors count as a quorum, although a majority is needed. So two quorums may have no ' +
+    'Bug: a quorum needs only half of the acceptors, instead of more than half. So two quorums may have no ' +
       'acceptor in common.',
   ),
   'small-phase-1-quorum': describeBug(
@@ -97,8 +98,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'small-phase-2-quorum': describeBug(
     'chosen-means-quorum',
-    'Bug: a value counts as chosen with one vote too few. So the next proposer may hear only from acceptors that ' +
-      'never accepted this value.',
+    'Bug: a value is treated as chosen with one vote too few. The next proposer can then find a quorum that ' +
+      'includes none of these voters, and get a different value chosen.',
   ),
   'skips-prepare': describeBug(
     'safe-at',
@@ -178,8 +179,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
     'learned-means-chosen',
     'Bug: a learner adds up votes from different ballots. So it may treat a value as chosen although no ballot ' +
       'has a quorum of votes.',
-    'The Raft paper (2014), section 5.4.2 and figure 8, warns of a similar bug. A leader finds a log entry from ' +
-      'an earlier leader on a majority of the nodes, and wrongly concludes that the entry is decided.',
+    'The Raft paper (2014), section 5.4.2 and figure 8, also warns against counting like this. If a majority ' +
+      'has stored a log entry, but in different terms (ballots), the entry can still be overwritten.',
   ),
   'answers-with-a-vote': describeBug(
     'learned-means-chosen',
@@ -187,8 +188,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'never-asks-itself': describeBug(
     'progress',
-    'A node is both learner and acceptor. Bug: it asks the other nodes for their votes, but leaves out its own ' +
-      'vote. So it may never learn the chosen value.',
+    'A node is both learner and acceptor. Bug: it asks the other acceptors what they have accepted, but does ' +
+      'not count its own vote. So it may never learn the chosen value.',
   ),
 };
 
@@ -231,9 +232,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Bug: a restarted replica tells a new leader that it has deleted some old slots, although it still has them. ' +
-      'The leader then waits for a snapshot (a copy of the state) instead. If the replica goes down, the leader may ' +
-      'wait forever.',
+    'Bug: after a restart, a replica wrongly reports that some slots are safely stored elsewhere and deleted. ' +
+      'So a new leader does not propose in these slots, but waits for a copy. If the only copy is on a crashed ' +
+      'replica, it waits forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -264,19 +265,20 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'An old leader proposes x for a slot, then learns that y was chosen. Bug: it keeps leading, and announces ' +
-      '"this slot is decided" without naming the value. So a replica that accepted x believes that x was chosen.',
+    'A leader proposes x for a slot, but a newer leader gets y chosen. Bug: the old leader learns of y, yet ' +
+      'keeps leading. Its message "this slot is decided" names no value, so a replica that accepted x believes ' +
+      'that x was chosen.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'An old leader proposes x for a slot, then loads a snapshot (a copy of the state) in which y was chosen. Bug: ' +
-      'it keeps leading, and announces "this slot is decided" without naming the value. So a replica that accepted ' +
-      'x believes that x was chosen.',
+    'A leader proposes x, but a newer leader gets y chosen. Bug: the old leader loads a snapshot (a copy of ' +
+      'the state) that includes y, yet keeps leading. When it announces "this slot is decided", a replica that ' +
+      'accepted x believes that x was chosen.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
-    'A replica that is trying to become leader learns that a slot is decided. Bug: it still becomes leader, and ' +
-      'proposes a different value for that slot.',
+    'During phase 1, a replica learns that a value was chosen for a slot in a higher ballot. Bug: the replica ' +
+      'ignores this, and proposes a different value for that slot.',
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
@@ -323,8 +325,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A leader proposes several slots at once, so a membership change must take effect several slots later. Bug: ' +
-      'it takes effect in the very next slot, on which the old members may already be voting.',
+    'Bug: a membership change that is decided in slot 5 already applies to slot 6. But a leader works on ' +
+      'several slots at once, so the old members may already be voting on slot 6.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -332,8 +334,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'All members lose their disks and start a new log, but one other replica still has the old log. Bug: the ' +
-      'members trust this replica because it has the same cluster id, and copy its old decisions into the new log.',
+    'The replicas of a cluster all lose their disks and start a new log. A replica outside the cluster still ' +
+      'has the old log. Bug: the others do not check which log it has, and copy its old decisions into the new ' +
+      'log.',
   ),
 };
 
@@ -350,37 +353,38 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'believes-any-table': {
     breaks: 'membership',
     sentence:
-      'A learner asks for the list of acceptors, and a delayed list from an old cluster arrives. Bug: the learner ' +
-      'trusts that list, and so ignores the votes of the real acceptors.',
+      'A learner asks who the acceptors are. Bug: it believes a delayed answer from before the cluster was set ' +
+      'up again from scratch. So it ignores the votes of the current acceptors.',
     known: null,
   },
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'Bug: a proposer adds an acceptor to the cluster, although that acceptor still has votes from an old cluster. ' +
-      'An old vote can then replace a value that the new cluster has chosen.',
+      'Bug: a proposer adds an acceptor whose disk still holds votes from a different, older cluster. Such a ' +
+      'vote can then replace a value that is already chosen.',
     known: null,
   },
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'A proposer tries to change the list of acceptors, but fails. Bug: after a restart, one acceptor uses the ' +
-      'changed list anyway, and refuses proposers that use the correct list. So there may never be a leader.',
+      'An acceptor saves a proposed list of acceptors, but a different list wins. Bug: after a restart, the ' +
+      'acceptor uses the losing list, and refuses proposers with the winning one. If a quorum needs this ' +
+      'acceptor, no leader is elected.',
     known: null,
   },
   'heeds-unseated-proposers': {
     breaks: 'agreement',
     sentence:
-      'Acceptors must ignore a proposer that is left over from an old cluster. Bug: they send promises to that ' +
-      'proposer, which can then overwrite a value that the new cluster has chosen.',
+      'The cluster was set up again from scratch, but one old proposer is still running. Bug: the new ' +
+      'acceptors send it promises. It can then get a second value chosen for a slot.',
     known: null,
   },
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Bug: acceptors tell a new leader that a slot is decided before they save this fact to disk. So the leader ' +
-      'skips that slot. If the acceptors then restart, nobody knows of the decision, and the learners may never get ' +
-      'the value.',
+      'Bug: acceptors report "this slot is decided" before they save that to disk. The new leader therefore ' +
+      'proposes nothing in the slot. If the acceptors then restart and forget the decision, no node tells the ' +
+      'learners the value.',
     known: null,
   },
   'counts-twins-promises': {
@@ -393,15 +397,15 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer asks the acceptors which ballots were already used. Bug: it ignores the answer of a ' +
-      'newly added acceptor, and so may use the same ballot twice.',
+      'A restarted proposer asks the acceptors which ballots were already used. Bug: the proposer ignores a ' +
+      'newly added acceptor. If no other answer mentions its last ballot, the proposer uses that ballot again.',
     known: null,
   },
   'counts-votes-without-digest': {
     breaks: 'agreement',
     sentence:
-      'Values and votes reach a learner in separate messages. Bug: the learner does not check which value a vote is ' +
-      'for. So it may count votes for x as votes for y.',
+      'To save space, a vote carries only a checksum of the value, and learners get the value separately. Bug: ' +
+      'a learner does not compare the checksum. So it may count votes for x as votes for y.',
     known: null,
   },
   'tells-each-value-once': {

@@ -74,7 +74,7 @@ class PlaygroundSession implements Playground {
   constructor(private readonly options: PlaygroundOptions) {
     this.#world = createPlaygroundWorld(options);
     const refusal = this.playNextStep();
-    if (refusal !== null) throw new Error(`a script that does not begin: ${refusal}`);
+    if (refusal !== null) throw new Error(`the first command of the scenario failed: ${refusal}`);
   }
 
   state(): PlayState {
@@ -123,7 +123,11 @@ class PlaygroundSession implements Playground {
     );
     const opening = this.#script() === null ? '# Played by hand.\n' : '';
     const replay = replayScenario(`${opening}${blocks.join('\n\n')}\n`, this.options.createMachine);
-    if (!replay.ok) throw new Error(`what was played cannot be replayed, line ${replay.line}: ${replay.reason}`);
+    if (!replay.ok)
+      throw new Error(
+        `cannot turn your steps into a scenario file, because line ${replay.line} of that file would fail: ` +
+          `${replay.reason}`,
+      );
     return replay.text;
   }
 
@@ -257,7 +261,7 @@ function createPlaygroundWorld({ createMachine }: PlaygroundOptions): Playground
 }
 
 function clusterOf({ cluster }: ScenarioState): ScenarioCluster {
-  if (cluster === null) throw new Error('a playground without a cluster');
+  if (cluster === null) throw new Error('there are no nodes to play with: the scenario has not started a cluster');
   return cluster;
 }
 

@@ -92,10 +92,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^cluster (.*)$/, (settings = '') => `${nodeCountsIn(settings) || 'The nodes'} start.`],
   [/^lead (\S+)$/, (node) => `${node} becomes the leader.`],
   [/^lead (\S+) with (.+)$/, (node, voters) => `${node} becomes the leader, with promises from ${voters}.`],
-  [
-    /^campaign (\S+) with (.+)$/,
-    (node, voters) => `${node} tries to become the leader, supported by ${voters}. It sends prepare messages.`,
-  ],
+  [/^campaign (\S+) with (.+)$/, (node) => `${node} tries to become the leader, and sends prepare messages.`],
   [
     /^propose (\S+) value=(.+?) to=(\S+)$/,
     (client, value, node) => `${client} sends the request "${value}" to ${node}.`,
@@ -104,7 +101,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^deliver everything$/, () => 'All messages arrive.'],
   [
     /^deliver everything among (.+)$/,
-    (nodes = '') => `All messages between ${formatList(nodes.split(/[, ]+/))} arrive.`,
+    (nodes = '') => `The messages between ${formatList(nodes.split(/[, ]+/))} now arrive.`,
   ],
   [/^deliver all (\S+)(.*)$/, (type = '', link = '') => `All ${messageNoun(type)}s${linkWords(link)} arrive.`],
   [/^drop all((?: (?:from|to)=\S+)*)$/, (link = '') => `All messages${linkWords(link) || ' in flight'} are lost.`],

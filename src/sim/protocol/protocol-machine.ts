@@ -68,7 +68,12 @@ export function createProtocolMachine(
       try {
         const returned = call(input) ?? [];
         if (!Array.isArray(returned))
-          return [brokenRule(`${functionOf(input)} must return an array of effects (actions), such as [{ send, to }]`)];
+          return [
+            brokenRule(
+              `${functionOf(input)} must return an array of effects, such as [{ send: "hello", to: 1 }] to send a ` +
+                'message to node 1',
+            ),
+          ];
         return returned.map((effect: unknown) => toEffect(effect, self, nodes, timerNames));
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
@@ -102,8 +107,8 @@ const savedRecord = (data: unknown): PersistRecord => ({
 });
 
 const expectedEffect =
-  'expected an effect (an action for the node) of the form ' +
-  '{ send, to }, { timer, afterMs }, { save }, { decide } or { log }';
+  'expected an effect: { send, to } to send a message, { timer, afterMs } to set a timer, { save } to write to ' +
+  'disk, { decide } to decide a value, or { log } to print text';
 
 function toEffect(effect: unknown, self: NodeId, nodes: readonly number[], timerNames: string[]): Effect {
   const given = (typeof effect === 'object' && effect !== null ? effect : {}) as { readonly [name: string]: unknown };
@@ -111,7 +116,9 @@ function toEffect(effect: unknown, self: NodeId, nodes: readonly number[], timer
     const to = [given.to].flat();
     const unknown = to.find((node) => !nodes.includes(node as number));
     if (unknown !== undefined || to.length === 0)
-      throw new Error(`{ send, to }: "to" names the node ${String(unknown ?? given.to)}, which does not exist`);
+      throw new Error(
+        `cannot send the message: expected the id of an existing node in "to", found ${String(unknown ?? given.to)}`,
+      );
     return { type: 'send', to: to as NodeId[], message: { type: 'json', body: JSON.stringify(given.send) ?? 'null' } };
   }
   if ('timer' in given) {

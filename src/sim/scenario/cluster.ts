@@ -137,7 +137,13 @@ function parseClusterOptions(words: readonly string[]): ParseResult<ClusterOptio
     else if (name === 'quorum' && /^[1-9]\d?$/.test(value)) quorum = Number(value);
     else if (name === 'late' && value !== '') lateNodeNames = value.split(',');
     else if (quirk !== undefined) quirks.push(quirk);
-    else if (name === 'quirk') return { ok: false, reason: `unknown quirk "${value}" (see paxos-tui gallery)` };
+    else if (name === 'quirk')
+      return {
+        ok: false,
+        reason:
+          `quirk=${value}: there is no broken version of Paxos with this name. To list the names, run "paxos-tui ` +
+          'gallery"',
+      };
     else return { ok: false, reason: invalidSettingReason(word, clusterUsage) };
   }
   return { ok: true, value: { counts, crashPlanTexts, quirks, storage, nodeNames, lateNodeNames, quorum } };
@@ -182,7 +188,7 @@ function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): Par
     if (count > names.length)
       return {
         ok: false,
-        reason: `${seat}=${count} needs ${count} names after "friends=", found only ${names.length}`,
+        reason: `${seat}=${count} needs ${count} nodes, but "friends=" names only ${names.length}. Add more names`,
       };
   }
   const first = (seat: keyof RoleCounts): readonly NodeId[] =>
@@ -243,8 +249,8 @@ function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | nul
 const isLogCluster = (words: readonly string[]): boolean => words.some((word) => word.startsWith('replicas='));
 
 const logClusterUsage =
-  'expected replicas=N, joiners=N, clients=N, window=N, batch=N, snapshot-every=N, ' +
-  `app=${appNames.join('|')}, skip-slot=SLOT or quorums=N+N (the sizes for phase 1 and phase 2)`;
+  'expected replicas=N, joiners=N (replicas that join later), clients=N, window=N, batch=N, snapshot-every=N, ' +
+  `app=${appNames.join('|')}, skip-slot=SLOT or quorums=A+B (A replicas in phase 1, B in phase 2)`;
 
 type LogClusterOptions = {
   replicas: number;

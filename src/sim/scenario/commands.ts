@@ -89,7 +89,9 @@ const refusalsByProtocol: { readonly [Name in PaxosProtocol]: CommandRefusals } 
     election: 'the command "election" does not exist in an atomic broadcast; use "lead NODE"',
     propose: 'the command "propose" does not exist in an atomic broadcast; use "submit CLIENT value=VALUE"',
     submit: null,
-    open: 'the command "open-decree" does not exist in an atomic broadcast, which moves on to the next slot by itself',
+    open:
+      'the command "open-decree" does not exist in an atomic broadcast, which starts each instance of Paxos by ' +
+      'itself',
     applied: 'this cluster keeps no log',
   },
 };
@@ -427,7 +429,8 @@ function startCommand(
     const node = nodeOfProcess(place);
     if (multicastGroupOf(cluster.preset.configuration, node) !== 'proposers') {
       return requestRejected(
-        `cannot start a second copy of ${name}. Only a proposer of an atomic broadcast can run as two copies`,
+        `cannot start a second process with the id of ${name}. Scenarios support this only for the proposers ` +
+          'of an atomic broadcast',
       );
     }
     const twin = startSecondProcess(nodes, node);

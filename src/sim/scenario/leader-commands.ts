@@ -132,7 +132,8 @@ function campaign(election: ScenarioElection): string | null {
   deliverElectionMessages(election, ['pre-vote', 'pre-vote-reply']);
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} could not start phase 1: too few members agreed that a new leader is needed`;
+    : `${cluster.label(candidate)} could not start phase 1. A replica first asks the others whether they have ` +
+        'lost the leader too (a pre-vote), and too few said yes';
 }
 
 function becomeLeader(election: ScenarioElection): string | null {
@@ -209,7 +210,8 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
   dropNewMessages(election, before, discoveryMessageTypes);
   return isFounded()
     ? null
-    : `${cluster.label(candidate)} could not form the cluster: fewer than a quorum of acceptors agreed to join`;
+    : `${cluster.label(candidate)} could not set up the cluster. Before phase 1, a quorum of acceptors must ` +
+        'store the list of all acceptors, but too few did';
 }
 
 /**

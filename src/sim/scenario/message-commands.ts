@@ -124,7 +124,8 @@ const messageParsers: { readonly [Name in PaxosProtocol]: MessageParser } = {
   broadcast: {
     parse: parseBroadcastMessage,
     expected:
-      'a message such as "accept 1.p1 slot 0: no-op". For the other messages, see docs/scenarios.md in the repository',
+      'a message such as "accept 1.p1 slot 0: no-op", which proposes a no-op for slot 0 in ballot 1.p1. All ' +
+      'messages are listed in docs/scenarios.md in the repository',
     parseSender: parseSenderWithDisk,
   },
 };

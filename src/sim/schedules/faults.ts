@@ -130,7 +130,7 @@ export function healCluster(faultContext: FaultContext, healthyNodes: ReadonlySe
 
 export function pick<Item>(random: Random, items: readonly Item[]): Item {
   const item = items[random.between(0, items.length - 1)];
-  if (item === undefined) throw new RangeError('nothing to pick from');
+  if (item === undefined) throw new RangeError('the simulator tried to pick a random item from an empty list');
   return item;
 }
 

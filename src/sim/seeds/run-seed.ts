@@ -131,10 +131,10 @@ const scheduleRunners: { readonly [Name in PaxosProtocol]: RandomScheduleRunner 
 function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   const { finishedWork, unfinishedWork, whenText } = outcome;
   if (hasFailed(outcome)) return { state: 'failed', text: `${unfinishedWork}; this was checked ${whenText}` };
-  if (unfinishedWork === null)
-    return { state: 'held', text: `${finishedWork}; the cluster finished its work ${whenText}` };
+  if (unfinishedWork === null) return { state: 'held', text: `${finishedWork} no later than ${whenText}` };
   const text =
-    'this run did not have to reach a decision: either too few nodes were still running, or no client had a value';
+    'no decision was expected in this run: either too few nodes were still running, or no client had a value ' +
+    'to propose';
   return { state: 'held', text };
 }
 

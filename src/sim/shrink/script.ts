@@ -160,7 +160,7 @@ export function scenarioText(
     'verdict',
   ];
   const replay = replayScenario(lines.join('\n'), createMachine);
-  if (!replay.ok) throw new Error(`line ${replay.line} of a shrunk scenario: ${replay.reason}`);
+  if (!replay.ok) throw new Error(`the shortened scenario fails in line ${replay.line}: ${replay.reason}`);
   return replay.text;
 }
 

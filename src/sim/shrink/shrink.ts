@@ -165,7 +165,8 @@ function reproduceLogViolation(
 ): ReproducedViolation {
   const [run] = trace;
   // We need the preset from the 'run' record, since it includes the settings that the schedule chose at random.
-  if (run?.kind !== 'run') throw new Error('a trace that does not begin with its run');
+  if (run?.kind !== 'run')
+    throw new Error('cannot shorten the run: its first record, which lists the nodes and settings, is missing');
   const { configuration } = run.preset;
   const shape = clusterSpecOf(configuration);
   const last = Math.max(...evidence.map((each) => trace.findIndex((record) => isEvidenceRecord(record, each))));

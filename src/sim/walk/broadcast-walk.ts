@@ -67,10 +67,12 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
     }
     const cutOff = far.length === 0 ? '' : `${processNamesOf(far)} ${far.length === 1 ? 'is' : 'are'} cut off. `;
     const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
-    const reached = isToFew ? `, but its messages with the list reach ${receivers}` : '';
+    const reached = isToFew ? `, but its proposal reaches ${receivers}` : '';
     const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
     const start = isStarted ? `${each.name} ${how}. Then ` : '';
-    walk.stepDescriptions.push(`${cutOff}${start}${node.name} tries to set up a list of acceptors${reached}`);
+    walk.stepDescriptions.push(
+      `${cutOff}${start}${node.name} tries to propose which acceptors belong to the cluster${reached}`,
+    );
   }
 }
 
@@ -390,7 +392,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   cut([behind]);
   runCampaignOf(broadcastWalk, leader, {}, true);
   walk.stepDescriptions.push(
-    `${leader.name} adds ${processNamesOf(late)} to the list of acceptors, but ${behind.name} misses the change`,
+    `${leader.name} adds ${processNamesOf(late)} to the list of acceptors. ${behind.name} is cut off, so it ` +
+      'keeps the old list',
   );
   for (const node of [leader, ...late]) walk.cluster.restartProcess(node);
   const gone = acceptors.filter((node) => node !== behind && !late.includes(node));
@@ -398,8 +401,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
   walk.stepDescriptions.push(
-    `${processNamesOf([leader, ...late])} restart. Then ${leader.name} asks for the list of acceptors. ` +
-      `At first only ${behind.name} can answer, and its list is out of date`,
+    `${processNamesOf([leader, ...late])} restart. ${leader.name} asks for the list of acceptors. At first it ` +
+      `can reach only ${behind.name}, which has the old list`,
   );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');
@@ -427,8 +430,8 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
   walk.cluster.restartProcess(late, true);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${leader.name} adds ${late.name} to the list of acceptors, but only ${heard.name} learns of the change; ` +
-      `then ${late.name} loses its disk`,
+    `${leader.name} adds ${late.name} to the list of acceptors. The new list reaches only ${heard.name}. Then ` +
+      `${late.name} loses its disk`,
   );
 };
 

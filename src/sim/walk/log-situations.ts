@@ -50,8 +50,8 @@ function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
   for (const node of [leader, away]) walk.cluster.restartProcess(node);
   walk.deliverAll({ lostTypes: ['pre-vote'] });
   walk.stepDescriptions.push(
-    `${leader.name} leads while ${away.name} is cut off; ${away.name} then fetches the decisions that it missed; ` +
-      `finally ${leader.name} and ${away.name} restart`,
+    `${away.name} is cut off while ${leader.name} leads. Afterwards, ${away.name} fetches the decisions that ` +
+      'it missed. Then both restart',
   );
   return true;
 }
@@ -95,8 +95,8 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [behind, ...strangers].includes(from) || [behind, ...strangers].includes(to));
   lead();
   walk.stepDescriptions.push(
-    `${processNamesOf(members)} lose their disks and start a new log; ` +
-      `the old log is still on ${processNamesOf(strangers)}`,
+    `${processNamesOf(members)} lose their disks and start a new log. Decisions from before the loss, which ` +
+      `must stay out of the new log, are still on ${processNamesOf(strangers)}`,
   );
   const far = members.filter((node) => node !== behind);
   walk.setConnectivity((from, to) => far.includes(from) !== far.includes(to));
@@ -104,7 +104,7 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
     `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. ` +
-      `${behind.name} must not copy decisions from the old log`,
+      `The decisions there date from before the disks were lost, so ${behind.name} must not copy them`,
   );
   return true;
 }
@@ -148,9 +148,9 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   for (const inFlight of late) if (inFlight.to === node) walk.deliverMessage(inFlight);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `the leader ${node.name} is cut off, and ${next.name} takes over. ` +
-      `The client ${reader.name} sends a read to ${node.name}. ` +
-      `Then ${node.name} gets delayed replies to an old heartbeat. It must not conclude that it is still the leader`,
+    `${next.name} replaces the leader ${node.name}, which is cut off. The client ${reader.name} asks ` +
+      `${node.name} to read a value. Delayed replies to an old heartbeat must not convince ${node.name} that it ` +
+      'still leads',
   );
   return true;
 }
@@ -213,8 +213,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));
   walk.stepDescriptions.push(
-    `${reader.name} sends a read to ${node.name}; ` +
-      `before ${node.name} replies, ${leaver.name} is removed from the cluster and added again`,
+    `${reader.name} asks ${node.name} to read a value. While this request waits, ${leaver.name} is removed ` +
+      'from the cluster and added again',
   );
   return true;
 }
@@ -286,8 +286,8 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [node, friend].includes(from) !== [node, friend].includes(to));
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} restarts and begins phase 1. While ${node.name} waits for promises, ` +
-      `${next.name} becomes the leader and sends its decisions to ${node.name}. The promises arrive only after that`,
+    `${node.name} restarts and begins phase 1, but the promises are delayed. Meanwhile ${next.name} becomes ` +
+      `the leader and sends its decisions to ${node.name}. When the promises arrive, they are out of date`,
   );
   for (const told of [catchUp(logWalk, node), sendHeartbeat(logWalk, node)])
     if (told !== null) walk.stepDescriptions.push(told);

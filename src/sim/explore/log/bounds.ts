@@ -82,10 +82,10 @@ export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, 
     count === 0 ? `no ${nouns}` : `at most ${count} ${count === 1 ? noun : nouns}`;
   return [
     `${formatQuantity(replicas, 'replica')}, of which ${leaders} may become leader`,
-    `Ballots go up to round ${rounds}`,
+    `Ballots go up to round ${rounds} (ballot 1.r0 is round 1 of replica r0)`,
     `Each run has ${atMost(crashes, 'crash', 'crashes')} and ${atMost(slots, 'slot')}`,
     catchUps === 0
-      ? 'Replicas never ask each other for missed decisions'
+      ? 'The search leaves out runs in which a replica asks for missed decisions'
       : `In each run, the replicas send ${atMost(catchUps, 'request')} for missed decisions`,
     'A message may be lost, or arrive any number of times',
   ].join('. ');

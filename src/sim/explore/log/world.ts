@@ -439,7 +439,10 @@ export function logStateSpaceOf(world: LogWorld): StateSpace {
         for (let at = 0; at < states.length; at += numbersPerState + numbersPerFingerprintPair) {
           for (let place = 0; place < count; place++) {
             const number = own[states[at + place] ?? -1];
-            if (number === undefined) throw new RangeError('a state with a replica that its sender did not define');
+            if (number === undefined)
+              throw new RangeError(
+                'one search thread sent another the id of a replica state, but never sent the state itself',
+              );
             states[at + place] = number;
           }
         }

@@ -186,7 +186,8 @@ export function stepsAlongTrail<Step>(
         found.push({ step: step(), next: next.slice() });
     });
     const [taken] = found;
-    if (taken === undefined) throw new Error(`no step leads to state ${a} ${b}`);
+    if (taken === undefined)
+      throw new Error(`cannot rebuild the run that the search found: no step leads to its next state (hash ${a} ${b})`);
     steps.push(taken.step);
     state = taken.next;
   }

@@ -84,7 +84,10 @@ export function createProposerLearnerLinks(envelopes: Envelopes): ProposerLearne
       const set = itemOf(table, number);
       const found = set.map((parcel) => {
         const { from, to } = itemOf(envelopes, parcel);
-        if (from === null || to === null) throw new Error('a message of an acceptor away from it');
+        if (from === null || to === null)
+          throw new Error(
+            'the search found a message to or from an acceptor among the messages between proposers and learners',
+          );
         return { envelopeId: parcel, from, to, remainingLinksId: add(withoutEnvelope(set, parcel)) };
       });
       moves[number] = found;

@@ -178,7 +178,7 @@ function acceptorMovesOf(
   for (const parcel of inbound) {
     const { from, message } = itemOf(envelopes, parcel);
     const left = withoutEnvelope(inbound, parcel);
-    if (from === null) throw new Error(`a message to acceptor ${id} without a sender`);
+    if (from === null) throw new Error(`the search does not know who sent a message to acceptor ${id}`);
     step(nodes.stepNode(acceptorState, { type: 'message', from, message }), parcel, left, deliveryMoveTypes);
     if (bounds.loss) move(moveTypes.drop, parcel, { ...column, inbound: left }, null);
   }
@@ -220,7 +220,7 @@ function outboundDeliveriesOf(
 ): readonly OutboundDelivery[] {
   return column.outbound.map((parcel) => {
     const { to } = itemOf(envelopes, parcel);
-    if (to === null) throw new Error('a message between two acceptors');
+    if (to === null) throw new Error('an acceptor sent a message to an acceptor, which the search does not support');
     return {
       envelopeId: parcel,
       to,
@@ -284,7 +284,8 @@ export function createProposerLearnerSteps(options: ProposerLearnerStepsOptions)
       if (known >= 0) return steps[known] ?? null;
       const { from, message } = itemOf(envelopes, parcel);
       const sender = from ?? configuration.acceptors[place];
-      if (sender === undefined) throw new RangeError(`no acceptor at place ${place}`);
+      if (sender === undefined)
+        throw new RangeError(`the search looked up index ${place} in the list of acceptors, but the list is too short`);
       const step = proposerLearnerStepOf(
         options,
         state,

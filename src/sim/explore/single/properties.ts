@@ -280,7 +280,7 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);
-      const risk = 'a lower ballot may have chosen another value, or may still choose one';
+      const risk = 'a quorum might accept a different value in a lower ballot, or might already have done so';
       const text = `${labelOf(configuration, node)} proposes ${what}. This is not safe, because ${risk}`;
       return { property: 'safe-at', text };
     }

@@ -217,7 +217,8 @@ function createStateReceiver({
   const own = { parcels: [] as number[], nodes: [] as number[], columns: [] as number[], middle: [] as number[] };
   const numberOf = (numbers: readonly number[], theirs: number): number => {
     const number = numbers[theirs];
-    if (number === undefined) throw new RangeError(`a state with ${theirs}, which its sender did not define`);
+    if (number === undefined)
+      throw new RangeError(`one search thread sent another the id ${theirs}, but never sent the data with that id`);
     return number;
   };
   const set = (theirs: EnvelopeSet): EnvelopeSet =>

@@ -192,7 +192,7 @@ function awaitRecovery(
 }
 
 const describeLeaderlessNode = (leaderless: NodeId | undefined): string | null =>
-  leaderless === undefined ? null : `node ${leaderless} has no contact with the leader that the other nodes follow`;
+  leaderless === undefined ? null : `node ${leaderless} does not follow the newest leader`;
 
 function hasConverged(progress: LogProgress, clients: readonly NodeId[], replicas: readonly NodeId[]): boolean {
   for (const client of clients) if (progress.unansweredOperationCount(client) > 0) return false;
