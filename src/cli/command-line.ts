@@ -34,12 +34,12 @@ const helpText = `
 Examples:
   paxos-tui                            open the main menu
   paxos-tui tour                       learn Paxos in ten minutes
-  paxos-tui run2                       run the preset run2 (nineteen processes)
+  paxos-tui run2                       run the preset (ready-made cluster) run2
   paxos-tui run2 --set loss=20%        lose a fifth of all messages
   paxos-tui run2 --sim --seed 6        simulate it: pause, step, go back
   paxos-tui ./mine.yaml                run your own preset
-  paxos-tui ./run.sh                   start the nodes listed in this script
-                                       (the script is only read, not executed)
+  paxos-tui ./run.sh                   read the list of nodes from this script,
+                                       then run a cluster with those nodes
   paxos-tui run3 --headless            print the log and a verdict
   paxos-tui run3 --json > run3.ndjson  save a recording, one event per line
 
@@ -174,7 +174,10 @@ function createProgram(version: string): Command {
     .option('--set <key=value>', 'change a setting of the preset for this run; may be repeated', collect)
     .setOptionValueWithSource('set', [], 'default') // Set here, so that --help does not print this default.
     .addOption(
-      new Option('--pace <pace>', 'speed of the run; with --headless, the default is "full"').choices(paceNames),
+      new Option(
+        '--pace <pace>',
+        'speed of the run; "full" means as fast as possible (default: depends on the preset)',
+      ).choices(paceNames),
     )
     .option('--sim', 'simulate the cluster instead of starting real processes')
     .option(
@@ -182,12 +185,12 @@ function createProgram(version: string): Command {
       `app that the replicas run: ${appNames.join(', ')}, or a file with your own state machine`,
       parseApp,
     )
-    .option('--seed <number>', 'number that fixes all random choices, such as faults and timeouts', parseSeed)
+    .option('--seed <number>', 'seed for all random choices, such as faults and timeouts', parseSeed)
     .option('--record <file>', 'save all events of the run to this file')
     .addOption(
       new Option(
         '--netem <where>',
-        'multicast only: drop messages in the firewall, not in paxos-tui; only for loss set on all links (needs root)',
+        'let the firewall apply the network-wide loss rate, instead of paxos-tui (needs root and a multicast preset)',
       ).choices(['kernel']),
     )
     .addOption(

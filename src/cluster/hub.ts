@@ -186,7 +186,7 @@ export class WebSocketHub {
     const refuseFrame = (): void => {
       this.#noteOnce('frame of a viewer', 'another dashboard sent invalid data and was disconnected');
       socket.removeAllListeners('message');
-      socket.close(1008, 'this frame is invalid');
+      socket.close(1008, 'the dashboard sent invalid data');
     };
     socket.on('error', refuseFrame);
     socket.on('message', (data) => {

@@ -309,7 +309,7 @@ export function startRunFolderGuard(options: {
   readonly teardown: Teardown;
   /** Returns the journal in which to write warnings. */
   readonly journal: () => Journal;
-  /** Completes the warning "If paxos-tui is killed now, ...". Example: "the nodes may keep running". */
+  /** Completes the warning "If paxos-tui is killed now, ...". Example: "the nodes might be left running". */
   readonly leftoverWarning: string;
 }): OrphanGuard {
   const { guardPath, folder, teardown, journal, leftoverWarning } = options;
@@ -321,7 +321,7 @@ export function startRunFolderGuard(options: {
     onUnexpectedExit: () =>
       journal().note(
         'warning',
-        `paxos-tui's clean-up process has died. If paxos-tui is killed now, ${leftoverWarning}`,
+        `the helper process for stopping leftover nodes has exited. If paxos-tui is killed now, ${leftoverWarning}`,
       ),
   });
   teardown.add(() => guard.dismiss());

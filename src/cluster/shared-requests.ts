@@ -102,7 +102,9 @@ export class SharedRequests {
     const problem = this.#nodes.problemOfRelease(node);
     if (problem !== null) return requestRejected(problem);
     if (!this.#heldMessages.hasCopy(node, message))
-      return requestRejected(`this message to ${labelOf(this.#nodes.configuration, node)} is no longer held back`);
+      return requestRejected(
+        `this message to ${labelOf(this.#nodes.configuration, node)} has already been released or dropped`,
+      );
     this.#nodes.send(node, { type: 'held', message, how });
     return requestAccepted;
   }

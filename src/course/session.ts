@@ -149,7 +149,7 @@ class CourseSession {
       },
       restart: (node) => this.#programs.restart(node, () => this.#start(node, [])),
       propose: (value) => this.#submitTypedValue(value),
-      loadRefusalReason: 'the clients get all their values at the start; set their number with --values',
+      loadRefusalReason: 'the number of values to submit is fixed at the start; set it with --values',
     });
   }
 
@@ -311,8 +311,8 @@ class CourseSession {
     if (first === undefined) return;
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
     const why =
-      "The course's test scripts find the processes to stop by the config file's path in their command line. " +
-      'Pass that path as an argument to every process that you start';
+      "The course's test scripts kill only processes that have the config file's path as an argument. " +
+      'Pass that path to every process that you start';
     this.#run.note(
       'warning',
       `${name} was stopped, but left processes running: ${truncateText(first, 80)}${more}. ${why}`,
@@ -510,8 +510,8 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `messages from ${node.name} to other ${node.role} are lost, because paxos-tui cannot forward them. ` +
-          'To fix this, install Perl, or upgrade Node.js to at least version 22.12',
+        `messages from ${node.name} to other ${node.role} are lost, because paxos-tui cannot listen on the same ` +
+          `port as ${node.name}. Sharing a port needs Perl, or Node.js 22.12 or later. Install one of them`,
       );
     }
     if (event.type === 'overflow') {
@@ -549,8 +549,8 @@ class CourseSession {
   #noteOwnTraffic({ name, role }: CourseNode): void {
     if (this.#rolesWithOwnTraffic.has(role)) return;
     this.#rolesWithOwnTraffic.add(role);
-    const limit = 'paxos-tui cannot drop or delay the copy that the sender itself receives';
-    this.#run.note('info', `${name} multicasts to all ${role}, including itself: ${limit}`);
+    const limit = 'paxos-tui cannot drop or delay a message from a node to itself';
+    this.#run.note('info', `${name} multicasts to all ${role}, so it also receives its own messages. ${limit}`);
   }
 
   #deliver({ key, from, to, text, roleIndex, bytes }: HostedDatagram): void {
@@ -572,10 +572,9 @@ const shellCommand = [...(existsSync('/bin/bash') ? ['/bin/bash', '--norc'] : ['
 const valueBatchMax = 500;
 
 const externalTrafficText =
-  "the programs' multicast messages could reach other computers. " +
-  'paxos-tui could not create an isolated network to prevent this\n' +
-  'to keep the messages on this machine, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1". ' +
-  'To let them reach other computers, add --may-leave';
+  "paxos-tui could not isolate the network, so the programs' multicast messages could reach other computers.\n" +
+  'To prevent that, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1". ' +
+  'Or, if the messages may leave this machine, add --may-leave';
 
 /**
  * Returns a multicast address and ports that no other program uses. The ports must be unique too, since some programs

@@ -41,7 +41,7 @@ export class Sfc32 implements Random {
 
   between(min: number, max: number): number {
     if (!(Number.isInteger(min) && Number.isInteger(max) && min <= max)) {
-      throw new RangeError(`no integer to draw from ${min} to ${max}`);
+      throw new RangeError(`cannot pick a random integer between ${min} and ${max}`);
     }
     const span = max - min + 1;
     // `>>> 0` keeps the `%` in integer arithmetic, which is ten times as fast as floating point.

@@ -178,8 +178,8 @@ export class ClientLoad {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(
           'info',
-          'the nodes give different answers to the final read. ' +
-            `Reading again until the answers agree or stay unchanged for ${seconds} s`,
+          'at the end of the test, the nodes return different data. paxos-tui keeps reading until they agree. ' +
+            `It gives up if nothing changes for ${seconds} s`,
         );
       }
       before = texts;

@@ -94,7 +94,7 @@ export class HostedRun {
 
   constructor(preset: Preset, options: HostedRunOptions, teardown: Teardown) {
     this.#load = new MachineLoad(options.readProcessorTimes ?? createProcessorReader(), () => performance.now());
-    this.#run = new RecordedRun(options.guardPath, teardown, 'your programs may keep running');
+    this.#run = new RecordedRun(options.guardPath, teardown, 'your programs might be left running');
     this.guard.addEnvironmentMarker(`${markerEnvironmentVariable}=${this.runId}`);
     this.traceReporter = new TraceReporter(this.#run.journal, () => this.nowMs());
     this.finishedAtMs = new Promise((resolve) => {
@@ -150,7 +150,7 @@ export class HostedRun {
   extendTimeLimit(limitMs: number): boolean {
     if ((this.busyTime()?.busyMs ?? 0) === 0 || this.#extensions === timeLimitExtensionsMax) return false;
     this.#extensions++;
-    const why = 'this run has no result yet, perhaps because other software keeps this machine busy';
+    const why = 'the test has not finished in time, perhaps because other software is slowing this machine down';
     this.note('info', `${why}: extending the run by ${limitMs / 1_000} s`);
     return true;
   }

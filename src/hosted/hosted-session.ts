@@ -280,7 +280,7 @@ class HostedSession {
 
   #restart(node: HostedNode, wipe: boolean): Promise<SessionAnswer> | SessionAnswer {
     if (wipe && this.#plan.folder !== null)
-      return requestRejected('cannot wipe the files of just one program: with --cwd, all programs share one folder');
+      return requestRejected('cannot wipe the files of just one node: with --cwd, all nodes share one folder');
     return this.#programs.restart(node, () => {
       if (wipe) wipeDisk(this.#folderOf(node));
       return this.#start(node);
@@ -430,7 +430,7 @@ class HostedSession {
       isPaused: each.program?.isPaused === true,
     }));
     if (mayFaultsBlockRequests(this.#network.faultSettings, states)) return;
-    const advice = 'Try fewer nodes, a lower --rate, or longer pauses before resending a message';
+    const advice = 'Try fewer nodes or a lower --rate, or change your program to resend messages less often';
     this.#run.noteProcessorShortage(`. They send ${this.#traffic.trafficText()}. ${advice}`);
   }
 
@@ -483,7 +483,7 @@ const messageStepInput = (from: NetworkParticipant, text: string) =>
   ({ type: 'message', from: from.node, message: { type: 'json', body: text } }) as const;
 
 const missingShebangText =
-  'The file ran as a shell script, because it does not begin with a line like #!/usr/bin/env python3';
+  'The file was run as a shell script. If it is not one, add a first line such as #!/usr/bin/env python3';
 
 /** Guesses from a program's output why the program did not answer `init`. Returns a hint for the user. */
 function initFailureHint({ hasPrinted, firstInvalidLine }: HostedNode, program: Program): string {

@@ -55,7 +55,7 @@ export function addClientCommand(
     .option('--key <file>', 'file with the secret key; needed if the replicas run on several hosts')
     .option(
       '--f <number>',
-      'how many replicas may fail; the config file must list 2f+1 replicas',
+      'the number f of replicas that may fail; the config file must list 2f+1 replicas',
       wholeNumberParser(0, 999_999),
     )
     .option(
@@ -66,7 +66,7 @@ export function addClientCommand(
     .option('--name <name>', 'in a chat: your messages begin with this name (default: your login name)', parseChatName)
     .option(
       '--timeout <seconds>',
-      'give up if an operation is not answered within this time (default for piped input: 60)',
+      'give up if a request is not answered within this time (default: no limit in a terminal, otherwise 60 s)',
       parseSeconds,
     )
     .addOption(new Option('--client_id <number>').argParser(wholeNumberParser(0, 999_999)).hideHelp())

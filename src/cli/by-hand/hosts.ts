@@ -38,7 +38,10 @@ export async function printDeployment(
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const { ports, multiHostSettings } = loaded.cluster;
   if (multiHostSettings === null)
-    return exitWithUsageError(`${config}: all replicas run on this host, so start them with "paxos-tui replica"`);
+    return exitWithUsageError(
+      `${config}: expected replicas on several hosts, but all are on this host. ` +
+        'Start each one with "paxos-tui replica" instead',
+    );
   const hosts = { hosts: multiHostSettings.hosts, ports, configFile: config, keyFile: key, app, version };
   const problem = deploymentProblems[print](hosts);
   if (problem !== null) return exitWithUsageError(`${config}: ${problem}`);

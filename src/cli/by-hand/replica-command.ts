@@ -21,8 +21,9 @@ Choosing an app:
 
 Files that replica 0 writes:
   logs/learner0.txt  the chat messages
-  disks/replica0/    its promises and votes
-  With "--log-dir out/logs", it uses out/logs/ and out/disks/ instead.
+  disks/replica0/    its "disk": a folder with its promises and votes
+  "--log-dir out/logs" moves both folders, to out/logs/ and out/disks/.
+  "--storage FOLDER" moves only the disk.
 
 Restarting a replica:
   Run the same command again. The replica reads its promises from its disk.
@@ -50,12 +51,12 @@ export function addReplicaCommand(program: Command, setExitCode: (code: number) 
     .option('--id <n>', 'which replica to run: its line in the config file, counting from 0', parseCount)
     .option('--config <file>', 'file that lists the replicas, one per line, such as "localhost 10000"')
     .option('--key <file>', 'file with the secret key; needed if the replicas run on several hosts')
-    .option('--f <n>', 'how many replicas may fail; the config file must list 2f+1 replicas', parseCount)
+    .option('--f <n>', 'the number f of replicas that may fail; the config file must list 2f+1 replicas', parseCount)
     .option('--log-dir <folder>', 'folder where the default app, a chat, saves its messages (default: logs)')
     .option('--loss <ratio>', 'fraction of received messages to drop, such as 5%', parseRatio)
     .option(
       '--skip-slot <n>',
-      'for testing: the first leader proposes nothing for this slot, which leaves a gap in the log',
+      'for testing: leave a gap in the log, by making the initial leader skip slot n',
       parseCount,
     )
     .option(

@@ -166,8 +166,8 @@ function createDelayedPrinter() {
 
 /** Explains how a member that has a new disk gets its vote back. */
 const rejoinAdvice = (id: number): string =>
-  `To let the replica vote again, type "members add ${id} remove ${id}" in a client. ` +
-  'This replaces its old membership with a new one';
+  `To vote again, the replica must rejoin as a new member. Type "members add ${id} remove ${id}" in a client: ` +
+  `this adds the new replica ${id} and removes the old one`;
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
@@ -178,13 +178,14 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
       const move = shellQuoted(['mv', log, `${log}.damaged`]);
       return (
         `${message}. The disk is damaged, so the replica may have forgotten its promises. ` +
-        `Run "${move}" and restart the replica. With an empty disk, it cannot vote yet. ${rejoinAdvice(id)}`
+        `Move the damaged file away with "${move}". Then restart the replica, which will have an empty disk. ` +
+        rejoinAdvice(id)
       );
     }
     case 'other version':
       return `${message}; use the version of paxos-tui that wrote this data, or a later version`;
     case 'other cluster':
-      return `${message}. That cluster used a different config file or app; ${elsewhere}`;
+      return `${message}. A replica with a different config file or app wrote it; ${elsewhere}`;
     case 'other node':
       return `${message}, but you are starting replica ${id}; ${elsewhere}`;
     case 'no disk':
@@ -399,8 +400,8 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
  * docs/your-files.md).
  */
 const historyLineLegend =
-  'in the EXECUTION HISTORY lines below, SEQ NUM counts the executed slots, and the hash summarizes their commands. ' +
-  'All replicas should print the same hash for the same SEQ NUM';
+  'each EXECUTION HISTORY line below shows how many slots this replica has executed (SEQ NUM). ' +
+  'HASH is a checksum of their commands. All replicas should print the same HASH for the same SEQ NUM';
 
 const historyLine = (slot: Slot, history: number): string =>
   `EXECUTION HISTORY SEQ NUM ${slot + 1} HASH ${history.toString(16).padStart(8, '0')}`;

@@ -10,8 +10,8 @@ import type { RunOptions } from '../basics/run-options.js';
 const kitHelpText = `
 Writes the scripts acceptor.sh, proposer.sh, learner.sh (also as learn.sh) and
 client.sh, and the program that they start. Run a script as ./ROLE.sh ID CONFIG.
-You can copy the folder to any machine with Node.js. If the folder already holds
-these programs, they are overwritten.
+You can copy the folder to any machine with Node.js. If you run course-kit again
+on the same folder, it overwrites these files.
 
 Examples:
   paxos-tui course-kit paxos

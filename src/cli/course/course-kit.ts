@@ -45,7 +45,7 @@ async function folderProblem(folder: string): Promise<string | null> {
   }
   const [first] = names;
   if (first === undefined || (await isCourseKit(folder))) return null;
-  return `the folder is not empty (it contains ${first}); choose an empty folder, or one that course-kit wrote earlier`;
+  return `the folder is not empty (it contains ${first}); choose a new or empty folder`;
 }
 
 async function isCourseKit(folder: string): Promise<boolean> {

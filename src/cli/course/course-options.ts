@@ -59,7 +59,7 @@ const courseFlags = {
   'log-level': {
     environmentVariable: 'PAXOS_LOG',
     placeholder: 'LEVEL',
-    about: 'log only events of this level or higher, on standard error (default: warning)',
+    about: 'how much to print on standard error: debug, info, warning (default) or error',
     expected: `one of ${sentenceLevels.join(', ')}`,
     isValid: (text) => sentenceLevels.some((level) => level === text.toLowerCase()),
   },
@@ -80,7 +80,7 @@ const courseFlags = {
   ttl: {
     environmentVariable: 'PAXOS_TTL',
     placeholder: 'N',
-    about: 'how far messages travel: 0 is this machine, 1 the local network (default: 0 on loopback, else 1)',
+    about: 'multicast TTL: 0 stays on this machine, 1 reaches the local network (default: 0 on 127.0.0.1, else 1)',
     expected: 'a whole number from 0 to 255',
     isValid: isWholeNumber(0, 255),
   },
@@ -175,7 +175,7 @@ function buildCourseOptions(
     return { ok: false, reason: `expected an id from 1 to ${idMax}, found ${quote(id)}` };
   const acceptorsMax = Number(given.get('acceptors') ?? 3);
   if (role === 'acceptor' && Number(id) > acceptorsMax) {
-    const advice = `for more acceptors, start every process with --acceptors ${id}`;
+    const advice = `to have ${id} acceptors in total, start every process with --acceptors ${id}`;
     return {
       ok: false,
       reason: `there is no acceptor ${id}, since the highest acceptor id is ${acceptorsMax}; ${advice}`,
@@ -219,6 +219,8 @@ const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {
   all: `Runs one process of an atomic broadcast. ROLE is one of: ${courseRoles.join(', ')}.`,
   client: 'Submits each line of standard input as a value. Runs until you stop it, even after the input ends.',
   proposer: 'One proposer leads. The others wait, and take over if the leader fails. Runs until you stop it.',
-  acceptor: 'Accepts or rejects proposals. A restart erases its promises, so its later votes do not count.',
+  acceptor:
+    'Accepts or rejects proposals. A restarted acceptor has forgotten its promises and could break them, ' +
+    'so its votes no longer count.',
   learner: 'Prints the learned values, one per line. All learners print them in the same order.',
 };

@@ -200,7 +200,7 @@ export async function createCourseLog(options: {
 }
 
 const refusalExplanations: { readonly [reason in DatagramRefusalReason]?: string } = {
-  'other cluster': 'the sender was started with a different config file or --run name',
+  'other cluster': 'the sender was started with a different config file, or a different value of --run',
   'other configuration': 'the sender was started with a different value of --acceptors',
 };
 
@@ -209,7 +209,8 @@ const replyTimeoutMs = 10_000;
 
 const noAnswerText = (role: string, request?: string): string =>
   `the ${role}s are not answering${request === undefined ? '' : ` ${request}`}. ` +
-  'Check that enough of them are running, and that they use the same version of paxos-tui';
+  `Check that ${role === 'acceptor' ? 'a majority of the acceptors' : `at least one ${role}`} is running, ` +
+  'and that all processes use the same version of paxos-tui';
 
 /**
  * The expected replies to each type of request, and the warning to print if no reply comes.

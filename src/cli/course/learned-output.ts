@@ -25,7 +25,8 @@ export function createLearnedValueWriter(
   return (effects) => {
     for (const effect of effects) {
       if (effect.type !== 'chat-log' || effect.lines.length === 0) continue;
-      if (effect.from !== count) throw new Error(`learned line ${effect.from} after ${count} lines`);
+      if (effect.from !== count)
+        throw new Error(`values were learned out of order: expected value number ${count + 1}, got ${effect.from + 1}`);
       count += effect.lines.length;
       output.write(Buffer.from(`${effect.lines.join('\n')}\n`, 'latin1'));
     }
@@ -150,7 +151,7 @@ function findDifference(
   const line = ours?.findIndex((text, index) => text !== theirs?.[index]) ?? 0;
   return {
     line: line + 1,
-    description: `the file has ${quoteLine(theirs?.[line])}, but this run learned ${quoteLine(ours?.[line])}`,
+    description: `this line has ${quoteLine(theirs?.[line])}, but the learner learned ${quoteLine(ours?.[line])}`,
   };
 }
 

@@ -20,24 +20,24 @@ const tutorialScenarios = [
   {
     scenario: 'case-1',
     title: 'Case 1: a value is chosen',
-    who: 'A promise reports the chosen value to the next proposer, which must then propose the same value.',
+    who: 'A majority accepted the value, so the next proposer sees it in a promise and must propose it too.',
   },
   {
     scenario: 'case-2',
-    title: 'Case 2: one of five nodes accepted a value',
-    who: 'The next proposer sees the value in a promise. It cannot tell if the value was chosen, so it proposes it.',
+    title: 'Case 2: a promise reports a value',
+    who: 'Only one of five nodes accepted the value. The next proposer must propose it, in case it was chosen.',
   },
   {
     scenario: 'case-3',
     title: 'Case 3: the promises report no value',
-    who: 'The next proposer may propose its own value, since no acceptor in its quorum has accepted one.',
+    who: 'The next proposer may propose its own value, since no acceptor in its quorum has accepted anything.',
   },
 ] as const;
 
 const challengeTitles = [
-  { name: 'break-promises', title: 'Break a Paxos that forgets its promises' },
+  { name: 'break-promises', title: 'Exploit a bug: get two values chosen' },
   { name: 'find-the-rule', title: 'Find the broken rule' },
-  { name: 'endless-duel', title: 'Keep two proposers from deciding anything' },
+  { name: 'endless-duel', title: 'Make two proposers outbid each other' },
 ] as const;
 
 const lectures = [
@@ -77,7 +77,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       section: 'Learn',
       group: '',
       name: '',
-      title: 'Next lesson: a log that survives its leader',
+      title: 'Next lesson: agreeing on many commands',
       teaches: [
         'Three more tasks, in which the nodes agree on many commands: who becomes leader, who may vote, and why all ' +
           'nodes get the commands in the same order.',
@@ -122,7 +122,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       section: 'Play by hand',
       group: '',
       name: '',
-      title: 'Deliver every message among five friends',
+      title: 'Be the network for five friends',
       teaches: [playByHandText, 'Press ctrl-s to save your steps to a scenario file.'],
       target: { type: 'play', scenario: null },
     },
@@ -167,9 +167,9 @@ export async function loadAllEntries(
     listSavedRecordings(process.cwd()),
   ]);
   const galleries = [
-    { group: 'single-decree Paxos with a broken rule', exhibits: brokenSingleDecreeVersions },
-    { group: 'logs with a broken rule', exhibits: brokenLogVersions },
-    { group: 'atomic broadcasts with a broken rule', exhibits: brokenBroadcastVersions },
+    { group: 'broken versions of single-decree Paxos', exhibits: brokenSingleDecreeVersions },
+    { group: 'broken versions of the replicated log', exhibits: brokenLogVersions },
+    { group: 'broken versions of atomic broadcast', exhibits: brokenBroadcastVersions },
   ];
   const now = new Date();
   return [

@@ -196,8 +196,7 @@ async function presetWithManualFaults(
     return fault === null ? [] : [{ atMs, fault }];
   });
   const [earliest] = written;
-  if (earliest === undefined)
-    return { problem: 'Nothing to save: you have not caused any fault that a preset can store.' };
+  if (earliest === undefined) return { problem: 'Nothing to save yet. First cause a fault, such as killing a node.' };
   if (!document.has('faults')) document.set('faults', document.createNode([]));
   for (const { atMs, fault } of written) {
     const at = `${Math.max(0, Math.round(clock.toPresetMs(atMs)))}ms`;
@@ -219,7 +218,7 @@ async function presetWithManualFaults(
 function writeOverrides(document: Document, changes: readonly string[]): void {
   const before: unknown = document.toJS();
   const changed = applyOverrides({ data: before, locationOf: () => '' }, changes);
-  if (!changed.ok) throw new Error(`options of a running preset: ${changed.reason}`);
+  if (!changed.ok) throw new Error(`cannot write this run's settings into the preset: ${changed.reason}`);
   for (const [key, value] of Object.entries(changed.uncheckedPreset.data as object)) {
     if (!isDeepStrictEqual(value, Reflect.get(before as object, key))) document.set(key, document.createNode(value));
   }

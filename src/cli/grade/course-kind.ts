@@ -27,7 +27,7 @@ const courseTests = {
   run: { about: 'each client submits 100 values', values: 100, planOverrides: {} },
   'run-1000': { about: 'each client submits 1,000 values', values: 1_000, planOverrides: {} },
   loss: {
-    about: '10% of messages are lost; a lost message reaches no receiver',
+    about: '10% of multicasts are lost, for all their receivers at once',
     values: 100,
     planOverrides: { sharedLossRatio: lossRatio },
   },
@@ -42,7 +42,7 @@ const courseTests = {
     planOverrides: { acceptors: runningOfThreeAcceptors(2) },
   },
   '1-acceptor': {
-    about: 'only one of three acceptors is started: nothing may be learned',
+    about: 'only one of three acceptors runs: learners must learn nothing',
     values: 100,
     planOverrides: { acceptors: runningOfThreeAcceptors(1), timeLimitMs: 5_000 },
   },
@@ -60,7 +60,7 @@ const courseTests = {
     },
   },
   'leader-dies': {
-    about: 'the leading proposer is killed while clients submit values',
+    about: 'the leader (a proposer) is killed while clients submit values',
     values: steadyLoad.values,
     planOverrides: {
       valuesPerSecond: steadyLoad.rate,

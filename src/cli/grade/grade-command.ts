@@ -14,13 +14,13 @@ on an isolated network. Tests:
 
   run            each of two clients submits 100 values
   run-1000       each of two clients submits 1,000 values
-  loss           10% of messages are lost; a lost message reaches no receiver
+  loss           10% of multicasts are lost, for all their receivers at once
   catch-up       one learner starts late and must learn the earlier values
   2-acceptors    only two of the three acceptors are started
-  1-acceptor     only one of three acceptors is started: nothing may be learned
-  own-loss       each receiver independently loses 10% of its messages
+  1-acceptor     only one of three acceptors runs: learners must learn nothing
+  own-loss       each receiver loses its own random 10% of the multicasts
   acceptor-dies  one acceptor is killed while clients submit values
-  leader-dies    the leading proposer is killed while clients submit values
+  leader-dies    the leader (a proposer) is killed while clients submit values
 
 In the table of results:
 
@@ -32,9 +32,9 @@ In the table of results:
 
 A submission can also be a single program, which is started once per node (see
 "paxos-tui host --help"). Use -w to choose the workload: the kind of requests
-that clients send. List the programs themselves, or list their folders and give
-the file name with --bin. Such a program gets different tests: "calm", which has
-no faults, and one test for each of these faults:
+that clients send. On the command line, give the program files, or give their
+folders and name the file with --bin. Such a program gets different tests:
+"calm", which has no faults, and one test for each of these faults:
 
   delay, loss, partition, pause, kill
 
@@ -45,7 +45,8 @@ Examples:
   paxos-tui grade ./submissions/* -w broadcast --bin node.py
 
 Exit codes:
-  0 all submissions passed all tests   1 a test failed
+  0 all submissions passed all tests
+  1 a test ended as FAILED or WRONG
   2 bad usage or input
   4 no test failed, but some have no verdict because the machine was too busy
 `;
@@ -67,11 +68,14 @@ export function addGradeCommand(
   program
     .command('grade')
     .description('test submissions one after the other, and print a table of the results')
-    .argument('[submissions...]', 'the folders to grade; with -w, you can list program files instead')
+    .argument(
+      '[submissions...]',
+      'the folders to grade, or the program files if each submission is a single program (see below)',
+    )
     .addOption(
       new Option(
         '-w, --workload <name>',
-        'which requests clients send, if each submission is a single program',
+        'grade single programs instead of course folders, and test them with this kind of client request',
       ).choices(hostedWorkloads),
     )
     .option('--bin <file>', 'the name of the program in each folder')

@@ -272,8 +272,8 @@ export async function runWithRetries({
 function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attempt {
   const [busy, all] = [busyMs, passedMs].map((ms) => Math.round(ms / 1_000));
   const reason =
-    `${attempt.reason}. This failure does not count, ` +
-    `because other software kept this machine busy for ${busy} s of the test's ${all} s`;
+    `${attempt.reason}. The test is not counted as failed, because other software may have slowed it down: ` +
+    `the test took ${all} s, and the machine was busy for ${busy} s`;
   return { ...attempt, state: 'too busy', reason };
 }
 

@@ -31,7 +31,11 @@ Services that your program can send requests to:
   lww-kv   a key-value store in which the last write wins
   lin-tso  a source of increasing timestamps
 
+Workloads:
+  -w chooses the workload: the kind of requests that clients send to your nodes.
+
 Faults:
+  --nemesis chooses the faults to inject, such as partition or kill.
   --latency and --loss affect only messages between nodes, not client messages.
   Each node has its own folder. Files there are kept when the node restarts.
 
@@ -39,7 +43,7 @@ Output without a dashboard:
   Only warnings and the verdict are printed. To see what the nodes print on
   standard error, add "--log-level info". A recording always includes it.
 
-Testing a project from the university course on atomic broadcast:
+Testing a course project on atomic broadcast, instead of a single program:
   Give --course a folder that contains one of the following:
   - the four scripts acceptor.sh, proposer.sh, learner.sh and client.sh
   - src/main.py, for the 2025 edition of the course
@@ -149,7 +153,7 @@ export function addHostCommand(
       10,
     )
     .addOption(
-      new Option('--topology <name>', 'with -w broadcast: which nodes are neighbours')
+      new Option('--topology <name>', 'for the broadcast workload: the network layout that is suggested to the nodes')
         .choices(topologyNames)
         .default('grid'),
     )
@@ -161,29 +165,29 @@ export function addHostCommand(
     .addOption(createConsistencyOption())
     .option(
       '--key-count <n>',
-      'with -w kafka: number of logs. With -w txn-*: number of keys that a transaction can choose from',
+      'for the kafka and transaction (txn) workloads: number of keys that clients use at a time',
       parseCount,
       defaultWorkloadSizes.keyCount,
     )
     .option(
       '--max-txn-length <n>',
-      'with -w txn-*: maximum number of operations in a transaction',
+      'for the transaction (txn) workloads: maximum number of operations in a transaction',
       parseCount,
       defaultWorkloadSizes.operationsPerTransactionMax,
     )
     .option(
       '--max-writes-per-key <n>',
-      'with -w txn-*: number of writes to a key before clients move on to a new key',
+      'for the transaction (txn) workloads: number of writes to a key before clients move on to a new key',
       parseCount,
       defaultWorkloadSizes.writesPerKeyMax,
     )
     .option('--log-stderr', 'with --headless: show what the nodes print on standard error (like --log-level info)')
     .option('--log-net-send', 'with --headless: also print all messages (like --log-level debug)')
     .option('--log-net-recv', 'same as --log-net-send')
-    .option('--test-count <n>', 'ignored: this command always runs one test')
+    .option('--test-count <n>', 'this option has no effect; exactly one test is run')
     .option('--cwd <folder>', 'run all nodes in this folder, instead of one folder per node')
     .option('--junit <file>', 'write a JUnit report to this file')
-    .option('--course <folder>', 'run the atomic broadcast programs from this folder, instead of --bin')
+    .option('--course <folder>', 'test the atomic broadcast project in the given folder (no --bin is needed)')
     .option(
       '--config <file>',
       'with --course: config file with the multicast addresses (default: paxos.conf in that folder, or in its parent)',
@@ -197,7 +201,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--acceptors <n>',
-        'with --course: how many acceptors to start, such as 2 (two of three) or 2/5 (two of five)',
+        'with --course: how many of the three acceptors to start. For another total, write "2/5" to start two of five',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import type { HostedNodeOptions } from './hosted-node.js';
 
 const helpText = `
-Runs one of paxos-tui's own replicas as a node that a test tool can check. The
+Runs one node of paxos-tui's own Paxos, so that a test tool can check it. The
 node reads messages from standard input and writes messages to standard output,
 one JSON object per line (see "paxos-tui host --help"). Any test tool that uses
 this format will work.
@@ -14,7 +14,7 @@ Test tools call this workload lin-kv.
 With --disk, a node remembers its promises after it is killed. Without --disk, a
 restarted node cannot vote.
 
-Examples:
+Example: write a script that starts a node, then test it under three faults.
   paxos-tui node --script ./paxos-node --disk disks
   paxos-tui host --bin ./paxos-node -w lin-kv --nemesis partition,kill,pause
 

@@ -185,7 +185,7 @@ async function startVirtualClient(
       if (sockets.handleDatagramBody(message.body)) return;
       const operation = storeOperationOf(message.body);
       if (operation === null) {
-        const text = 'this node supports only read, write and cas (compare-and-set), as in the lin-kv workload';
+        const text = 'this node is a key-value store and supports only read, write and cas (compare-and-set)';
         sendReply(message, { type: 'error', code: 10, text });
         return;
       }
@@ -250,8 +250,8 @@ function writeStartScript(file: string, disk: string | undefined): number {
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(
-      `--disk ${disk} is an absolute path, so all tests share this folder. Old data in it can make a test fail. ` +
-        'With a relative path, "paxos-tui host" can start each test with empty disks',
+      `--disk ${disk} is an absolute path, so data from one test stays there and can make the next test fail. ` +
+        'Use a relative path: "paxos-tui host" starts each node in a new, empty folder',
     );
   }
   return exitCodes.success;

@@ -13,7 +13,7 @@ import type { HuntCommandOptions } from './hunt.js';
 
 const helpText = `
 Your program is started once for each node and exchanges JSON messages, as in
-"paxos-tui host". This command controls the network: it chooses which message
+"paxos-tui host". But "paxos-tui hunt" controls every step: which message
 arrives next, which is lost, and when a node is killed and restarted. One such
 sequence of steps is called a schedule.
 
@@ -23,12 +23,12 @@ to a file. Replay that file after each change to your program:
   paxos-tui hunt --bin ./node -w consensus
   paxos-tui hunt --bin ./node --replay hunt-1.txt
 
-Shortening a schedule takes extra time: up to 60 s, or up to --time-limit if
-that is longer.
+Shortening a schedule takes up to 60 s extra. To allow more time, set
+--time-limit above 60.
 
 Each node runs in its own folder, and its files survive a kill. If your program
-keeps its state only in memory, a kill erases that state. To test such a program
-without kills, use --faults loss.
+keeps its state only in memory, a kill erases that state. For such a program,
+use "--faults loss": then messages are lost, but no node is killed.
 
 Exit codes:
   0 no schedule violated a property     1 a property is violated

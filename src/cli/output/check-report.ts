@@ -139,7 +139,7 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   const rest =
     skipped === 0
       ? ''
-      : `. ${formatQuantity(skipped, 'other step')} could not be repeated, because the recording has a gap`;
+      : `. It skipped ${formatQuantity(skipped, 'other step')}, because part of the recording is missing`;
   if (difference === null) {
     return [`replay: paxos-tui ran ${formatQuantity(steps, 'recorded step')} again, with the same results${rest}`];
   }
@@ -148,15 +148,14 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   return [
     `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}. ` +
       `The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s. ` +
-      `To find this step in the file, search for the line with "incarnation":${incarnation} and "sequence":${sequence}`,
+      `In the file, this is the line that contains the text "incarnation":${incarnation} and "sequence":${sequence}`,
     ...recorded.map((line) => `  - ${line}`),
-    ...(now ?? [`(in the replay, ${node} fails with an error at this step)`]).map((line) => `  + ${line}`),
+    ...(now ?? [`(when this step is run again, ${node} fails with an error)`]).map((line) => `  + ${line}`),
   ];
 }
 
 const coreMismatchText =
-  'The same version of paxos-tui wrote the recording, so the steps should match. ' +
-  'Either the file was edited, or the run is not reproducible';
+  'This version of paxos-tui wrote the recording, so either the file was edited or the run is not reproducible';
 
 const evidenceLines = ({ evidence }: Violation): readonly string[] =>
   evidence.map(({ atMs, text }) => `            ${(atMs / 1000).toFixed(3)} s: ${text}`);
@@ -164,8 +163,8 @@ const evidenceLines = ({ evidence }: Violation): readonly string[] =>
 function decidedValuesText({ decided, properties, trace }: CheckReport): string {
   if (trace !== 'steps') {
     return (
-      `decided values are not listed: this recording has too little detail (trace=${trace}); ` +
-      'record again with --set trace=steps'
+      `this recording (trace=${trace}) has too little detail to list the decided values. ` +
+      'To record every step, run again with --set trace=steps'
     );
   }
   if (decided.length === 0) return 'nothing was decided';

@@ -64,7 +64,7 @@ export const liveSeedText = (seed: number): string =>
 
 export const nothingCheckedText = 'safety was not checked: only statistics were recorded, not the events themselves';
 
-export const notCheckedReason = "the recording has too little detail, or the check does not apply to the replicas' app";
+export const notCheckedReason = 'the recording has too little detail, or the property does not apply to this run';
 
 /**
  * Formats a check the way the course's own script does, as either OK or Failed. So a check without a clear result is

@@ -146,7 +146,7 @@ const isRequestedExit = (record: TraceRecord): record is ProcessRecord =>
 
 function fatalErrorIn({ subject, event }: ProcessRecord): string | null {
   if (event.type !== 'exited' || event.code !== exitCodes.fatalError) return null;
-  return `internal error in the process of node ${subject}: ${event.stderrTail}`;
+  return `internal error in node ${subject}: ${event.stderrTail}`;
 }
 
 function createRunPrinter(options: RunOptions, isLive: boolean): LogPrinter {

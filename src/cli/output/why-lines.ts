@@ -52,7 +52,7 @@ function undecidedDecreeLines(
   configuration: ClusterLayout,
   columns: number,
 ) {
-  const reason = obstacle ?? 'the recording ends too early; nothing was blocking a decision';
+  const reason = obstacle ?? 'a decision was still possible when the recording ended';
   return [
     `${{ decree: 'Decree', slot: 'Slot' }[decisionUnitOf(configuration)]} ${decree} is not decided.`,
     ...indentText(`Why: ${reason}.`, columns),

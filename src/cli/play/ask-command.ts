@@ -6,18 +6,18 @@ import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 
 const helpText = `
-Each question comes with an answer and an example run. With --without-rule, the
-nodes break a rule of Paxos, and you see what goes wrong.
+Each question comes with an answer and an example run. An answer relies on one
+or more rules of Paxos. To see what goes wrong if the nodes break such a rule,
+add --without-rule.
 
 Examples:
   paxos-tui ask                        list all questions
   paxos-tui ask partition              search for the word "partition"
   paxos-tui ask 45                     show question 45 and its example run
-  paxos-tui ask 45 --without-rule      the same run with a rule broken
-  paxos-tui ask 45 --without-rule 3    the same run with rule 3 broken
+  paxos-tui ask 45 --without-rule      break the first rule of that answer
+  paxos-tui ask 45 --without-rule 3    break the third rule of that answer
 
-Some answers depend on several rules of Paxos; --without-rule 1 breaks the
-first of them. With --headless, the answers are printed as plain text.
+With --headless, the answers are printed as plain text.
 `;
 
 export function addAskCommand(program: Command, installation: Installation, setExitCode: (code: number) => void): void {
@@ -27,7 +27,7 @@ export function addAskCommand(program: Command, installation: Installation, setE
     .argument('[words...]', 'keywords of the question, or its number')
     .option(
       '--without-rule [which]',
-      'show what goes wrong if the nodes break a rule of Paxos; add a number to choose the rule (default: 1)',
+      'show what goes wrong if the nodes break the answer\'s first rule; "--without-rule 2" breaks its second rule',
     )
     .addHelpText('after', helpText)
     .action(async (words: readonly string[], { withoutRule }: { readonly withoutRule?: true | string }) => {

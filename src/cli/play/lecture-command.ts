@@ -46,7 +46,7 @@ export function addLectureCommand(
 ): void {
   program
     .command('lecture')
-    .description('play a lecture step by step, or write its figures and web pages')
+    .description('show a lecture step by step, or export it as slides or web pages')
     .argument('<lecture>', 'a built-in lecture (duel, leader or disk), or a file')
     .option('--figures <folder>', 'write one slide (a 16:9 SVG picture) per step to this folder')
     .option('--handout <folder>', 'write the lecture as web pages to this folder')

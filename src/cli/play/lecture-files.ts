@@ -34,7 +34,7 @@ export function writeFigures(folder: string, { title, steps }: Lecture): Promise
  */
 function figureOf({ records, event }: LectureStep, previous: LectureStep | undefined) {
   const [run] = records;
-  if (run?.kind !== 'run') throw new Error('expected a run record first');
+  if (run?.kind !== 'run') throw new Error('cannot draw this lecture step: the start of its run was not recorded');
   const layout = run.preset.configuration;
   const shown = records.slice(0, event);
   const after = previous?.records === records && previous.event < event ? previous.event : 0;

@@ -14,7 +14,7 @@ Five friends (the nodes) use Paxos to choose a film (the value), and you are the
 network. Select a message and press Enter to deliver it. Other keys drop or
 duplicate a message, fire a timer, propose a value, crash or restart a node, or
 undo a step. Each step is explained. Press ctrl-s to save your steps as a
-scenario: a file that you can play again.
+scenario: a file that you can open again later.
 
 Examples:
   paxos-tui play                 five friends; you choose every step
@@ -27,11 +27,13 @@ Examples:
   paxos-tui play --names Ann,Bob,Cleo
   paxos-tui play one-value-is-chosen
                                  step through a scenario
-  paxos-tui play mine.txt        step through your own scenario, then play on
+  paxos-tui play mine.txt        step through your own scenario, then take over
 
 Exit codes:
-  0 you quit, or all steps were printed   1 the printed run violates a property
-  2 bad usage or input                    130 you quit with ctrl-c
+  0 you quit, or all steps were printed
+  1 with --print: the scenario violates a property
+  2 bad usage or input
+  130 you quit with ctrl-c
 `;
 
 export function addPlayCommand(
@@ -44,7 +46,11 @@ export function addPlayCommand(
     .description('play Paxos by hand: you deliver, drop and duplicate every message')
     .argument('[scenario]', 'name of a scenario (such as case-1, case-2 or case-3), or a file')
     .option('--print', 'print all steps of a scenario (the default if there is no terminal)')
-    .addOption(new Option('--as <format>', 'write a web page on which you can play in a browser').choices(['html']))
+    .addOption(
+      new Option('--as <format>', 'export a web page, on which you deliver the messages in a browser').choices([
+        'html',
+      ]),
+    )
     .option('--out <file>', 'with --as html: write the web page to this file')
     .option('--acceptors <n>', 'number of acceptors, if you give no scenario (default: 5)', parseCount)
     .option('--proposers <n>', 'number of nodes that may propose, if you give no scenario (default: all)', parseCount)

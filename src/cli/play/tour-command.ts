@@ -6,14 +6,14 @@ import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 
 const helpText = `
-Each step is a small task: deliver messages by hand, step through a simulation,
-or break a running cluster. Press ] for the next step, [ for the previous step,
-and P for the menu.
+The tour is a series of small tasks: deliver messages by hand, follow a
+simulation, or break a running cluster. Press ] for the next task, [ for the
+previous task, and P for the menu.
 
 Examples:
-  paxos-tui tour                 start with the first step
-  paxos-tui tour 5               start with the fifth step
-  paxos-tui tour endless-duel    open a challenge by its name
+  paxos-tui tour                 start with the first task
+  paxos-tui tour 5               start with the fifth task
+  paxos-tui tour endless-duel    start with the task named endless-duel
 `;
 
 export function addTourCommand(

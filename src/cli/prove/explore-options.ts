@@ -41,7 +41,7 @@ export function explorationSubject(
 ): Exploration['subject'] | string {
   const ofBroadcast = quirks.find(isBroadcastBug);
   if (ofBroadcast !== undefined) {
-    const reason = 'is a bug of the atomic broadcast, and "explore" cannot check that protocol';
+    const reason = 'is a bug in atomic broadcast, and "explore" does not support atomic broadcast';
     return `--quirk ${ofBroadcast} ${reason}; see paxos-tui gallery ${ofBroadcast}`;
   }
   return options.log === true ? replicatedLogSubject(options, quirks) : singleDecreeSubject(options, quirks);
@@ -58,13 +58,13 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
     return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
-    return 'leave out --loss: with "--duplicate any", the search already includes lost messages';
+    return '--loss cannot be combined with "--duplicate any". Leave out --loss: lost messages are checked anyway';
   const ofLog = quirks.find(isLogBug);
   if (ofLog !== undefined) return `--quirk ${ofLog} is a bug of replicated logs; add --log to explore it`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
   if (outside !== undefined) {
-    const reason = 'this bug needs a late disk write or a lost disk, and the search simulates neither';
-    return `--quirk ${outside} cannot be explored: ${reason}; see paxos-tui gallery ${outside}`;
+    const reason = 'it does not simulate slow or lost disks';
+    return `"explore" cannot find the bug ${outside}, because ${reason}. To see it, run paxos-tui gallery ${outside}`;
   }
   const counts = { proposers, acceptors, learners, rounds, timers };
   return { type: 'decree', bounds: { ...counts, duplicates: duplicate, crashes: crash, loss: loss === true } };
@@ -75,7 +75,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   if (options.learners !== undefined) return 'leave out --learners: in a replicated log, every replica is a learner';
   if (options.duplicate !== undefined || options.loss !== undefined) {
     const name = options.loss === true ? '--loss' : '--duplicate';
-    return `leave out ${name}: a replicated log is always explored with lost and duplicated messages`;
+    return `leave out ${name}: --log already includes lost and duplicated messages`;
   }
   // The model of a replicated log has no retransmission timers: it assumes that any message can be resent at any time.
   if (options.timers !== undefined) return 'leave out --timers: this option does not apply to a replicated log (--log)';
@@ -93,8 +93,8 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   const outside = quirks.find((name) => !explorableLogBugs.includes(name));
   if (outside !== undefined) {
     const reason = isLogBug(outside)
-      ? 'cannot be explored: the search can find only bugs in ballots, votes and decisions'
-      : 'does not affect replicated logs: leave out --log';
+      ? 'is a bug that "explore" cannot find, because it checks only ballots, votes and decisions'
+      : 'is a bug in single-decree Paxos, so explore it without --log';
     return `--quirk ${outside} ${reason}; see paxos-tui gallery ${outside}`;
   }
   const bounds = { replicas: acceptors, leaders: proposers, slots, rounds, catchUps: catchUp, crashes: crash };

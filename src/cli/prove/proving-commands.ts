@@ -76,47 +76,48 @@ General options that also apply:
           do not name a scenario)
 
 A scenario is a text file of commands. Below each command comes a line "----",
-and then the answer, which says what the cluster did. Lines that begin with #
-are comments.
+and then the expected output, which says what the cluster did. Lines that begin
+with # are comments.
 
-paxos-tui runs the commands and compares each answer with the one in the file.
-If the two differ, paxos-tui prints the new answer and the line number. With
---write, paxos-tui saves the new answers in the file.
+paxos-tui runs each command and compares its output with the expected output.
+If the two differ, paxos-tui prints the new output and the line number. With
+--write, paxos-tui saves the new output in the file.
 
 Examples:
   paxos-tui scenario                           list the scenarios by topic, each
                                                with the rule that it shows
   paxos-tui scenario duels-end-by-backing-off  replay one of them
   paxos-tui scenario ./mine.txt --write        replay your own, and write the
-                                               answers into it
+                                               output into it
 
 Commands for single-decree Paxos (the nodes agree on one value):
   cluster proposers=1 acceptors=3 learners=1 clients=1
                            Creates the nodes. Add quirk=NAME to run a broken
                            version of Paxos (see "paxos-tui gallery").
+                           Nodes are numbered in order: p0, a1 to a3, l4, c5.
   propose c5 value=x       Client c5 asks the cluster to choose the value x.
   deliver c5->p0 request   Delivers one message. Give the sender, the receiver
                            and the first words of the message.
   deliver all prepare      Delivers every prepare message in flight.
   verdict                  Says whether the run so far violated a property.
 
-Commands for a replicated log (replicas agree on a sequence of commands):
+Commands for a replicated log (replicas agree on a sequence of operations):
   cluster replicas=3 joiners=1 clients=1 app=kv
                            Creates a key-value store with three replicas. A
-                           fourth replica may join later.
+                           fourth replica, r3, may join later. The client is c4.
   lead r0 with r1,r2       Makes r0 the leader, with promises from r1 and r2.
   propose c4 value=put a x
-                           Client c4 sends the command "put a x".
+                           Client c4 sends the operation "put a x".
   quietly deliver everything
-                           Delivers all messages, and keeps the answer short.
+                           Delivers all messages, and keeps the output short.
   campaign r2 with r1      Starts like "lead", but stops as soon as r2 has sent
                            its prepare messages.
   applied                  Shows how far each replica has executed the log.
 
 Commands for an atomic broadcast (learners print values in the same order):
   cluster broadcast proposers=2 acceptors=3 learners=1 clients=1 late=l1
-                           Creates the nodes. Learner l1 stays down until the
-                           command "start l1".
+                           Creates the nodes. Here each role is numbered from 1.
+                           Learner l1 stays down until the command "start l1".
   lead p1 with a1,a2       Makes p1 the leader, with promises from a1 and a2.
   submit c1 value=x        Client c1 sends x to all proposers.
   deliver p1->acceptors accept
@@ -133,7 +134,7 @@ Other commands:
 docs/scenarios.md in the repository explains every command and setting.
 
 Exit codes:
-  0 every answer matches the file   1 an answer differs
+  0 all output is as expected   1 some output differs
   2 bad usage or input
 `;
 
@@ -154,7 +155,10 @@ export function addSimCommand(program: Command, installation: Installation, setE
       '--strokes',
       'test a replicated log or an atomic broadcast by taking random steps (see "Random walks" below)',
     )
-    .option('--small', 'for a replicated log: use few replicas, commands and slots, so that rare cases happen sooner')
+    .option(
+      '--small',
+      'make a replicated log smaller (fewer replicas, commands and slots), so that rare cases happen sooner',
+    )
     .option(
       '--shrink',
       'if the run violates a property, shorten the run to a scenario with as few commands as possible',
@@ -164,11 +168,15 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
-      'with --seeds: run every n-th seed twice, to check that both runs are identical; 0 means never (default: 1)',
+      'with --seeds: repeat one in <n> runs, to check that it gives the same result; 0 means never (default: 1)',
       wholeNumberParser(0, 999_999),
     )
     .option('--cores <n>', 'with --seeds: number of cores to use (default: all)', wholeNumberParser(1, 999_999))
-    .option('--shard <k/n>', 'with --seeds: split the seeds into n parts, one per machine, and run part k', parseShard)
+    .option(
+      '--shard <k/n>',
+      'with --seeds: share the work among machines; 3/8 runs the third of 8 parts of the seed range',
+      parseShard,
+    )
     .option(
       '--report <file>',
       'with --seeds: save the results to this file; after an interruption, run the same command to continue',
@@ -190,8 +198,8 @@ export function addScenarioCommand(
     .command('scenario')
     .description('replay scenarios (scripted runs that each show one rule of Paxos); list them if no name is given')
     .argument('[name...]', 'names of scenarios, or files of your own')
-    .option('--write', "write the cluster's answer to each command into the file")
-    .option('--quiet', 'print only the answers that differ from those saved in the file')
+    .option('--write', 'save the output of each step in the scenario file, as its expected output')
+    .option('--quiet', 'print only the output that differs from the expected output')
     .addHelpText('after', scenarioHelpText)
     .action(async (names: readonly string[], own: ScenarioOptions) => {
       if (names.length === 0) {
@@ -218,14 +226,16 @@ function parseRange(text: string): SeedRange {
 function parseShard(text: string): Shard {
   const [, part = '', parts = ''] = /^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? [];
   if (Number(part) >= 1 && Number(part) <= Number(parts)) return { part: Number(part), parts: Number(parts) };
-  throw new InvalidArgumentError('expected k/n, such as 3/64 for the third of 64 parts');
+  throw new InvalidArgumentError(
+    'expected two numbers such as 3/64, which splits the seeds into 64 parts and runs the third',
+  );
 }
 
 // The command `gallery`: broken versions of Paxos, each with a run that shows the bug.
 
 const galleryHelpText = `
 General options that also apply:
-  --headless  no dashboard: print the run and why it violates a property
+  --headless  no dashboard: print the run, and explain what went wrong
   --json      print the run, or the list of broken versions, as JSON
 
 Examples:
@@ -234,8 +244,8 @@ Examples:
   paxos-tui gallery forgets-promise --headless
                                      print the same run
   paxos-tui sim run2 --seeds 1..100 --quirk forgets-promise
-                                     run this broken version under random
-                                     faults, until the bug shows
+                                     --quirk selects a broken version; run it
+                                     under random faults until the bug shows
 
 Exit codes:
   0 the list was printed, or the run was shown in the dashboard
@@ -272,12 +282,13 @@ order of events within the bounds that the options set. If it finds a violation,
 it prints the shortest run that leads there. While the search runs, "depth"
 shows the number of steps in the runs that it is trying.
 
-Each proposer, round, learner, crash and duplicate multiplies the number of
-states, so you may want to set --states-max.
+The number of states grows very fast with more proposers, rounds, learners,
+crashes or duplicates. To limit the search, set --states-max. To see how it
+finds a bug, choose a broken version of Paxos with --quirk.
 
 What is explored for single-decree Paxos (the nodes agree on one value):
-  - The nodes are proposers, acceptors and learners. The search skips the leader
-    election at the start. Each proposer has one request with its own value.
+  - The nodes are proposers, acceptors and learners. No leader is elected. Each
+    proposer has one request with its own value.
   - Messages arrive in any order, and some never arrive. So the search includes
     lost messages, even without --loss.
   - A node that crashes restarts from its disk at once. It may also crash
@@ -286,10 +297,11 @@ What is explored for single-decree Paxos (the nodes agree on one value):
     reduction).
 
 What is explored with --log:
-  - The nodes are replicas of a log. --proposers sets how many replicas may
-    become leader. Each of these replicas has one client.
-  - Messages from leaders and candidates may be delayed, duplicated or lost,
-    without any limit.
+  - The nodes are replicas of a log. Every replica is an acceptor, so
+    --acceptors sets their number. --proposers sets how many of them may become
+    leader. Each possible leader has one client.
+  - Messages from a replica that leads, or tries to, may be delayed, duplicated
+    or lost, without any limit.
   - Replies are simplified, to keep the search small:
       The promises or votes of a quorum arrive together.
       A rejection arrives immediately or never.
@@ -329,7 +341,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     .option('--proposers <n>', 'number of proposers, each with its own value', wholeNumberParser(1, proposers), 2)
     .option(
       '--learners <n>',
-      'number of learners (default: 0, since proposers count the votes themselves)',
+      'number of separate learners (default: 0, since proposers also learn the chosen value)',
       wholeNumberParser(0, learners),
     )
     .option(
@@ -342,12 +354,12 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     .option('--crash <n>', 'maximum number of crashes per run', wholeNumberParser(0, crashes), 0)
     .option(
       '--timers <n>',
-      'how many times each timer may fire to resend a message (default: 0)',
+      'allow resending after a timeout: each timer may fire up to n times (default: 0)',
       wholeNumberParser(0, timers),
     )
     .option(
       '--loss',
-      'make each lost message a step of its own. The search covers lost messages anyway, so the verdict is the same',
+      'rarely needed: drop messages explicitly. Without this option, a lost message is one that is never delivered',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(

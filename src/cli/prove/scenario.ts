@@ -64,24 +64,23 @@ async function playScenario(
 function summaryOf(commands: number, unanswered: number, different: number): string {
   const all = formatQuantity(commands, 'command');
   if (different > 0)
-    return `the answers to ${different} of ${all} differ from those in the file; use --write to save the new answers`;
-  if (unanswered > 0)
-    return `the file has no answer for ${unanswered} of ${all}; use --write to add the cluster's answers`;
-  return `${all}, every answer as expected`;
+    return `the output of ${different} of ${all} differs from the file; use --write to save the new output`;
+  if (unanswered > 0) return `the file has no expected output for ${unanswered} of ${all}; use --write to add it`;
+  return `${all}, all output as expected`;
 }
 
 function changesText(unanswered: number, different: number): string {
-  const filled = unanswered === 0 ? [] : [`${formatQuantity(unanswered, 'answer')} added`];
+  const filled = unanswered === 0 ? [] : [`${formatQuantity(unanswered, 'output')} added`];
   const changed =
     different === 0 && unanswered > 0
       ? []
-      : [`${different === 0 ? 'no answer' : formatQuantity(different, 'answer')} changed`];
+      : [`${different === 0 ? 'no output' : formatQuantity(different, 'output')} changed`];
   return [...filled, ...changed].join(' and ');
 }
 
 function writeAnswers(file: string, before: string, after: string, what: string): number {
   if (before === after) {
-    printNotice(`${file}: nothing to update; the file already has the cluster's answer to each command`);
+    printNotice(`${file}: nothing to update; the file already has the output of each command`);
     return exitCodes.success;
   }
   try {

@@ -201,7 +201,7 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
 /** If a coverage goal is still missed after this many seeds, the summary says that the goal may be unreachable. */
 const seedsForFullCoverage = 1_000;
 const missingGoalsShownMax = 5;
-const unreachableGoalHint = 'they may be impossible in this cluster (for example, a duel needs two proposers)';
+const unreachableGoalHint = 'They might be impossible in this cluster: for example, a single proposer has no rival';
 
 export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange = kept): readonly string[] {
   const { name, seeds, events, decrees, repeated, failed, sights, sightings, slotWord } = kept;
@@ -218,17 +218,19 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   return [
     `${name}, seeds ${first} to ${last}: ${runs} finished, ${held}`,
     `${formatThousands(events)} events, ${formatThousands(decrees)} ${slotWord}; ${repeatedSeedsText(seeds, repeated)}`,
-    `${sights.length - unseen.length} of ${sights.length} situations worth testing occurred in these runs${
-      unseen.length === 0 ? '' : `; never occurred: ${missing.join(', ')}${more}`
+    `${sights.length - unseen.length} of ${sights.length} tricky situations occurred in these runs${
+      unseen.length === 0 ? '' : `. Still missing: ${missing.join(', ')}${more}`
     }`,
-    ...(isTame ? [`${formatThousands(seeds)} runs never led to these situations, so ${unreachableGoalHint}`] : []),
+    ...(isTame
+      ? [`none of the ${formatThousands(seeds)} runs reached the missing situations. ${unreachableGoalHint}`]
+      : []),
   ];
 }
 
 function repeatedSeedsText(seeds: number, repeated: number): string {
-  if (repeated === 0) return 'each seed ran only once, so reproducibility was not checked';
-  const which = repeated === seeds ? 'each seed' : `${formatThousands(repeated)} of the seeds`;
-  return `${which} ran twice, to check that a seed always gives the same run`;
+  if (repeated === 0) return 'each seed was simulated only once, so reproducibility was not checked';
+  const which = repeated === seeds ? 'every run' : `${formatThousands(repeated)} of the runs`;
+  return `repeated ${which}, to check that the same seed gives the same result`;
 }
 
 /** Names the seeds that were not run yet. */

@@ -32,7 +32,7 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'not-by-hand') {
     printNotice(
       `seed ${seed} violates "${outcome.property}", but --shrink cannot shorten this run. ` +
-        'It first converts the run to a scenario, and that scenario did not show the violation',
+        'The violation disappeared when the run was converted to a scenario',
     );
     return exitCodes.propertyViolated;
   }
@@ -77,7 +77,7 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   }
   const why = stuck === null ? '' : `\nwhy: ${printable(stuck)}`;
   process.stdout.write(
-    `seed ${seed}: this run failed, but violated no property; --shrink can shorten only a safety violation\n` +
+    `seed ${seed}: this run was safe, but did not end as expected. --shrink shortens only runs that violate safety\n` +
       `${printable(outcome.text)}${why}\n`,
   );
   return exitCodes.notInTime;
@@ -93,8 +93,7 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
     notes.push(
-      'the scenario may contain several decrees (instances of Paxos), ' +
-        'because the violation did not occur with only one',
+      '--shrink tried to reduce the run to one decree (instance of Paxos), but then the violation disappeared',
     );
   if (keptPart === 'election')
     notes.push('the scenario includes the leader election, because the violation did not occur without it');

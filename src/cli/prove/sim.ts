@@ -90,8 +90,8 @@ async function loadSimulatedPreset(
   }
   if (suggestedOverride === null) return loaded;
   printNotice(
-    `the clients of the preset "${nameOrPath}" have nothing to send. ` +
-      `This run gives them sample input, as if you had typed --set ${shellQuoted([suggestedOverride])}`,
+    `the preset "${nameOrPath}" defines no input for its clients. ` +
+      `This run uses sample input, as if you had typed --set ${shellQuoted([suggestedOverride])}`,
   );
   return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
 }
@@ -134,9 +134,10 @@ function protocolProblem(
 ): string | null {
   const support = protocolSupport[paxosProtocolOf(configuration)];
   const found = `the preset ${name} uses ${support.name}`;
-  if (small === true && !support.hasSmallPresets) return `--small needs a replicated log, but ${found}`;
+  if (small === true && !support.hasSmallPresets)
+    return `--small works only for presets that use a replicated log, but ${found}`;
   if (strokes === true && !support.hasRandomWalks)
-    return `--strokes (a random walk) needs a replicated log or an atomic broadcast, but ${found}`;
+    return `--strokes works only for presets that use a replicated log or atomic broadcast, but ${found}`;
   const misfit = bugs.find((bug) => !support.hasBug(bug));
   if (misfit === undefined) return null;
   const protocol = isBroadcastBug(misfit) ? 'broadcast' : isLogBug(misfit) ? 'log' : 'decrees';
@@ -148,7 +149,8 @@ type SimCommandOptions = RunOptions & SimOptions;
 function optionsProblem(options: SimCommandOptions): string | null {
   const { seeds, seed, set, record, keepGoing, cores, repeatEvery, shrink, out, swarm, strokes, shard, report } =
     options;
-  if (swarm === true && strokes === true) return 'give --swarm or --strokes, not both';
+  if (swarm === true && strokes === true)
+    return 'choose one way to test: --swarm (random faults) or --strokes (random protocol steps, without a clock)';
   if (set.some((override) => override.startsWith('seed='))) return 'in a simulation, use --seed instead of --set seed';
   if (out !== undefined && shrink === undefined) return '--out needs --shrink';
   if (shrink === true && seeds !== undefined) return '--shrink needs one seed: use --seed instead of --seeds';
@@ -206,7 +208,7 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   const onRecord = (record: TraceRecord): void => {
     records++;
     progress.show(
-      () => `${formatThousands(records)} records, at ${(record.atMs / 1000).toFixed(1)} s of simulated time`,
+      () => `${formatThousands(records)} events, at ${(record.atMs / 1000).toFixed(1)} s of simulated time`,
     );
     if (options.record !== undefined) recording.push(record);
     if (options.json === true) lines.push(recordingLine(record));

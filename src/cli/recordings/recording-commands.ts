@@ -8,7 +8,7 @@ import { parseAcceptors, wholeNumberParser } from '../basics/option-parsers.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 
-const recordingArgument = 'a recording (may be truncated)';
+const recordingArgument = 'a recording; an incomplete one works too';
 
 const replayHelpText = `
 General options that also apply:
@@ -34,7 +34,10 @@ Examples:
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2
   paxos-tui check --course learn1 learn2 --proposed prop1 prop2 --acceptors 1
 
---course checks the files that the learners of any Paxos implementation wrote.
+For a recording, paxos-tui checks the properties of Paxos. It also replays the
+recorded steps, to see whether they give the same results.
+
+--course checks the output files of the learner processes of any Paxos program.
 A university course on atomic broadcast requires these three checks:
   1. All learners wrote the same file.
   2. The file contains only proposed values.
@@ -44,7 +47,7 @@ paxos-tui adds two checks of its own:
   - No file ends in the middle of a line.
 
 If too few acceptors ran to form a quorum (see --acceptors), the learners' files
-must be empty. Check 3 is then expected to fail.
+must be empty. They are then not expected to contain the proposed values.
 
 Exit codes:
   0 every property holds
@@ -57,13 +60,13 @@ Exit codes:
 
 const whyHelpText = `
 General options that also apply:
-  --json  print the answer as one JSON object. It has the proof of each decision
-          or the reason why there is none, and any violations
+  --json  print one JSON object: the votes behind each decision, or why nothing
+          was decided, and any violations
 
 Examples:
   paxos-tui sim run3 --seed 1 --record run3.ndjson
-  paxos-tui why run3.ndjson
-  paxos-tui why run3.ndjson 0
+  paxos-tui why run3.ndjson      explain the last decision
+  paxos-tui why run3.ndjson 0    explain decree (or slot) number 0
 
 Exit codes:
   0 decided, or undecided as expected   1 a property is violated
@@ -110,14 +113,14 @@ export function addRecordingCommands(
     });
   program
     .command('check')
-    .description('check that a recorded run was safe; with --course, check the files that learners wrote')
+    .description('check that a recorded run was safe; with --course, check the output of learner processes')
     .argument('[file]', recordingArgument)
     .option('--junit', 'print a JUnit report in XML, with a test case for each property')
     .option('--course <file...>', 'check what the learners wrote: one file per learner, one value per line')
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many acceptors were running, such as 2 (two of three) or 2/5 (two of five) (default: 3)',
+      'with --course: how many of the three acceptors ran (default: all). For another total, "2/5" means two of five',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

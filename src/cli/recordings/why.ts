@@ -57,8 +57,8 @@ function parseDecree(text: string): Decree | null {
 function explanationProblem({ preset }: RunStartRecord): string | null {
   if (isHosted(preset.configuration)) {
     return (
-      ': this is a run of external programs, and paxos-tui cannot see how they decide; ' +
-      'use "paxos-tui check" to check the answers that the clients got'
+      ': paxos-tui cannot explain the decisions of your own programs. ' +
+      'To check the answers that their clients got, use "paxos-tui check"'
     );
   }
   const { trace = 'steps' } = preset;
@@ -119,7 +119,9 @@ function highestDecreeIn(record: TraceRecord): number {
 }
 
 const decreeRangeText = (place: string, last: Decree): string =>
-  last === firstDecree ? `the run has only ${place} ${firstDecree}` : `the run has ${place}s ${firstDecree} to ${last}`;
+  last === firstDecree
+    ? `the run has only ${place} ${firstDecree}`
+    : `the run has only ${place}s ${firstDecree} to ${last}`;
 
 function formatReport(answer: DecisionReport, { preset }: RunStartRecord): string {
   const lines = formatDecisionReport(answer, preset.configuration, reportColumns());
