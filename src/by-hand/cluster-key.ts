@@ -52,7 +52,8 @@ export async function loadClusterFile(
 }
 
 export const keyNotNeededText = (keyFile: string | undefined, config: string): string =>
-  `--key ${keyFile}: all replicas in ${config} run on this host; start the nodes without --key`;
+  `--key ${keyFile}: a key is only for clusters on several hosts, but all replicas in ${config} run on this host. ` +
+  'Leave out --key';
 
 export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly reason: string };
 
@@ -63,7 +64,11 @@ export function readKeyFile(file: string): KeyResult {
       const expected = `expected the ${2 * keyBytes} hexadecimal digits that "paxos-tui key FILE" writes`;
       const isCut = /^[0-9a-f]+$/i.test(text) && text.length < 2 * keyBytes;
       const found =
-        text === '' ? 'an empty file' : isCut ? `only ${text.length} digits: copy the file again` : 'other text';
+        text === ''
+          ? 'an empty file'
+          : isCut
+            ? `only ${text.length} of them. Copy the original key file again`
+            : 'other text';
       return { ok: false, reason: `--key ${file}: ${expected}, found ${found}` };
     }
     const { mode } = statSync(file);

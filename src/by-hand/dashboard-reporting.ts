@@ -328,7 +328,10 @@ export class DashboardLink {
     if (frame !== null) this.options.onFrame(frame);
     else if (!this.#hasComplained) {
       this.#hasComplained = true;
-      this.options.note('ignoring an unknown request from the dashboard; it may run another version of paxos-tui');
+      this.options.note(
+        'ignoring an unknown request from the dashboard. ' +
+          'Check that the dashboard and this node use the same version of paxos-tui',
+      );
     }
   }
 

@@ -89,7 +89,7 @@ export function presetOfPaxosConf(file: string, configuration: ClusterLayout, se
   return standalonePreset(
     {
       name: file,
-      title: `an atomic broadcast with ${formatQuantity(configuration.acceptors.length, 'acceptor')}, started by hand`,
+      title: `a Paxos cluster with ${formatQuantity(configuration.acceptors.length, 'acceptor')}, started by hand`,
       teaches: 'clients, proposers, acceptors and learners that were each started in their own terminal',
       configuration,
       ports: [],

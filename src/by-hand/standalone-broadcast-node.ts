@@ -51,7 +51,7 @@ export async function startStandaloneBroadcastNode(start: BroadcastNodeOptions):
   const { node, configuration, cluster, seed, rules, note } = start;
   const { multicast } = configuration;
   const group = groupOf(node);
-  if (group === null) throw new Error(`node ${node} is in no group`);
+  if (group === null) throw new Error(`node ${node} is not a client, proposer, acceptor or learner`);
   let worker: Worker | null = null;
   const udp = await openMulticastSocket({
     group: multicast.groups[group],

@@ -52,9 +52,9 @@ export class StandaloneControl {
         return this.#rejectUnowned(request.node, 'start it again in its own terminal');
       case 'pause':
       case 'resume':
-        return this.#rejectUnowned(request.node, 'pause and resume it in its own terminal');
+        return this.#rejectUnowned(request.node, 'pause it with kill -STOP PID, resume with kill -CONT PID');
       case 'next-decree':
-        return requestRejected('a log has slots instead of decrees: to fill the next slot, send a command');
+        return requestRejected('this cluster runs a log: to fill the next slot, send a command');
       default:
         return this.#sharedRequests.handleRequest(request);
     }

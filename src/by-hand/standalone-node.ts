@@ -204,17 +204,19 @@ async function openHostSocket(
     const own = ownIndex ?? 0;
     const hint =
       replicaIdHint(own, hosts, places) ??
-      `this host is not in the config file. To move replica ${own} here, first stop it on ${hosts[own]}`;
+      `the config file puts replica ${own} on ${hosts[own]}. To run it on this host instead, first stop it there`;
     throw new WorkerFailure(error.code, `${error.message}; ${hint}`, { cause: error });
   });
   if (ownIndex === null) return { socket, listenAddress: `port ${socket.port}` };
   if (isStray && (await duplicateIdCheck?.isDuplicateRunning(ownIndex, socket)) === true) {
     socket.close();
-    const hint = replicaIdHint(ownIndex, hosts, places) ?? 'to move it to this host, first stop the running copy';
+    const hint = replicaIdHint(ownIndex, hosts, places) ?? 'stop it there before you start it on this host';
     const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
-  const whose = isStray ? `; the config file lists this replica on ${hosts[ownIndex]}, but it can run here too` : '';
+  const whose = isStray
+    ? `; this replica now runs here instead of on ${hosts[ownIndex]}, its host in the config file`
+    : '';
   const all = `port ${socket.port} on every network interface of this host (${localAddresses().join(', ')})${whose}`;
   return { socket, listenAddress: socket.address === '0.0.0.0' ? all : `${socket.address}:${socket.port}` };
 }

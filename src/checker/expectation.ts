@@ -135,7 +135,7 @@ function undecidedExpectationState(
   if (elapsedMs < withinMs)
     return {
       state: 'open',
-      text: `nothing is decided so far; the preset expects this to last for ${secondsText(withinMs)}`,
+      text: `nothing is decided so far; the preset expects no decision for ${secondsText(withinMs)}`,
     };
   return { state: 'held', text: `nothing was decided for ${secondsText(withinMs)}, as expected` };
 }
@@ -179,7 +179,7 @@ function allLearnedText(view: ClusterView): string {
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;
   if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
-  const excuse = 'The other values need not be learned, since their clients exited before getting an answer';
+  const excuse = 'The other values may be missing, because their clients exited and stopped resending them';
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 
@@ -278,7 +278,7 @@ class LogAnswerTracker {
     const silent = live.filter(({ node }) => this.#isLate(node));
     if (silent.length > 0) {
       const who = formatList(silent.map((node) => node.label));
-      return `every operation is answered, but ${who} must still report the last applied slot`;
+      return `every operation is answered; waiting for a status report from ${who}`;
     }
     const top = Math.max(0, ...this.#applied.values());
     const behind = live.filter(({ node }) => (this.#applied.get(node) ?? 0) < top);

@@ -13,16 +13,16 @@ Without an argument, the dashboard connects to your running cluster. If you have
 several clusters, choose one from the list, or give its address as the argument.
 
 With --config FILE, the dashboard shows the nodes that you started yourself with
-that FILE. With a config.txt, these nodes are replicas and their clients. With a
-paxos.conf, they are proposers, acceptors, learners and clients.
+that FILE. FILE lists either replicas (as in config.txt), or the multicast
+addresses of proposers, acceptors, learners and clients (as in paxos.conf).
 
 You can start the nodes and the dashboard in any order. The nodes find the
 dashboard within a second or so, and keep running when you close the dashboard.
 With --key, nodes on other hosts can connect too, over TCP.
 
 General options that also apply:
-  --app <app>  with --config: the app that the replicas run (default: detected
-               from the replicas on this host, or chat if none is running)
+  --app <app>  the app that the replicas run; only used with --config (default:
+               the app of the replicas on this host, or chat if none is running)
 
 Examples:
   paxos-tui attach

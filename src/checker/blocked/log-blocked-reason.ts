@@ -315,7 +315,7 @@ export class LogBlockedReason {
       const slot = Math.max(next, from);
       return (
         `slot ${slot}: because of ${barrierText(faultSettings)}, no member can reach a quorum (${needed} of ` +
-        `${members.length} members): ${each.join(', ')}`
+        `${members.length} members). ${formatList(each)}`
       );
     }
     const leader = this.leader;
@@ -420,7 +420,7 @@ function neededNodesText(silent: readonly NodeStatus[], missing: number): string
   if (whole.length === silent.length) return '';
   if (whole.length < missing) return '. Too many disks are lost, so this log cannot continue: start a new cluster';
   const who = whole.length === missing ? formatList(whole) : `${missing} of ${formatList(whole)}`;
-  return `, so ${who} must come back`;
+  return `, so ${who} must be available again`;
 }
 
 const hasEnded = ({ event }: ProcessRecord): boolean => event.type === 'exited' || event.type === 'not-reporting';

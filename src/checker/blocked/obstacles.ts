@@ -94,8 +94,8 @@ export function partitionedSentence(settings: FaultSettings, able: AvailableNode
     return `because of ${cause}, no learner (${labelsText(learners)}) can receive a quorum of votes`;
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
-  const those = capable.length === 1 ? 'that proposer' : 'those proposers';
-  return `because of ${cause}, only ${labelsText(capable)} can reach a quorum, and no client can reach ${those}`;
+  const those = capable.length === 1 ? 'the only proposer' : 'the only proposers';
+  return `because of ${cause}, no client can contact ${labelsText(capable)}, ${those} connected to a quorum`;
 }
 
 const labelsText = (nodes: readonly LabelledNode[]): string =>

@@ -94,8 +94,8 @@ export class ConfigurationChecker {
     const label = this.violations.label(acceptor.node);
     const why = left.length === 0 ? 'which is not newer' : `which leaves out ${this.#names(left)}`;
     const text =
-      `${label} replaces its list of acceptors (configuration ${before.configuration.number}) ` +
-      `with configuration ${configuration.number}, ${why}`;
+      `${label} replaces version ${before.configuration.number} of the member list ` +
+      `with version ${configuration.number}, ${why}`;
     const first = configurationEvidence(this.violations, before.origin, `${label} had stored`, before.configuration);
     this.violations.addViolation(
       'membership',
@@ -117,10 +117,10 @@ export class ConfigurationChecker {
   ): void {
     const told = evidence(
       origin,
-      `${this.violations.label(node)} has started to use configuration ${configuration.number}`,
+      `${this.violations.label(node)} has started to use version ${configuration.number} of the member list`,
     );
     const charge = (flaw: string): void => {
-      const what = `the list of acceptors (configuration ${configuration.number}) is invalid: ${flaw}`;
+      const what = `version ${configuration.number} of the member list is invalid: ${flaw}`;
       this.violations.addViolation(
         'membership',
         what,
@@ -150,9 +150,9 @@ export class ConfigurationChecker {
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
     const newer = Math.max(other.number, configuration.number);
-    const rule = `Acceptors must never be removed, but configuration ${newer} removes ${this.#names(left)}`;
-    const disks = "Replacing an acceptor's disk also counts as a removal";
-    charge(`it conflicts with configuration ${other.number}. ${rule}. ${disks}`);
+    const rule = `Version ${newer} drops ${this.#names(left)}, but in an atomic broadcast the list may only grow`;
+    const disks = 'An acceptor that is listed with a new disk counts as a different acceptor';
+    charge(`the list conflicts with version ${other.number}. ${rule}. ${disks}`);
   }
 
   #flawOf(configuration: MemberConfiguration): string | null {
@@ -161,17 +161,17 @@ export class ConfigurationChecker {
     if (strangers.length > 0)
       return `${this.#names(strangers)} ${strangers.length === 1 ? 'is not an acceptor' : 'are not acceptors'}`;
     if (new Set(members.map(({ node }) => node)).size < members.length)
-      return 'it lists the same acceptor twice (with different disks), so that acceptor could count twice in a quorum';
+      return 'one acceptor appears twice, so its vote could count twice in a quorum';
     if (members.length > this.#acceptorsMax)
-      return `it has ${members.length} members, but the setting acceptors-max allows only ${this.#acceptorsMax}`;
+      return `the list has ${members.length} acceptors, but the setting acceptors-max is only ${this.#acceptorsMax}`;
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
-      const sizes = `its quorums are too small (a decision needs only ${quorumAnswersText(quorums)})`;
+      const sizes = `with only ${quorumAnswersText(quorums)} per decision, two quorums might not overlap`;
       const rule = `Each quorum must contain more than half of the ${this.#acceptorsMax} acceptors`;
-      return `${sizes}. ${rule}, or else two quorums might have no acceptor in common`;
+      return `${sizes}. ${rule}`;
     }
     if (from !== 0)
-      return `it takes effect only at slot ${from}, but in an atomic broadcast the list must be valid for all slots`;
+      return `the list applies only from slot ${from} on, but in an atomic broadcast it must apply to all slots`;
     return null;
   }
 
@@ -183,8 +183,8 @@ export class ConfigurationChecker {
       return !writers.has(acceptor) && !acceptor.mayHaveLostReports;
     });
     if (members.length - missing.length >= quorums.phase1) return;
-    const who = `${this.#names(missing)} had not stored the list`;
-    const text = `a list of acceptors (configuration ${number}) is used before a quorum has stored it: ${who}`;
+    const who = `${this.#names(missing)} had not stored this version on disk`;
+    const text = `version ${number} of the member list is used before a quorum has stored it. ${who}`;
     this.violations.addMissingEvent(
       'membership',
       text,

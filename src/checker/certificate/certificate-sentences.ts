@@ -54,7 +54,7 @@ export function certificateParts(certificate: Certificate, configuration: Cluste
   return [
     { heading: '', sentences: [chosenSentence(certificate, certificateNames)] },
     {
-      heading: 'Who accepted the value, and what each had promised',
+      heading: "The acceptors' votes and earlier promises",
       sentences: voteSentences(certificate, certificateNames),
     },
     {
@@ -78,7 +78,7 @@ export function progressSentence(progress: DecreeProgress | null, configuration:
   const { ballot, promises, proposal, votes, acceptors, quorum } = progress;
   const highest = `the highest ballot is ${ballotFormatterOf(configuration)(ballot)}`;
   const of = `of ${formatQuantity(acceptors.length, 'acceptor')}`;
-  if (proposal === null) return `${highest}: its proposer has received promises from ${promises} ${of}`;
+  if (proposal === null) return `${highest}. The proposer of that ballot has received promises from ${promises} ${of}`;
   const isChosen = votes >= quorum.phase2;
   const unknown = isChosen ? '. That is a quorum, so the value is chosen, but no node knows this yet' : '';
   const value = wordingByProtocol[protocolOf(configuration)].value(proposal.value);
@@ -98,7 +98,7 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
         : `only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted this value`;
     const where = `in ballot ${certificateNames.ballotText(ballot)}`;
     const needed = `A quorum needs ${formatQuantity(quorum.phase2, 'vote')}`;
-    return `${value} was reported as decided in ${place}, but ${some} ${where}. ${needed}.`;
+    return `A node treated ${value} as decided in ${place}, but ${some} ${where}. ${needed}.`;
   }
   // `last` is the vote that completed the quorum. If the acceptor was killed before reporting this vote, we learn of
   // the vote only when it is recovered from disk. `atMs` is then just an upper bound.
@@ -106,7 +106,7 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   const voters = `a quorum (${quorum.phase2} of ${formatQuantity(acceptors.length, 'acceptor')})`;
   const [were, them] = (certificate.commands?.length ?? 1) > 1 ? ['were', 'them'] : ['was', 'it'];
   const accepted = `had accepted ${them} in ballot ${certificateNames.ballotText(ballot)}`;
-  return `${value} ${were} chosen in ${place} ${time}: by then ${voters} ${accepted}.`;
+  return `${value} ${were} chosen in ${place} ${time}. By then, ${voters} ${accepted}.`;
 }
 
 function voteSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
@@ -118,7 +118,7 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
     const late = index >= quorum.phase2 ? ', when the value was already chosen' : '';
     if (vote.isRecovered === true) {
       const who = certificateNames.nodeLabel(vote.acceptor);
-      const proof = `The exact time is not recorded, but ${who} found the vote on its disk when it restarted`;
+      const proof = `The recording lacks this vote, but the vote was already on disk when ${who} restarted`;
       return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}. ${proof}.`;
     }
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
@@ -135,12 +135,15 @@ function earlierPromiseText(
   certificateNames: CertificateNames,
 ): string {
   if (heardBy !== null)
-    return `the recording shows only that ${certificateNames.nodeLabel(heardBy)} received this vote`;
+    return (
+      `the recording shows ${certificateNames.nodeLabel(heardBy)} receiving this vote, ` +
+      'but not what the acceptor had promised'
+    );
   const who = certificateNames.nodeLabel(acceptor);
   if (promised === null) return `${who} had made no promise before, and so was free to accept`;
   const name = certificateNames.ballotText(promised);
   const order = compareBallots(promised, ballot);
-  if (order === 0) return `${who} had promised ${name} and no higher ballot`;
+  if (order === 0) return `${who}'s highest promise was for the same ballot, ${name}`;
   if (order > 0 && isPromiseForgotten === true)
     return `${who} had promised the higher ballot ${name}, but FORGOT that promise in a restart`;
   if (order > 0) return `${who} had promised the higher ballot ${name}, so this vote BROKE that promise`;
@@ -238,8 +241,8 @@ function proposalSentence(
   }
   const forced = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) === 0);
   if (forced.length === 0) {
-    const source = `a promise reported a vote for this value in ballot ${certificateNames.ballotText(adoptedFrom)}`;
-    return `${opening} ${who} because ${source}. That promise is missing from the recording.`;
+    const source = `an acceptor reported accepting this value in ballot ${certificateNames.ballotText(adoptedFrom)}`;
+    return `${opening} ${who} because ${source}. The recording does not show which acceptor.`;
   }
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
   const because = `because ${reports(forced)}`;
@@ -266,7 +269,7 @@ function learnedDecisionSentences(
   { knowers, votes, quorum }: Certificate,
   certificateNames: CertificateNames,
 ): readonly string[] {
-  if (knowers.length === 0) return ['Nobody yet: each acceptor knows only its own vote.'];
+  if (knowers.length === 0) return ['No node has learned the value yet: each acceptor knows only its own vote.'];
   const how = {
     counted:
       votes.length < quorum.phase2

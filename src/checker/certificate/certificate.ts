@@ -183,7 +183,7 @@ export class DecisionCertifier {
     if (this.#events instanceof SlotEventsFold) return this.#events.votersOf(decree);
     const configuration = this.#configuration;
     if (configuration === null)
-      throw new Error('the recording mentions a decree before the line that describes the run');
+      throw new Error('cannot read the recording: it does not begin with the line that describes the run');
     return { acceptors: configuration.acceptors, quorum: singleDecreeQuorums(configuration) };
   }
 

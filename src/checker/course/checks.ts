@@ -167,8 +167,8 @@ function differingLineFinding(one: ValueFile, other: ValueFile, index: number): 
 
 /** Describes how the two files differ, starting at line `index`. */
 function describeDifference(one: ValueFile, other: ValueFile, index: number): string {
-  if (isTornLine(other, one, index)) return `that line of ${other.name} is incomplete`;
-  if (isTornLine(one, other, index)) return `that line of ${one.name} is incomplete`;
+  if (isTornLine(other, one, index)) return `line ${index + 1} of ${other.name} is cut short`;
+  if (isTornLine(one, other, index)) return `line ${index + 1} of ${one.name} is cut short`;
   const [mine, theirs] = [tallyValues([one]), tallyValues([other])];
   const [lacking, surplus] = [missingLines(mine, theirs), missingLines(theirs, mine)];
   if (lacking.count === 0 && surplus.count === 0) return describeOrderDifference(one, other, index);
@@ -299,7 +299,7 @@ function checkSameOrder({ learned, fileNames }: CheckedFiles): CourseCheck {
   const same =
     size === 0
       ? `${fileNames} are empty`
-      : `${fileNames} hold the same ${formatQuantity(size, 'line')} in the same order`;
+      : `the learners' files ${fileNames} hold the same ${formatQuantity(size, 'line')} in the same order`;
   const odd = findings.firstFindings.map(({ file }) => file);
   const different = `${formatList(odd)} ${odd.length === 1 ? 'differs' : 'differ'} from ${first.name}`;
   return createCheck(
@@ -356,7 +356,7 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
     return createSkippedCheck(
       'as-often',
       null,
-      `the values are not counted, since nothing can be learned with only ${tooFewAcceptorsText}`,
+      `this check needs a quorum, but there were only ${tooFewAcceptorsText}`,
     );
   const findings = new Findings();
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
@@ -365,7 +365,7 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   // This check also fails if a value was never learned or never proposed. Checks 2 and 3 already list such values, so
   // we only refer to those checks.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
-  const others = 'some values were not learned as often as they were proposed; see checks 2 and 3';
+  const others = 'some values were learned but never proposed (see check 2), or proposed but never learned (check 3)';
   const bad =
     `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} not learned ` +
     'exactly as often as proposed';
@@ -406,13 +406,13 @@ function checkNothingLearned({ learned, fileNames, tooFewAcceptorsText }: Checke
     findings.add(() => ({ file: name, line: 1, value, text }));
   }
   const verb = learned.length === 1 ? 'is' : 'are';
-  const good = `${fileNames} ${verb} empty, as expected with only ${tooFewAcceptorsText}`;
+  const good = `${fileNames} ${verb} empty. This is correct: with only ${tooFewAcceptorsText}, there is no quorum`;
   return createCheck(
     'nothing-learned',
     null,
     findings,
     good,
-    `values were learned with only ${tooFewAcceptorsText}, which is not a quorum`,
+    `values were learned without a quorum: there were only ${tooFewAcceptorsText}`,
   );
 }
 

@@ -95,8 +95,8 @@ abstract class FinalReadChecker implements WorkloadChecker {
         {
           read,
           text:
-            `${this.violations.label(node)} may have lost data. ` +
-            `It did not answer a client's read at the end of the run${why}`,
+            `the checker cannot confirm that ${this.violations.label(node)} kept its data, ` +
+            `because the read at the end of the run got no result${why}`,
           acknowledgedOperation: null,
         },
       ];
@@ -166,10 +166,10 @@ export class ElementSetChecker extends FinalReadChecker {
       const who = `${this.violations.label(other.node)}${other.node === read.node ? ' itself' : ''}`;
       const share = `${lost.length} of ${formatQuantity(this.#acknowledged.size, 'value')} that clients had added`;
       const reader = this.violations.label(read.node);
-      const example = `${lost.length === 1 ? 'namely' : 'for example'} ${shortenedText(element)}`;
+      const example = `${lost.length === 1 ? 'The' : 'One'} missing value is ${shortenedText(element)}`;
       const text =
-        `at the end of the run, ${reader} is missing ${share}, ${example}. ` +
-        `But ${who} had confirmed storing that value`;
+        `at the end of the run, ${reader} is missing ${share}. ` +
+        `${example}, although ${who} had confirmed storing it`;
       return [{ read, acknowledgedOperation: other, text }];
     });
     return [...lacking, ...this.missingFinalReads()];
@@ -230,7 +230,7 @@ export class CounterChecker extends FinalReadChecker {
     else
       this.reportInventedValue(
         operation,
-        `returned the counter value ${value}, but the amounts that clients have added cannot give that sum`,
+        `returned the counter value ${value}, but no combination of the clients' add requests gives that value`,
       );
   }
 
@@ -242,10 +242,10 @@ export class CounterChecker extends FinalReadChecker {
       const open =
         this.#open.size === 0
           ? ''
-          : `. The outcome of ${formatQuantity(this.#open.size, 'other addition')} is unknown, but that cannot ` +
-            'explain the difference';
+          : `. The counter is wrong whether or not the ${formatQuantity(this.#open.size, 'unconfirmed add request')} ` +
+            'took effect';
       const who = this.violations.label(read.node);
-      const sum = `the sum of all confirmed additions is ${this.#acknowledged}`;
+      const sum = `the sum of all confirmed add requests is ${this.#acknowledged}`;
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;
       return [{ read, text, acknowledgedOperation: this.#last }];
     });

@@ -69,7 +69,7 @@ export class KafkaChecker implements WorkloadChecker {
     const unread = logs.flatMap((log) => log.acknowledged.filter(({ offset }) => offset > log.lastPolled));
     const what = `${unread.length} of ${formatQuantity(acknowledged.length, 'confirmed message')}`;
     const occasions = formatQuantity(this.#rewindCount, 'occasion');
-    const rewound = `on ${occasions}, a client's saved reading position (committed offset) moved backwards`;
+    const rewound = `on ${occasions}, a node returned an older reading position than the client had saved or seen`;
     this.violations.limits = [
       ...(unread.length === 0
         ? []
@@ -104,8 +104,8 @@ export class KafkaChecker implements WorkloadChecker {
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
     const who =
       one === other
-        ? `${one} first had the value ${before} there, and later the value ${now}`
-        : `${one} has the value ${before} there, but ${other} has the value ${now}`;
+        ? `${one} first reported the message ${before}, and later the message ${now}`
+        : `${one} reported the message ${before}, but ${other} reported the message ${now}`;
     const text = `in log "${key}", two messages share position ${seen.offset}: ${who}`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }
@@ -121,7 +121,7 @@ export class KafkaChecker implements WorkloadChecker {
         const who = this.#label(poll.node);
         const what =
           wrong === 1
-            ? `${who} was asked for log "${key}" from position ${from} on, but it returned a message from`
+            ? `${who} was asked to read log "${key}" starting at position ${from}, but its answer starts at`
             : `${who} returned log "${key}" in the wrong order: position ${offsets[wrong - 1]} came before`;
         const text = `${what} position ${offsets[wrong]}`;
         this.#report('growing-offsets', text, key, poll, poll);
@@ -167,8 +167,8 @@ export class KafkaChecker implements WorkloadChecker {
       const offset = offsets.get(key) ?? -1;
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
-        const past = highestCommit < 0 ? '' : ` past position ${highestCommit}`;
-        const known = `no client had marked anything${past} as read`;
+        const past = highestCommit < 0 ? 'any reading position' : `a position higher than ${highestCommit}`;
+        const known = `no client had saved ${past}`;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
@@ -179,14 +179,14 @@ export class KafkaChecker implements WorkloadChecker {
   #reportLost(key: string, { offset, message, operation }: SeenMessage, { before, poll }: Gap): void {
     const [who, where] = [this.#label(operation.node), this.#label(poll.node)];
     const text =
-      `log "${key}" has lost a message. ${who} confirmed storing the value ${shortenedText(message)} ` +
-      `at position ${offset}. But when a client read the log, ${where} skipped ahead to position ${before}`;
+      `log "${key}" has lost a message. ${who} confirmed storing the message ${shortenedText(message)} ` +
+      `at position ${offset}. But when a client read the log, ${where} skipped it and went on at position ${before}`;
     this.#report('nothing-skipped', text, key, operation, poll);
   }
 
   #reportInvented(key: string, { offset, message, operation }: SeenMessage): void {
-    const what = `log "${key}" has the value ${shortenedText(message)} at position ${offset}`;
-    const unsent = 'in this run, no client had sent that value to this log';
+    const what = `log "${key}" has the message ${shortenedText(message)} at position ${offset}`;
+    const unsent = `no client had sent that message to log "${key}" in this run`;
     const text = `${this.#label(operation.node)} says that ${what}. But ${unsent}`;
     this.#report('nothing-invented', text, key, operation, operation);
   }
@@ -217,11 +217,11 @@ export class KafkaChecker implements WorkloadChecker {
         return `${where} confirms that it stored ${who}'s message ${message} at position ${answer.offset}`;
       case 'poll':
         return (
-          `${who} reads the log from position ${part(request.offsets)} on, ` +
-          `and ${where} returns these [position, message] pairs: ${part(answer.msgs)}`
+          `${who} reads log "${key}", starting at position ${part(request.offsets)}. ` +
+          `Node ${where} returns these [position, message] pairs: ${part(answer.msgs)}`
         );
       case 'commit_offsets':
-        return `${who} marks the log as read up to position ${part(request.offsets)}, and ${where} confirms this`;
+        return `${who} saves ${part(request.offsets)} as its reading position in log "${key}", and ${where} confirms`;
       default:
         return `${where} tells ${who} that ${committedOffsetText(key, part(answer.offsets))}`;
     }
@@ -233,7 +233,7 @@ export class KafkaChecker implements WorkloadChecker {
 }
 
 const committedOffsetText = (key: string, offset: string): string =>
-  `log "${key}" is marked as read up to position ${offset}`;
+  `the clients' saved reading position in log "${key}" is ${offset}`;
 
 type PolledMessages = { readonly [key: string]: readonly (readonly [offset: number, message: unknown])[] | null };
 

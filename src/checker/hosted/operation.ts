@@ -104,13 +104,16 @@ const expectedAnswerFields: {
   kafka: {
     send: ['offset', 'a whole number'],
     poll: ['msgs', 'a list of [offset, message] pairs for each key'],
-    list_committed_offsets: ['offsets', 'an offset for each key'],
+    list_committed_offsets: ['offsets', 'an offset (a position in the log) for each key'],
   },
   'txn-list-append': {
-    txn: ['txn', 'the requested operations with their results. For example, ["r",1,null] becomes ["r",1,[5,6]]'],
+    txn: [
+      'txn',
+      'the requested operations with their results. A read of key 1 that finds the list [5,6] is ["r",1,[5,6]]',
+    ],
   },
   'txn-rw-register': {
-    txn: ['txn', 'the requested operations with their results. For example, ["r",1,null] becomes ["r",1,5]'],
+    txn: ['txn', 'the requested operations with their results. A read of key 1 that finds 5 is ["r",1,5]'],
   },
   consensus: { propose: ['value', 'anything'] },
 };
@@ -132,11 +135,13 @@ const matchesForm = {
         (Array.isArray(list) &&
           list.every((each) => Array.isArray(each) && each.length === 2 && Number.isSafeInteger(each[0]))),
     ),
-  'an offset for each key': (value) => isObjectOf(value, Number.isSafeInteger),
-  'the requested operations with their results. For example, ["r",1,null] becomes ["r",1,5]': (value, { txn }) =>
+  'an offset (a position in the log) for each key': (value) => isObjectOf(value, Number.isSafeInteger),
+  'the requested operations with their results. A read of key 1 that finds 5 is ["r",1,5]': (value, { txn }) =>
     matchesTransaction(value, txn, () => true),
-  'the requested operations with their results. For example, ["r",1,null] becomes ["r",1,[5,6]]': (value, { txn }) =>
-    matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),
+  'the requested operations with their results. A read of key 1 that finds the list [5,6] is ["r",1,[5,6]]': (
+    value,
+    { txn },
+  ) => matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),
 } satisfies { readonly [form: string]: (value: unknown, request: MessageBody) => boolean };
 
 /**

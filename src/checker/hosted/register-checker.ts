@@ -140,7 +140,10 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
       ({ operation, writtenValue }) => `${label(operation.client)} set it to ${valueText(writtenValue)}`,
     );
     const old = valueText(culprit.observedValue);
-    return `two operations both found the same old value ${old} at key ${key} and replaced it: ${one}, and ${other}`;
+    return (
+      `two operations both found the same old value ${old} at key ${key} and replaced it: ${one}, and ${other}. ` +
+      'Both can succeed only if the old value is written again in between'
+    );
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
@@ -155,20 +158,18 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     const value = valueText(valueAfter(contrary));
     const done = contrary.writtenValue === null ? 'read' : 'finished writing';
     const why = `${label(contrary.operation.client)} had already ${done} the value ${value}`;
-    return `${what}. But ${why}, so the key should have held ${value} or a newer value`;
+    return `${what}. That result is out of date: ${why}`;
   }
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
   if (refused !== undefined && seen !== null) {
     const cas = `${label(refused.operation.client)}'s compare-and-set`;
-    const later = `Later ${label(culprit.operation.client)} found exactly that value there`;
+    const later = `Later ${label(culprit.operation.client)} saw that the key did hold ${shortenedText(seen)}`;
     const noWrite = 'but no write in between explains the change';
     return `${cas} reported that key ${key} did not hold the value ${shortenedText(seen)}. ${later}, ${noWrite}`;
   }
-  const noOrder = 'no possible order of the operations explains them all';
+  const noOrder = 'No order of the operations on that key gives all the results that the clients got';
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);
-  return isWritten || seen === null
-    ? `${what}. This contradicts the other results for that key: ${noOrder}`
-    : `${what}, but nobody had written that value in this run`;
+  return isWritten || seen === null ? `${what}. ${noOrder}` : `${what}, but nobody had written that value in this run`;
 }
 
 /** Describes one operation as a line of the evidence. */
@@ -177,9 +178,9 @@ function describeAccess(access: Access, label: NodeLabel): string {
   const who = label(operation.client);
   const since = `(request sent to ${label(operation.node)} at ${(operation.callOrigin.atMs / 1000).toFixed(3)} s)`;
   if (outcomeOf(operation) === 'open') return `${who} ${describeAttempt(access)}, and never gets an answer ${since}`;
-  if (writtenValue !== null) return `${who} ${describeAttempt(access)}, and gets a confirmation ${since}`;
+  if (writtenValue !== null) return `${who} ${describeAttempt(access)}, and succeeds ${since}`;
   if (failedCasExpected !== null)
-    return `${who}'s compare-and-set fails because the value is not ${valueText(failedCasExpected)} ${since}`;
+    return `${who}'s compare-and-set expects ${valueText(failedCasExpected)} and fails ${since}`;
   return `${who} reads ${valueText(observedValue)} ${since}`;
 }
 

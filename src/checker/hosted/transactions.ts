@@ -219,14 +219,14 @@ export class TransactionChecker implements WorkloadChecker {
       const step = { isWrite: false, key, value: values.at(-1) ?? null };
       if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each))) {
         const contradiction = this.hasLists
-          ? 'but the list has an element that T1 appends only later'
-          : 'but that value comes from a write that T1 had not made yet, or had already overwritten';
+          ? 'but the list has an element that T1 itself appended only after this read'
+          : 'but T1 itself wrote that value only after this read, or had overwritten it before this read';
         return { ...step, contradiction };
       }
       if (isExpected) return step;
       const list = `${before.isWhole ? 'the list' : 'a list ending in'} ${listText(expected)}`;
       const known = this.hasLists ? list : (expected[0] ?? 'nothing');
-      return { ...step, contradiction: `but T1's own earlier reads and writes show that the result must be ${known}` };
+      return { ...step, contradiction: `but after its own earlier reads and writes, T1 should have got ${known}` };
     });
   }
 
@@ -311,7 +311,7 @@ export class TransactionChecker implements WorkloadChecker {
     });
     const result = { done: 'acknowledged', failed: 'aborted', open: 'never answered' }[outcome];
     const route = `from ${this.violations.label(client)} to ${this.violations.label(node)}`;
-    return `(a transaction sent ${route}) ${told.join(', then ')}; the transaction is ${result}`;
+    return `(sent ${route}) ${told.join(', then ')}; the transaction is ${result}`;
   }
 
   /** Describes the result of a read. For a list, `value` is only the last element. */
@@ -488,7 +488,7 @@ export class TransactionChecker implements WorkloadChecker {
         const last = writer.steps.findLast((step) => step.isWrite && step.key === key);
         const what =
           `transaction T1 wrote ${shown} and later ${last?.value} to key ${key.name}, ` +
-          `but T2 saw ${shown} as the latest value, so T2 saw T1 half-finished ` +
+          `but transaction T2 saw only the first of these writes ` +
           anomalyReference('an intermediate read', 'G1b');
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
       }
@@ -533,8 +533,8 @@ export class TransactionChecker implements WorkloadChecker {
     const isCommitted = one.slice(0, other.length).some((element, place) => element !== other[place]);
     const place = key.order.findIndex(({ element }, index) => element !== elements[index]);
     const first = key.order[place];
-    const where = `at position ${place + 1} of the list in key ${key.name}`;
-    const what = `T1 read ${first?.element} ${where}, but T2 read ${elements[place]}`;
+    const where = `at position ${place + 1} of the list stored under key ${key.name}`;
+    const what = `transaction T1 read ${first?.element} ${where}, but T2 read ${elements[place]}`;
     report(isCommitted ? 'read-uncommitted' : 'read-committed', key, what, first?.reader ?? reader, reader);
   }
 
@@ -556,12 +556,12 @@ export class TransactionChecker implements WorkloadChecker {
       const written = `${this.hasLists ? 'appended' : 'wrote'} to ${where}`;
       if (kind === read) return ordered(`${other} saw what ${one} ${written}`, one, other);
       if (kind === overwrite || kind === staleRead)
-        return ordered(`${one} did not see what ${other} ${written}`, one, other);
+        return ordered(`${one} did not see the value that ${other} ${written}`, one, other);
       return ordered(`${one} ${written} first`, one, other);
     });
     if (isBackInTime) {
       const [one, other] = [name(cycle.at(-1)?.to ?? 0), name(cycle[0]?.from ?? 0)];
-      told.push(`But ${one} was answered before ${other} began`);
+      told.push(`In real time, however, ${one} finished before ${other} began`);
     }
     const facts = `${told.join('. ')}${isBackInTime ? '' : ` ${anomalyName(cycle)}`}`;
     const sentence = `no order of these transactions explains their results. ${facts}`;
@@ -581,7 +581,7 @@ type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Depen
 
 /** Names an anomaly, also by its code in Adya's classification. */
 const anomalyReference = (name: string, code: string): string =>
-  `(this error is called ${name}, or ${code}; see docs/hosting.md)`;
+  `(this error is called ${name}; see ${code} in docs/hosting.md)`;
 
 /** Names the cycle's anomaly in parentheses, such as "(this is called write skew, or G2; ...)". */
 function anomalyName(cycle: readonly Dependency[]): string {
@@ -599,7 +599,7 @@ const stepsOf = (steps: unknown): readonly MicroOperation[] => (Array.isArray(st
 const versionId = ({ number }: KeyHistory, value: string | null): string => `${number} ${value ?? ''}`;
 
 const abortedReadText = (value: string, { name }: KeyHistory): string =>
-  `transaction T2 read ${value} from key ${name}, but T1, which wrote that value, was aborted ` +
+  `transaction T1 wrote ${value} to key ${name} and was aborted, but transaction T2 still read that value ` +
   anomalyReference('an aborted read', 'G1a');
 
 const listText = (values: readonly string[]): string => shortenedText(`[${values.join(', ')}]`);

@@ -91,7 +91,9 @@ export class AppliedSlots {
     if (replica !== undefined && (installed ? slot < next : slot !== next)) {
       const label = this.violations.label(node);
       const applied = `${next < slot ? 'only' : 'already'} applied the slots below ${next}`;
-      const text = `${label} ${verb} a snapshot of the slots below ${slot}, but ${label} has ${applied}`;
+      const text =
+        `${label} ${verb} a snapshot that is ${next < slot ? 'ahead of' : 'behind'} its own state. ` +
+        `The snapshot covers the slots below ${slot}, but ${label} has ${applied}`;
       const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
       const second = evidence(origin, `the snapshot covers the slots below ${slot}`);
       this.violations.addMissingEvent(installed ? 'total-order' : 'snapshot-keeps-slots', text, first, second);
@@ -110,7 +112,10 @@ export class AppliedSlots {
         `the decided log up to slot ${slot - 1} has the checksum ${hexDigest(known)}`,
         { slot: slot - 1 },
       );
-      const second = evidence(origin, `the snapshot was made from a log with the checksum ${hexDigest(history)}`);
+      const second = evidence(
+        origin,
+        `the snapshot was made from a different log, whose checksum is ${hexDigest(history)}`,
+      );
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);
     } else if (known === null && slot > 0) {
       const before = this.slots.historyOf((slot - 1) as Slot);
@@ -207,7 +212,7 @@ export class AppliedSlots {
     if (firstAppliedBy.digest === digest) return;
     const words = (each: number): string => batchOrDigestText(each, valueTextOf(known, each));
     const values = `${words(firstAppliedBy.digest)} and ${words(digest)}`;
-    const text = `two different values are applied in slot ${slot}: ${values}`;
+    const text = `nodes applied two different values for slot ${slot}: ${values}`;
     const first = evidence(
       firstAppliedBy.origin,
       `${this.violations.label(firstAppliedBy.node)} applied ${words(firstAppliedBy.digest)}`,
@@ -247,10 +252,10 @@ export class AppliedSlots {
     if (remains === null) return;
     if (remains.digest !== digest) {
       const [known, other] = [batchOrDigestText(remains.digest, null), batchOrDigestText(digest, null)];
-      const text = `two different values are applied in slot ${slot}: ${known} and ${other}`;
+      const text = `nodes applied two different values for slot ${slot}: ${known} and ${other}`;
       const first = evidence(
         origin,
-        `other nodes had applied ${known} in this slot (only checksums are kept for old slots)`,
+        `other nodes had applied ${known} (this slot is old, so the checker no longer has the value itself)`,
       );
       const second = evidence(origin, `${this.violations.label(node)} applied ${other}`, { slot });
       this.violations.addViolation('agreement', text, first, second);

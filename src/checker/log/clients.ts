@@ -165,12 +165,12 @@ export class ClientChecker {
   /** Reports a slot whose text is not a batch of commands. No client can have sent such a value. */
   reportMalformedSlot(slot: number, origin: EvidenceRecord): void {
     const text = `the value in slot ${slot} is not a valid list of commands`;
-    const first = evidence(origin, 'the value cannot be read as a list of commands, so no client can have sent it');
+    const first = evidence(origin, 'every slot must hold a list of commands, but this value has a different format');
     this.violations.addViolation(
       'validity',
       text,
       first,
-      evidence(origin, `the invalid value was decided in slot ${slot}`, { slot }),
+      evidence(origin, `the malformed value was decided in slot ${slot}`, { slot }),
     );
   }
 
@@ -186,7 +186,8 @@ export class ClientChecker {
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
     const text =
-      `slot ${slot} contains "${now}", ` + `but an earlier copy of the same client request contained "${then}"`;
+      `one client request appears twice in the log with different commands: ` +
+      `first as "${then}", and then in slot ${slot} as "${now}"`;
     const request = requestText(session, sequence);
     const first = evidence(origin, `${request} was "${then}"`);
     this.violations.addViolation(
@@ -293,7 +294,7 @@ export class ClientChecker {
     const text =
       `${label} got ${what}, but the correct answer was "${results[0]}". ` +
       `The replica that answered had applied all slots below ${first.slot}`;
-    const before = evidence(first.origin, `when it answered the read, ${applied}`, { slot: first.slot });
+    const before = evidence(first.origin, `${applied} when it answered "${asked.operation}"`, { slot: first.slot });
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
 
@@ -341,7 +342,7 @@ export class ClientChecker {
   #dropOldestUnplaced(): void {
     for (const asked of this.#unplacedAnswers) {
       this.#addUnknownReason(
-        `an answer to ${this.violations.label(asked.client)} cannot be checked: ${unknownPositionText}`,
+        `an answer that ${this.violations.label(asked.client)} received cannot be checked: ${unknownPositionText}`,
       );
       this.#forget(asked);
       return;
@@ -360,7 +361,7 @@ export class ClientChecker {
     }
     const text = `slot ${slot} contains "${command.operation}", which no client sent`;
     const request = requestText(command.session, command.sequence);
-    const first = evidence(executed.origin, `the command is marked as ${request}, but no client sent that request`);
+    const first = evidence(executed.origin, `the command claims to come from ${request}, which was never sent`);
     this.violations.addMissingEvent('validity', text, first, this.#appliedEvidence(executed));
   }
 
@@ -533,7 +534,7 @@ export class ReadsOfKilledReplicas {
     const first = evidence(
       origin,
       `${label} sent the request "${operation}". ` +
-        `The commands in the slots below ${from} had already taken effect, so the answer must reflect them`,
+        `The slots below ${from} had taken effect before it was sent, so the answer must include their changes`,
     );
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);

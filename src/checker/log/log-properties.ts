@@ -90,11 +90,13 @@ export class LogProperties {
     const before = this.acceptors.findAcceptor(node, disk);
     if (before !== null && !before.mayHaveLostReports && held.snapshotBelow > before.snapshotBelow) {
       const label = this.violations.label(node);
-      const known = `But before the restart, its snapshot covered only the slots below ${before.snapshotBelow}`;
-      const text = `${label} restarts with a snapshot of the slots below ${held.snapshotBelow}. ${known}`;
+      const known = `Its last snapshot before the restart covered only the slots below ${before.snapshotBelow}`;
+      const text =
+        `${label} restarts with a snapshot that it never took or received, ` +
+        `covering the slots below ${held.snapshotBelow}. ${known}`;
       const first = evidence(
         origin,
-        `the recording does not show that ${label} had a snapshot of the slots below ${held.snapshotBelow}`,
+        `no recorded step of ${label} takes or receives a snapshot of the slots below ${held.snapshotBelow}`,
       );
       this.violations.addMissingEvent(
         'total-order',
@@ -281,8 +283,8 @@ export class LogProperties {
       `Either ${label} was never added, or it got a new disk and was not added again`;
     const first = evidence(
       origin,
-      'a node may vote only if the cluster has registered its disk. ' +
-        `The current disk of ${label} (id ${acceptor.disk}) was never registered`,
+      'a member may vote only with the disk that it had when it was added, since that disk holds its promises. ' +
+        `${label} was never added with its current disk (disk ${acceptor.disk})`,
       { slot, nodes: [acceptor.node] },
     );
     this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${words}`));
@@ -310,8 +312,7 @@ export class LogProperties {
     const text = `${label} accepts ${what}, but ${label} is not among the members that may vote on this slot`;
     const first = evidence(
       origin,
-      `${label} is not in the list of members that may vote on slot ${history.slot} (configuration ` +
-        `${configuration.number})`,
+      `slot ${history.slot} uses version ${configuration.number} of the member list, which does not include ${label}`,
       { slot: history.slot, nodes: [acceptor.node] },
     );
     this.violations.addViolation('membership', text, first, evidence(origin, `${label} accepted ${what}`));

@@ -273,7 +273,7 @@ export class PendingQuorums {
     if (this.#unproven.has(slot)) return;
     this.#unproven.set(
       slot,
-      `slot ${slot} was applied, but the checker cannot tell whether a quorum accepted its value: ${why}`,
+      `a node applied the value of slot ${slot}, but the checker cannot tell whether a quorum accepted it: ${why}`,
     );
     this.changeCount++;
   }
@@ -305,12 +305,12 @@ export class PendingQuorums {
     }
     const strangers = outside.voters.filter((voter) => !isMemberOf(configuration, voter));
     const who = formatList(strangers.map((voter) => this.violations.label(voter.node)));
-    const notMembers = strangers.length === 1 ? 'is not a member' : 'are not members';
-    const which = `configuration ${configuration.number}`;
-    const seats = `${who} voted, but ${notMembers} of ${which}, which is in charge of that slot`;
+    const notMembers = strangers.length === 1 ? 'is not' : 'are not';
+    const which = `the member list for that slot (version ${configuration.number})`;
+    const seats = `${who} voted, but ${notMembers} on ${which}`;
     this.violations.addNeverReportedEvent(
       'membership',
-      `slot ${slot} was applied with too few valid votes: ${seats}`,
+      `the value of slot ${slot} was applied without a quorum of members: ${seats}`,
       first,
       second,
     );

@@ -152,12 +152,9 @@ function judgeDurableState(
   const { configurations } = durableState;
   if (configurations === null || held.latestSnapshot !== null) return;
   if (held.configurations.has(JSON.stringify(configurations))) return;
-  const text = `${label} restarts, and its disk has lost the latest list of members that it had stored`;
-  const first = evidence(
-    origin,
-    `${label} had stored a list of members (configuration ${configurations.at(-1)?.number})`,
-  );
-  const second = evidence(origin, 'at the restart, the disk did not contain this list');
+  const text = `${label} restarts, and the latest member list is missing from its disk`;
+  const first = evidence(origin, `${label} had stored version ${configurations.at(-1)?.number} of the member list`);
+  const second = evidence(origin, 'at the restart, the disk did not contain that version of the member list');
   violations.addViolation('membership', text, first, second);
 }
 
@@ -176,18 +173,18 @@ export function judgeCheckpoint(
   if (promised !== null && (held.promised === null || compareBallots(held.promised, promised.value) < 0)) {
     const label = logProperties.violations.label(node);
     const ballot = logProperties.violations.ballotText(promised.value);
-    const text = `${label} rewrites the data on its disk and forgets that it promised ballot ${ballot}`;
+    const text = `${label} compacts its data on disk and wrongly forgets that it promised ballot ${ballot}`;
     const first = evidence(promised.origin, `${label} promised ballot ${ballot}`);
     logProperties.violations.addViolation(
       'promise-monotone',
       text,
       first,
-      evidence(origin, `${label} rewrote the data on its disk, but saved neither that promise nor a higher one`),
+      evidence(origin, `${label} compacted its data on disk, and kept no promise for ballot ${ballot} or higher`),
     );
   }
   acceptor.durableState = held.durableState;
   acceptor.snapshotBelow = Math.max(acceptor.snapshotBelow, held.snapshotBelow);
-  judgeVotesOnDisk(logProperties, acceptor, held, 'rewrites the data on its disk and forgets', origin);
+  judgeVotesOnDisk(logProperties, acceptor, held, 'compacts its data on disk and wrongly forgets', origin);
 }
 
 /** Whether `value` has this digest. To avoid hashing, we first compare `value` with the text known for the digest. */

@@ -215,8 +215,8 @@ export class SlotRunChecker {
     if (incarnation === 1) return;
     const label = this.violations.label(node);
     const text =
-      `${label} had already been started ${incarnation} times when the dashboard connected, ` +
-      'so its earlier steps were not recorded';
+      `the dashboard connected only after ${label} had restarted (start number ${incarnation}), ` +
+      'so the steps before that restart were not recorded';
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }
 }

@@ -212,7 +212,7 @@ function judgePromiseReport(
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
       `${label} promised ballot ${violations.ballotText(ballot)} but did not report its votes for the slots below ` +
-      `${compactedBelow}. An acceptor may leave out only the slots that its snapshot covers`;
+      `${compactedBelow}. It may leave out only slots that its snapshot covers, and its snapshot ends earlier`;
     const first = evidence(record, `${label}'s snapshot covers only the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }

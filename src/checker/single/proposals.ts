@@ -174,7 +174,7 @@ function judgeHigherBallot(
   const what = violations.proposalText(other.proposal);
   const lowerBallot = violations.ballotText(chosen.proposal.ballot);
   const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
-  const text = `a proposer proposes ${what}, although ${lower} (both in decree ${decree})`;
+  const text = `in one Paxos instance (decree ${decree}), a proposer proposes ${what}, although ${lower}`;
   const second = evidence(other.origin, `ballot ${violations.ballotText(ballot)} was used for the value ${value}`);
   violations.addViolation('safe-at', text, quorumEvidence(violations, decree, chosen), second);
 }
@@ -215,7 +215,7 @@ export function judgeQuorum(
     `${violations.label(node)} treats ${proposal.value} as chosen in ballot ` +
     `${violations.ballotText(proposal.ballot)}`;
   const few = `${votes === 0 ? '' : 'only '}${formatQuantity(votes, 'acceptor')}`;
-  const count = `${few} accepted it in that ballot, and a quorum needs ${violations.quorum.phase2}`;
+  const count = `${few} accepted it in that ballot, fewer than the quorum of ${violations.quorum.phase2}`;
   const nodes = isSame ? [...ballot.voters] : [];
   const voters = nodes.map((voter) => violations.label(voter)).join(', ');
   const accepted = voters === '' ? `nobody had accepted ${what}` : `${voters} had accepted ${what}`;
@@ -306,11 +306,13 @@ export function judgePromiseReport(
   const report = message.accepted;
   const order = compareReports(report, accepted?.value ?? null);
   if (order === 0) return;
-  const promise = `the promise for ballot ${violations.ballotText(message.ballot)}`;
+  const promise = `promise for ballot ${violations.ballotText(message.ballot)}`;
   const held = reportText(violations, accepted?.value ?? null);
-  const text = `an acceptor had ${held}, but ${promise} says that this acceptor ${reportText(violations, report)}`;
+  const text =
+    `an acceptor misreports its last vote. It had ${held}, ` +
+    `but its ${promise} says that it ${reportText(violations, report)}`;
   const first = evidence(accepted?.origin ?? origin, `the acceptor had ${held}`);
-  const second = evidence(origin, `${promise} says that this acceptor ${reportText(violations, report)}`);
+  const second = evidence(origin, `in its ${promise}, the acceptor claims that it ${reportText(violations, report)}`);
   if (order < 0) violations.addViolation('safe-at', text, first, second);
   else violations.addMissingEvent('safe-at', text, first, second);
 }

@@ -183,8 +183,8 @@ export class DecreeStepReader {
       if (decided !== null) judgeRetiredDecree(this.violations, { decree, decided }, node, proposal.value, record);
       else
         this.violations.addUnknownReason(
-          `a decision in decree ${decree} came too late to be checked: ` +
-            'the checker had already discarded the votes of that decree',
+          `the decision of an old Paxos instance (decree ${decree}) cannot be checked: ` +
+            'paxos-tui had already discarded its record of the votes',
         );
       return;
     }

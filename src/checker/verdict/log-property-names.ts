@@ -31,7 +31,7 @@ type PropertyDescription = {
 /** All properties, in the order in which the output lists them. */
 const properties = {
   agreement: {
-    sentence: 'no slot had two different values chosen or applied',
+    sentence: 'at most one value was chosen per slot, and all nodes applied the same value',
     paperLabel: 'R1',
     needsOnlyDecisions: true,
   },
@@ -39,19 +39,19 @@ const properties = {
     sentence: 'each replica applied all slots in order, without a gap',
     paperLabel: 'R2, R4',
     needsOnlyDecisions: true,
-    broadcastSentence: 'each learner learned all slots in order, without a gap (a restarted learner starts over)',
+    broadcastSentence: 'each learner learned the slots in order, without a gap; a restart begins again at slot 0',
   },
   'applied-is-prefix': {
-    sentence: 'what each replica applied was a prefix of the decided log',
+    sentence: 'each replica applied a prefix of the decided log',
     paperLabel: 'R3',
     needsOnlyDecisions: true,
-    broadcastSentence: 'what each learner learned was a prefix of the decided log',
+    broadcastSentence: 'each learner learned a prefix of the decided log',
   },
   membership: {
     sentence: 'each slot was decided by a quorum of the nodes that were allowed to vote on that slot',
     paperLabel: 'R5',
     needsOnlyDecisions: true,
-    broadcastSentence: 'only acceptors of this run that still had their original disks counted towards a quorum',
+    broadcastSentence: 'every vote in a quorum came from a member of this cluster that still had its original disk',
   },
   'promise-monotone': {
     sentence: 'no acceptor lowered or forgot its promised ballot, even after a restart',
@@ -64,7 +64,7 @@ const properties = {
     needsOnlyDecisions: true,
   },
   'votes-kept': {
-    sentence: 'no acceptor forgot a value that it had accepted, unless a snapshot had replaced that part of the log',
+    sentence: 'each acceptor kept its vote for a slot until a snapshot covered that slot',
     paperLabel: 'A3',
     needsOnlyDecisions: false,
     broadcastSentence: 'no acceptor forgot a value that it had accepted, even after a restart',
@@ -76,8 +76,8 @@ const properties = {
   },
   'safe-at': {
     sentence:
-      'each proposer waited for a quorum of promises; ' +
-      'if any promise reported a vote, it proposed the value of the highest-ballot vote',
+      'each proposer waited for a quorum of promises, ' +
+      'then proposed the previously accepted value with the highest ballot, if they reported one',
     paperLabel: 'C2, A5',
     needsOnlyDecisions: true,
   },
@@ -88,7 +88,7 @@ const properties = {
     broadcastSentence: 'every learned value was chosen',
   },
   'snapshot-keeps-slots': {
-    sentence: 'each snapshot matched the decided log, and a slot was deleted only after a snapshot included it',
+    sentence: 'each snapshot held the state that the decided log produces; only slots in a snapshot were deleted',
     paperLabel: null,
     needsOnlyDecisions: true,
     broadcastSentence: null,
@@ -145,7 +145,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'no learner skipped a value; if the cluster ran long enough without faults, every value was learned',
+    sentence: 'each learner learned every value, given enough time without faults, and skipped none',
     paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,
@@ -181,7 +181,7 @@ export function paperLabelText(name: string): string {
   const { paperLabel = null } = (properties as { readonly [name: string]: PropertyDescription })[name] ?? {};
   if (paperLabel === null) return '';
   const invariants = `${paperLabel.includes(', ') ? 'invariants' : 'invariant'} ${paperLabel.replace(', ', ' and ')}`;
-  return ` The paper "Paxos Made Moderately Complex" states this rule for a replicated log, as ${invariants}.`;
+  return ` For a replicated log, see ${invariants} in the paper "Paxos Made Moderately Complex".`;
 }
 
 export function isChecked(name: LogPropertyName, level: TraceLevel, app: AppName): boolean {

@@ -112,11 +112,11 @@ const decreePropertySentences = {
   'accept-respects-promise': 'no acceptor accepted a value in a lower ballot than it had promised',
   'one-value-per-ballot': 'no ballot was used for two different values',
   'safe-at':
-    'each proposer waited for a quorum of promises; ' +
-    'if any promise reported a vote, it proposed the value of the highest-ballot vote',
+    'each proposer waited for a quorum of promises, ' +
+    'then proposed the previously accepted value with the highest ballot, if they reported one',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
-  progress: 'if the cluster ran long enough without faults, everybody learned the decision',
+  progress: 'the decision was learned within the time limit once there were no faults',
 } as const satisfies Partial<Record<PropertyName, string>>;
 
 export const decreePropertyNames = Object.keys(
@@ -149,7 +149,7 @@ export const propertyTerms: readonly GlossaryTerm[] = Object.entries({
   ...decreePropertySentences,
 }).map(([word, sentence]) => ({
   word,
-  text: `A rule that is checked in every run. It says: ${sentence}.${paperLabelText(word)}`,
+  text: `paxos-tui checks that ${sentence}.${paperLabelText(word)}`,
   screenLocation: 'header, after VIOLATED',
 }));
 
@@ -161,8 +161,7 @@ const coursePropertySentences = {
   'one-order': 'no two learners printed different values at the same line number',
   'only-submitted': 'learners printed only what a client had submitted',
   'once-each': 'no learner printed a value more often than it was submitted',
-  'needs-quorum':
-    'for each learned value, a quorum of acceptors was running at some time after the value was submitted',
+  'needs-quorum': 'a value was learned only if a quorum of acceptors had been running to vote on it',
 } as const;
 
 export type CoursePropertyName = keyof typeof coursePropertySentences;
@@ -177,18 +176,17 @@ const hostedPropertySentences = {
   'well-formed': 'the programs wrote only valid messages to standard output, and each answer had the required format',
   'same-payload': 'each answer echoed what the client had sent',
   'unique-ids': 'no id was handed out twice',
-  'nothing-invented': 'each read returned only values that a client had added',
-  'nothing-lost': 'at the end of the run, every node had every value that any node had confirmed as stored',
+  'nothing-invented': 'each read returned only data that came from a client',
+  'nothing-lost': 'once a client was told that a value was stored, all nodes had it at the end of the run',
   'right-sum': 'at the end of the run, the counter at each node was the sum of the amounts that clients had added',
   linearizability:
     'the operations behaved as if they ran one at a time, each at some moment between its request and its answer',
-  'unique-offsets': 'no two messages got the same position (offset) in the same log',
-  'nothing-skipped': 'reading a log never skipped a message that a node had confirmed as stored',
-  'growing-offsets': 'each read of a log returned its messages in order, starting at or after the requested position',
-  'committed-offsets': 'no node reported a higher reading position (committed offset) than the clients had saved',
-  'read-uncommitted': 'the writes to all keys followed one common order of the transactions',
-  'read-committed':
-    'transactions saw only the committed results of earlier transactions, never half-finished or rolled-back work',
+  'unique-offsets': 'no two entries of a Kafka-style log got the same position (offset)',
+  'nothing-skipped': 'no node skipped a confirmed entry when a client read a Kafka-style log',
+  'growing-offsets': 'clients got the entries of a Kafka-style log in order, and none before the requested position',
+  'committed-offsets': 'clients save how far they have read a log, and no node reported a position beyond that',
+  'read-uncommitted': 'transactions overwrote each other in the same order on every key',
+  'read-committed': 'no transaction saw the writes of an aborted or half-finished transaction',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
   serializable: 'the transactions behaved as if they ran one at a time',
   'strict-serializable':

@@ -181,8 +181,8 @@ export function missingReportsText(
 
 /** Returns a sentence telling the user that the node's first steps were not recorded and had to be inferred. */
 export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
-  `the recording lacks the first steps of ${violations.label(node)}, ` +
-  "so the checker infers them from that node's messages";
+  `the recording does not show what ${violations.label(node)} did at first, ` +
+  'so the checker relies on the messages that other nodes received from it';
 
 /**
  * Returns a sentence saying that the causes of some events are missing from the recording. `waiting` is the number of
@@ -191,7 +191,7 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
 export const missingCauseText = (waiting: number): string =>
   waiting === 1
     ? 'a recorded event was caused by an event that is missing from the recording'
-    : `${waiting} recorded events were caused by events that are missing from the recording`;
+    : `the recording has gaps: it does not show what caused ${waiting} of its events`;
 
 /** Operations and results are cut to this many characters when a sentence for the user quotes them. */
 const shownLengthMax = 60;
@@ -212,7 +212,7 @@ export const slotProposalText = (value: string, slot: number, ballot: string): s
 export const forbiddenProposalText = (who: string, what: string, hasQuorum: boolean): string =>
   hasQuorum
     ? `${who} proposes ${what}, but a promise reported a vote for a different value. ` +
-      `${who} must propose the value of the reported vote with the highest ballot`
+      `${who} must adopt the value with the highest ballot among all reported votes`
     : `${who} proposes ${what}, but has too few promises for this proposal`;
 
 /** Example: "2 promises and 3 votes". */
@@ -226,8 +226,8 @@ function configurationWords(violations: Violations, configuration: MemberConfigu
     ({ node, seat, disk }) => `${violations.label(node)} (disk ${disk}${seat === node ? '' : `, member id ${seat}`})`,
   );
   return (
-    `configuration ${number}: from slot ${from} on, the members are ${formatList(each)}, ` +
-    `and a decision needs ${quorumAnswersText(quorums)}`
+    `version ${number} of the member list: ${formatList(each)}. ` +
+    `From slot ${from} on, a decision needs ${quorumAnswersText(quorums)}`
   );
 }
 

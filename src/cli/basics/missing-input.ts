@@ -27,7 +27,7 @@ const needsTypingReason = (input: string): string =>
 function missingProposedValue({ clients, expect }: Preset): MissingWorkload | null {
   if (expect.outcome !== 'decided' || clients.some(({ value }) => value !== null)) return null;
   const suggestedOverride = 'clients.0.value=55';
-  const action = clients.length === 0 ? 'add a client and its value' : 'give a client a value';
+  const action = clients.length === 0 ? 'add a client and its value' : 'set the value that the first client proposes';
   const advice = `${action} with --set ${suggestedOverride}`;
   return clients.length === 0
     ? { reason: 'has no clients', advice, suggestedOverride: null }
@@ -38,7 +38,11 @@ function missingBroadcastValues({ clients, expect }: Preset): MissingWorkload | 
   const isSubmitted = clients.some(({ values }) => values !== undefined && values.given.length + values.count > 0);
   if (isSubmitted || expect.outcome === 'undecided') return null;
   const reason = needsTypingReason('values');
-  return { reason, advice: 'add values with --set values=100', suggestedOverride: 'values=100' };
+  return {
+    reason,
+    advice: 'have the clients submit generated values, for example with --set values=100',
+    suggestedOverride: 'values=100',
+  };
 }
 
 const exampleCommands: { readonly [app in AppName]: string } = {
@@ -60,8 +64,8 @@ function missingLogWorkload(clients: Preset['clients'], app: AppName): MissingWo
   }
   if (clients.some(({ workload }) => workload !== undefined)) return null;
   const suggestedOverride = `clients.0.lanes=[[${exampleCommands[app]}]]`;
-  const action = clients.length === 0 ? 'add a client and tell it' : 'tell a client';
-  const advice = `${action} what to send, for example with --set '${suggestedOverride}'`;
+  const action = clients.length === 0 ? 'add a client with a command to send' : 'give a client a command to send';
+  const advice = `${action}, for example with --set '${suggestedOverride}'`;
   return clients.length === 0
     ? { reason: 'has no clients', advice, suggestedOverride: null }
     : { reason: needsTypingReason('commands'), advice, suggestedOverride };
