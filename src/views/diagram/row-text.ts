@@ -230,13 +230,13 @@ function messageAction(
     case 'catch-up':
       return `asks for decisions, starting at slot ${message.from}`;
     case 'pre-vote':
-      return 'asks whether the others still have a leader (pre-vote)';
+      return 'wants to lead, but first asks if a leader is alive';
     case 'pre-vote-reply':
       return `replies that it has ${message.hearsLeader ? 'a' : 'no'} leader`;
     case 'bootstrap-probe':
       return 'asks if the cluster has formed yet';
     case 'bootstrap-empty':
-      return 'replies that it knows of no cluster';
+      return 'replies: no cluster has formed yet';
     case 'json':
       return `sends ${shortHostedMessageWords(message.body)}`;
     default:

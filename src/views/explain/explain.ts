@@ -140,13 +140,13 @@ function refusalText({ reason }: RefusedDatagramRecord, from: string, self: stri
   if (reason === 'not the disk of that seat')
     return `${from} lost its disk and may have forgotten promises, so ${from} must not vote or propose`;
   if (reason !== 'not for this disk') return reason;
-  return `the message is addressed to ${self}'s old disk, which was lost`;
+  return `${self} lost its disk and counts as a new node, but the message is addressed to the old ${self}`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {
   const isPast = 'decree' in message && message.decree < step.statusBefore.decree;
   const self = step.label(step.record.node);
-  if (isPast) return [`${self} gets a late message about an earlier instance of Paxos (decree ${message.decree}).`];
+  if (isPast) return [`${self} gets a late message about decree ${message.decree}, which is over.`];
   const { record, statusBefore } = step;
   const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;
   if (isVote && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {

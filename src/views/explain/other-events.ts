@@ -24,7 +24,7 @@ export function explainSubmit(step: StepToExplain, value: string, proposer: Node
   const to = isSelf || proposer === null ? '' : `, and asks ${step.label(proposer)} to propose that value`;
   const irony =
     statusBefore.chosenProposals.length > 0 && !statusBefore.hasLearned(record.node) && !statusBefore.isChosen(value);
-  const late = irony ? ` ${self} does not know that ${chosenValuesText(statusBefore)} chosen already.` : '';
+  const late = irony ? ` ${self} does not know that ${chosenValuesText(statusBefore)} already chosen.` : '';
   return [`${self} wants ${value} to be chosen${to}.${late}`];
 }
 
@@ -44,12 +44,15 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
     return [`${self} ${knownDecisionText(step, record.node)}; there is nothing left to propose.`];
   }
   if (statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${self} must not propose: with its disk lost, ${self} could reuse a ballot by mistake.`];
+    return [
+      `${self} must not propose. Its lost disk recorded which ballots it had used, ` +
+        `so ${self} could now propose a second value in one of them.`,
+    ];
   }
   if (!persistsRecord(step.record, 'round')) {
     const own = statusBefore.requestedValues.get(record.node);
     const kept = own === undefined || own === value ? '' : `, and still wants ${own}`;
-    return [`${self} is already working on a ballot${kept}: a proposer proposes one value at a time.`];
+    return [`${self} has a ballot in progress${kept}. So this request starts no new ballot.`];
   }
   return explainNewBallot(step);
 }
@@ -81,12 +84,12 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
       if (timer.repeating === 'prepare') {
         return [
           `${self} got no answer from ${others('prepare')}, and sends the prepare message again. ` +
-            'The copy has the same ballot as the original, so it does no harm.',
+            'An acceptor that gets it twice just answers twice.',
         ];
       }
       return [
         `${self} got no answer from ${others('accept')}, and sends the accept message again. ` +
-          'The copy has the same ballot and value as the original, so it does no harm.',
+          'An acceptor that gets it twice just answers twice.',
       ];
     case 'decision-resend':
       return [`${self} got no confirmation from ${others('decision')}, and sends the decision again.`];
@@ -120,7 +123,7 @@ function retryText(step: StepToExplain): string {
   const tally = step.statusBefore.progressByProposer.get(step.record.node);
   if (tally === undefined || tally.phase === 'backing off') return 'tries again';
   const left = `gives up ballot ${step.ballotText(tally.ballot)}`;
-  return `${left}. A proposer may do that at any time. Votes already cast in that ballot still count`;
+  return `${left}. Giving up is always safe, but the votes cast in that ballot may still choose a value`;
 }
 
 export function explainDecision(
@@ -135,7 +138,7 @@ export function explainDecision(
   const own = statusBefore.requestedValues.get(record.node);
   const phase = statusBefore.progressByProposer.get(record.node)?.phase;
   const isAtIt = own !== undefined && own !== proposal.value && phase !== undefined && phase !== 'chosen';
-  const end = isAtIt ? ` So ${self} stops trying to get ${own} chosen.` : '';
+  const end = isAtIt ? ` So ${self} gives up on the value ${own}.` : '';
   return [`${self} learns from ${step.label(from)} that ${proposal.value} is chosen.${end}`];
 }
 
@@ -261,10 +264,10 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'rejected':
       return `${to} does not learn of the higher ballot, and will try again later`;
     case 'decision':
-      return `The value stays chosen, and ${to} can ask for the decision later`;
+      return `The value stays chosen, and ${to} can ask later which value it is`;
     case 'query':
       return `${from} will ask for the decision again later`;
     default:
-      return 'The sender will try again later, if that is still needed';
+      return 'If the sender needs an answer, it will send the message again';
   }
 }

@@ -41,7 +41,7 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     if (accepted === null) return [`${late} ${bound}`];
     const { value } = accepted;
     const ignored = `So ${self} ignores the vote for ${value} that this promise reports.`;
-    const safe = ` That is safe: if a lower ballot had chosen ${value}, the quorum would have reported ${value} too.`;
+    const safe = ' That is safe: quorums overlap, so the earlier promises reveal any value chosen in a lower ballot.';
     return [`${late} ${ignored}${statusBefore.isPaxosIntact ? safe : ''}`];
   }
   if (tally.promisedBy.includes(from)) {
@@ -65,8 +65,10 @@ function explainPromiseCount(
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
-    const proof = `Nobody in the quorum has voted, so no value was chosen in a ballot below ${step.ballotText(ballot)}`;
-    const why = ` ${self} only wanted to find out whether a value was chosen. ${proof}.`;
+    const proof =
+      'These acceptors have not voted, and every quorum includes one of them. ' +
+      `So no ballot below ${step.ballotText(ballot)} has chosen a value`;
+    const why = ` ${self} started this ballot only to learn whether a value is chosen. ${proof}.`;
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
   const noun = promisedBy.length === 1 ? 'a promise' : 'promises';
@@ -86,24 +88,27 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   const self = step.label(record.node);
   const noun = promisedBy.length === 1 ? 'a promise' : 'promises';
   const isOwn = promisedBy.length === 1 && promisedBy[0] === record.node;
-  const promises = isOwn ? `${self}'s own promise is enough` : `${noun} from ${nodeNames(step, promisedBy)}`;
+  const promises = isOwn ? `its own promise is the only one needed` : `${noun} from ${nodeNames(step, promisedBy)}`;
   const quorum = `${self} has a quorum: ${promises}.`;
   const own = statusBefore.requestedValues.get(record.node) ?? null;
   const highest = highestProposalInPromises(proposalsInPromises);
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none = `These acceptors have not voted yet, and now reject ballots below ${step.ballotText(ballot)}.`;
+      const none = `These acceptors have not voted, and promised to reject ballots below ${step.ballotText(ballot)}.`;
       const picks = own === null ? '' : `, and picks ${own}`;
-      return [quorum, `${none} Without them, no lower ballot gets a quorum. So ${self} may propose any value${picks}.`];
+      const overlap = 'Every quorum includes one of them, so no lower ballot can choose a value.';
+      return [quorum, `${none} ${overlap} ${self} may propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
     const wanted = own === null ? 'any value' : `the value ${own}`;
     const chosen = statusBefore.chosenProposals.length === 1 ? 'the value' : 'the values';
+    const isChosenEarlier = statusBefore.chosenProposals.some((choice) => compareBallots(choice.ballot, ballot) < 0);
+    const missed = isChosenEarlier ? ' In correct Paxos, one of these promises would report a vote.' : '';
     return [
       `A quorum has promised: ${nodeNames(step, promisedBy)}.`,
       `No promise reports a vote, so ${self} assumes that it is safe to propose ${wanted}. ` +
-        `But ${chosen} ${chosenValuesText(statusBefore)} already chosen.`,
+        `But ${chosen} ${chosenValuesText(statusBefore)} already chosen.${missed}`,
     ];
   }
   const { proposal, reporter } = highest;
@@ -154,7 +159,7 @@ export function explainAccepted(
   const isOwn = voters.length === 1 && from === record.node;
   const what = `for ${proposal.value} in ballot ${ballot}`;
   const votes = isOwn
-    ? `${self}'s own vote ${what} counts`
+    ? `${self} counts its own vote ${what}`
     : `${self} has ${noun} from ${nodeNames(step, voters)} ${what}`;
   return [`${votes}: ${quorumProgressText(voters.length, statusBefore)}.${explainUnlearnedChoice(step, proposal)}`];
 }
@@ -168,8 +173,8 @@ function explainUnlearnedChoice({ statusBefore, record, label }: StepToExplain, 
   const self = label(record.node);
   if (statusBefore.isChosen(proposal.value))
     return ` ${proposal.value} is already chosen, but ${self} has not received enough votes to know that.`;
-  const never = statusBefore.isPaxosIntact ? ' in a higher ballot, so this ballot will never get a quorum' : '';
-  return ` But ${chosenValuesText(statusBefore)} already chosen${never}. ${self} does not know that yet.`;
+  const never = statusBefore.isPaxosIntact ? ' in a higher ballot. This ballot will never get a quorum of votes' : '';
+  return ` ${self} does not know that ${chosenValuesText(statusBefore)} already chosen${never}.`;
 }
 
 export function explainRejected(
@@ -184,8 +189,8 @@ export function explainRejected(
   const higher = step.ballotText(promised);
   if (tally !== undefined && hasEffect(step.record, 'preempted')) {
     return [
-      `${self} hears that ${sender} has promised the higher ballot ${higher} ` +
-        `and therefore rejected ${step.ballotText(ballot)}.`,
+      `${self} hears that ${sender} rejected ballot ${step.ballotText(ballot)}. ` +
+        `${sender} has promised the higher ballot ${higher}.`,
       explainPreemption(step, tally),
     ];
   }
@@ -204,7 +209,7 @@ function higherBallotText(step: StepToExplain, higher: Ballot, lower: Ballot): s
 /** Says in brackets why a ballot is higher than another one of the same round. */
 function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
   if (higher.round !== lower.round || higher.node === lower.node) return '';
-  return ` (same round, but ${step.label(higher.node)} has a higher node id than ${step.label(lower.node)})`;
+  return ` (in the same round, node numbers break the tie: ${step.label(higher.node)} beats ${step.label(lower.node)})`;
 }
 
 function explainPreemption(step: StepToExplain, { ballot, proposal }: BallotProgress): string {
@@ -258,7 +263,7 @@ function explainProposalInPromise(step: StepToExplain, accepted: Proposal | null
   const told = findSentMessage(step.record, 'promise')?.accepted ?? null;
   if (told === null) return `${truth}, but wrongly leaves this vote out of the promise.`;
   if (told.value === accepted.value && isSameBallot(told.ballot, accepted.ballot))
-    return `${truth}, and must report this vote in the promise.`;
+    return `${truth}. The promise must report that vote.`;
   return `${truth}, but falsely reports a vote for ${told.value} in ballot ${step.ballotText(told.ballot)}.`;
 }
 
@@ -277,7 +282,7 @@ export function explainAccept(
     const why = `${self} has promised ballot ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
-      `${rival} relies on that promise. If ${self} broke it, two different values could be chosen.`,
+      `Relying on that promise, ${rival} may propose another value. If ${self} voted now, both values could be chosen.`,
     ];
   }
   const isVote = persistsRecord(step.record, 'accepted');
@@ -288,11 +293,11 @@ export function explainAccept(
   if (!isVote && isBelow)
     return [
       `${self} has promised ballot ${step.ballotText(promised)}, and so must reject the lower ballot ${ballot}.`,
-      `Instead, ${self} sends a vote for ${proposal.value}, without even storing that vote.`,
+      `But ${self} votes for ${proposal.value} anyway. ${self} also fails to write this vote to disk.`,
     ];
   if (!isVote) {
     const what = `${self} accepts ${proposal.value} in ballot ${ballot}, but does not write the vote to disk`;
-    return [`${what}: a crash would erase it.`, ...explainVoteCount(step, proposal)];
+    return [`${what}. After a crash, ${self} would not remember the vote.`, ...explainVoteCount(step, proposal)];
   }
   if (isBelow) {
     const what = `${self} accepts ${proposal.value} in ballot ${ballot}${despite}`;
@@ -303,14 +308,14 @@ export function explainAccept(
     const which = isSameBallot(forgotten, proposal.ballot)
       ? 'this ballot'
       : `the higher ballot ${step.ballotText(forgotten)}`;
-    const promise = `${self} had promised ${which}, but forgot that promise in the restart`;
+    const promise = `${self} had promised ${which}, but then restarted and forgot that promise`;
     return [`${self} accepts ${proposal.value} in ballot ${ballot}. ${promise}.`, ...explainVoteCount(step, proposal)];
   }
   const isPromised = promised !== null && compareBallots(promised, proposal.ballot) === 0;
   const how = isPromised
     ? `, the ballot that ${self} promised`
-    : ` without a promise for that ballot. This is allowed: ${self} has promised no higher ballot. ` +
-      'The vote also counts as a promise';
+    : `, a ballot that ${self} never promised. This is allowed, since ${self} has promised no higher ballot. ` +
+      `From now on, ${self} rejects lower ballots`;
   return [`${self} accepts ${proposal.value} in ballot ${ballot}${how}.`, ...explainVoteCount(step, proposal)];
 }
 
@@ -337,9 +342,9 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
       return [`${votes} in ballot ${ballot}; a value needs ${quorumSize} votes to be chosen.`];
     const already = `${other.value} was already chosen in ballot ${step.ballotText(other.ballot)}`;
     const outlook = isPaxosIntact
-      ? 'This ballot will never reach a quorum, because too many acceptors have promised a higher ballot. ' +
+      ? 'This ballot will never get enough votes, because too many acceptors have promised a higher ballot. ' +
         `In fact, ${already}`
-      : `But ${already}. If ballot ${ballot} also reaches a quorum, a second value will be chosen`;
+      : `But ${already}. If ballot ${ballot} also gets a quorum of votes, a second value will be chosen`;
     return [`${votes} in ballot ${ballot}, and a quorum is ${quorumSize} votes. ${outlook}.`];
   }
   const who = nodeNames(step, voters);

@@ -52,7 +52,7 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
         `But a promise does not prove that. ${self} would need ${needed}.`,
     ];
   }
-  return [`${what}. To be sure, ${self} would need ${needed}, but ${heard}.`];
+  return [`${what}. Only ${needed} can prove that, but ${self} ${heard}.`];
 }
 
 /** Explains a wrong proposal: the node lacks a quorum of promises, or ignores the value that the promises require. */
@@ -106,7 +106,7 @@ function explainIgnoredPromise(
   const votedIn = step.ballotText(ballot);
   const reported =
     reports.length > 1
-      ? `Of the votes that the promises report, ${reporter}'s vote for ${value} has the highest ballot (${votedIn})`
+      ? `The reported vote with the highest ballot is ${reporter}'s vote for ${value} in ballot ${votedIn}`
       : `${reporter} reports a vote for ${value} in ballot ${votedIn}`;
   return [
     `${self} has a quorum of promises. ${reported}. So ${value} may already be chosen, and ${self} must propose it.`,
@@ -161,6 +161,7 @@ function explainFalseDecision(step: StepToExplain, from: NodeId, message: Messag
   if (statusBefore.isChosen(value)) return null;
   const truth = statusBefore.chosenProposals.length === 0 ? 'nothing is' : chosenValuesText(statusBefore);
   return [
-    `${step.label(record.node)} believes ${step.label(from)}'s claim that ${value} is chosen, but ${truth} chosen.`,
+    `${step.label(from)} claims that ${value} is chosen, and ${step.label(record.node)} believes it. ` +
+      `In fact, ${truth} chosen.`,
   ];
 }

@@ -319,7 +319,7 @@ function upcomingMessageText(name: string, nth: number): string {
 
 const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => string } = {
   'before-persist': (which) => `on receiving ${which}, before writing to disk`,
-  'torn-persist': (which) => `halfway through the disk write for ${which}`,
+  'torn-persist': (which) => `on receiving ${which}, halfway through writing to disk`,
   'after-persist': (which) => `on receiving ${which}, after writing to disk but before replying`,
   'before-send': (which) => `just before sending ${which}`,
 };
@@ -344,7 +344,9 @@ function parsePlannedCrash(
   if (!node.ok) return node;
   const where = crashPointByWord[point];
   if (where === undefined) {
-    const all = 'before-persist (before a disk write), torn (during one), after-persist (after one) or before-send';
+    const all =
+      'before-persist (before a disk write), torn (during the write), after-persist (after the write) ' +
+      'or before-send (before sending a message)';
     if (point === '') return requestRejected(`Crash at which point? Choose from ${all}.`);
     return requestRejected(
       `"${point}" is not a crash point${didYouMean(point, crashPointWords) || `. Choose from ${all}.`}`,
@@ -352,7 +354,11 @@ function parsePlannedCrash(
   }
   const type = messageTypeNamed(on);
   if (type === null) {
-    return requestRejected(on === '' ? `At which message? Write "crash ${example(node.value)}".` : unknownTypeText(on));
+    return requestRejected(
+      on === ''
+        ? `Which type of message should trigger the crash? Example: "crash ${example(node.value)}".`
+        : unknownTypeText(on),
+    );
   }
   if (!/^[1-9]\d{0,5}$/.test(nth) || more !== undefined)
     return requestRejected(

@@ -36,7 +36,7 @@ export const faultUsage: readonly string[] = [
   'duplicate 20% [FROM -> TO] [of TYPE]',
   'reorder 30% [FROM -> TO] [of TYPE]',
   'cut FROM -> TO | cut NODE (all its links)',
-  'partition NODE NODE | NODE NODE ("|" separates groups)',
+  'partition NODE NODE | NODE NODE (type | between groups)',
   'hold [TYPE] [FROM -> TO]',
   ...nodeFaultUsage,
 ];
@@ -44,7 +44,7 @@ export const faultUsage: readonly string[] = [
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
   usage.startsWith('burst ')
-    ? 'chances per message: 5% to start a burst of losses, 25% to end it, 100% to be lost during it'
+    ? 'at each message, a burst may start (5% chance) or end (25%); a burst drops 100% of messages'
     : '';
 
 /**
@@ -190,7 +190,7 @@ function parseHold(words: readonly string[], names: NamedNodes): ParseResult<Fau
   }
   if (place.includes('of'))
     return requestRejected(
-      'Put the message types after "hold" or after "of", not after both. Example: "hold promise a3 -> p0".',
+      'Name the message types only once. Write either "hold promise a3 -> p0" or "hold a3 -> p0 of promise".',
     );
   return parseLinkFault({ kind: 'hold' }, [...place, 'of', ...types], names);
 }

@@ -97,7 +97,7 @@ export function problemOfGroups(configuration: ClusterLayout, groups: FaultSetti
 export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash: Crash): string | null {
   const { point, on, nth } = crash;
   if (nth < 1)
-    return `cannot crash at message number ${nth}; use 1 for the next message of this type, 2 for the one after it`;
+    return `the message count of a crash must be at least 1 (the next message of this type), but found ${nth}`;
   const roles = rolesOf(configuration, node);
   const { from, to } = messageRolesByProtocol[protocolOf(configuration)][on] ?? { from: [], to: [] };
   const able = point === 'before-send' ? from : to;
@@ -157,7 +157,7 @@ export function problemOfLoad(configuration: ClusterLayout, { client, workload }
   const { workloadProblem } = clientRequestRules[paxosProtocolOf(configuration)];
   if (workloadProblem !== null) return workloadProblem;
   if (workload?.type === 'load' && workload.outstanding < 1)
-    return 'the clients would send nothing: allow each client at least 1 operation at a time';
+    return 'the clients would send nothing: set "outstanding" (parallel operations per client) to 1 or more';
   return problemOfRole(configuration, client, configuration.clients, 'client');
 }
 
@@ -257,7 +257,7 @@ const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life i
     killed: 'is not paused',
   },
   release: {
-    down: 'is not running, so its held-back messages are lost',
+    down: 'is not running, so the held messages that it sent are lost',
     paused: 'is paused: resume it first',
   },
   'plan-crash': {

@@ -48,10 +48,10 @@ function inputSentence(
   const starts = incarnation === 1 ? 'starts' : restartText(incarnation);
   const role = label(record.node).charAt(0);
   if (role === 'c')
-    return info(`${starts} and counts as a new client, so a value that it submits again may be printed twice`);
+    return info(`${starts} as a new client: if it submits a value again, the learners may print that value twice`);
   if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
   if (role === 'a' && !canVote) {
-    return warning(`${starts} with a different disk: it may have forgotten promises, so its votes do not count`);
+    return warning(`${starts} without its original disk: it may have forgotten promises, so its votes do not count`);
   }
   const held = recoveredLogWords(
     recovered.filter((each) => !isSingleDecreeRecord(each)),

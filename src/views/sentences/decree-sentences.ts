@@ -89,7 +89,7 @@ function bootSentence(
   if (!input.canVote) {
     const restarts = `${restartText(input.incarnation)} without its disk`;
     if (!mayVote) return info(restarts);
-    return warning(`${restarts}: it may have forgotten promises, so it no longer votes or proposes`);
+    return warning(`${restarts}: it could break a promise or reuse a ballot, so it no longer votes or proposes`);
   }
   if (input.incarnation === 1 && input.recovered.length === 0) return debug('starts');
   const held = recoveredStateText(input.recovered, ballotText);
@@ -115,7 +115,7 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
 }
 
 function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
-  return debug(`receives the list of roles from ${label(message.leader)}, the winner of the election`);
+  return debug(`is told by the elected leader ${label(message.leader)} who the proposers, acceptors and learners are`);
 }
 
 function effectSentence(effect: Effect, record: StepRecord, context: SentenceContext): Sentence | null {
@@ -131,7 +131,7 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
       // line is at level info.
       return (record.node === effect.leader ? info : debug)(startMessageText(record, label));
     case 'suspect':
-      return warning(`gets no answer from ${label(effect.node)}, so the election goes on without that node`);
+      return warning(`gets no answer from ${label(effect.node)}, so it skips that node in the leader election`);
     case 'preempted':
       return info(
         `sees that its ballot ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}; ` +
@@ -233,8 +233,8 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
     return `${quorum}: ${own}, although ${context.label(reporter)} had accepted ${report.value}`;
   }
   const reporter = promises === undefined ? null : findProposalReporter(promises, adoptedFrom);
-  const who = reporter === null ? 'which was accepted' : `which ${context.label(reporter)} had accepted`;
-  return `${quorum}: must propose ${value}, ${who} in ballot ${ballotText(adoptedFrom)}`;
+  const who = reporter === null ? 'an acceptor' : context.label(reporter);
+  return `${quorum}: must propose ${value}, because ${who} accepted it in ballot ${ballotText(adoptedFrom)}`;
 }
 
 function findProposalReporter(promises: ReadonlyMap<NodeId, Proposal | null>, ballot: Ballot): NodeId | null {
@@ -265,10 +265,10 @@ function unansweredMessageSentence(
   switch (message.type) {
     case 'token':
       return debug(
-        `does not pass on ${tokenWords(message.candidate, label)}, ` +
+        `does not forward ${label(message.candidate)}'s bid to become leader, ` +
           (message.candidate < self
             ? `since ${label(self)} has a higher id and the highest id wins`
-            : 'since it has seen this nomination before'),
+            : 'since it has seen this bid before'),
       );
     case 'promise':
     case 'accepted':
@@ -329,7 +329,9 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'decision-ack':
       return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
     case 'start-query':
-      return debug(`asks ${formatNodes(to, label)} whether the election is over; Paxos starts only after the election`);
+      return debug(
+        `asks ${formatNodes(to, label)} whether a leader is elected yet; the leader will tell it to start Paxos`,
+      );
     case 'json':
       return null; // hosted-sentences.ts describes these messages.
     case 'query':
@@ -339,14 +341,14 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
   }
 }
 
-const tokenWords = (candidate: NodeId, label: NodeLabel): string => `the nomination of ${label(candidate)}`;
+const tokenWords = (candidate: NodeId, label: NodeLabel): string => `${label(candidate)}'s bid to become leader`;
 
 function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: string, label: NodeLabel): string {
   const token = tokenWords(candidate, label);
   if (isRepeat) return `repeats ${token} to ${next}`;
   return candidate === self
-    ? `nominates itself in the election and sends this nomination (a "token") to ${next}; the winner assigns the roles`
-    : `tells ${next} that ${label(candidate)} is nominated in the election; the highest id wins and assigns the roles`;
+    ? `bids to become leader and sends the bid (a "token") to ${next}`
+    : `forwards ${token} to ${next}; the node with the highest id will win`;
 }
 
 const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>

@@ -93,7 +93,7 @@ const leadsText = (
   { label, ballotText }: Pick<LogSentenceContext, 'label' | 'ballotText'>,
 ): string => {
   const names = formatList([...nodesOfMemberIds(promises)].sort((a, b) => a - b).map(label));
-  return `leads with ballot ${ballotText(ballot)}: ${names} promised it for all slots from ${from} on`;
+  return `becomes leader: ${names} promised ballot ${ballotText(ballot)} for slot ${from} and all later slots`;
 };
 
 // Sentences about sent messages. New messages are at level info, and repeated messages are at level debug.
@@ -112,7 +112,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const ballot = ballotText(message.ballot);
       const accepted =
         pvalues.length === 0
-          ? `nothing from slot ${from} on`
+          ? `no value in slot ${from} or later`
           : `values in ${formatSlots(pvalues.map(({ slot }) => slot))}`;
       const leader = nodeOfMemberId(message.ballot.node);
       const what = leader === node ? `its own ballot ${ballot}` : `${ballot} to ${label(leader)}`;
@@ -159,7 +159,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const isBootstrap = to.every((each) => logTracker.settings.members.includes(each));
       const text = isBootstrap
         ? `tells ${receivers} which replicas are members of the cluster`
-        : `lets ${receivers} join and copy the log; ${receivers} cannot vote until it is added as a member`;
+        : `lets ${receivers} copy the log; ${receivers} cannot vote until a "members add" command makes it a member`;
       return once('welcomes', receivers, text);
     }
     case 'acceptor-probe': {
@@ -175,8 +175,8 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       // The configuration also contains each acceptor's disk id, so that nodes can later detect a lost disk. The
       // sentence leaves these ids out.
       const text = isActive
-        ? `announces the acceptors of this run: ${names}`
-        : `picks ${names} as the acceptors of this run, and asks them to store this list`;
+        ? `announces that the acceptors are ${names}`
+        : `picks ${names} as the acceptors, and asks them to store this list`;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
     default:
@@ -209,7 +209,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     const [values, they] = adopted.length === 1 ? ['the value', 'that value'] : ['the values', 'those values'];
     const earlier = `${from.size === 1 ? 'ballot' : 'ballots'} ${formatList([...from])}`;
     sentences.push(
-      info(`must propose ${values} from ${earlier} again for ${slots(adopted)}, since ${they} may be chosen already`),
+      info(`must keep ${values} that ${earlier} proposed for ${slots(adopted)}: ${they} may already be chosen`),
     );
   }
   if (holes.length > 0) {
@@ -326,7 +326,7 @@ export function blockedSentence(
     const operation = shortOperation(change);
     return info(
       labels.length === 0
-        ? `hears from enough replicas now, so the command "${operation}" can go ahead`
+        ? `can now reach a quorum of the new members, so the delayed command "${operation}" goes ahead`
         : memberChangeBlockedText(operation, labels),
     );
   }
@@ -334,7 +334,7 @@ export function blockedSentence(
     const done = 'completes the membership change: enough members have the whole log';
     return info(labels.length === 0 ? done : memberChangeIncompleteText(leaving.map(label), labels));
   }
-  if (labels.length === 0) return debug('has heard from all the nodes that it needs to form the cluster');
+  if (labels.length === 0) return debug('no longer waits for other nodes to form the cluster');
   const names = formatNodes(nodes, label);
   const isSeed = logTracker.settings.members[0] === record.node;
   const text = `cannot ${isSeed ? 'form' : 'join'} the cluster without ${names}`;
@@ -345,7 +345,7 @@ type SnapshotEffect = Extract<Effect, { type: 'snapshot' | 'compacted' }>;
 
 export function snapshotSentence(effect: SnapshotEffect, { record, logTracker }: LogSentenceContext): Sentence {
   if (effect.type === 'compacted') {
-    const text = `deletes all slots below ${effect.decree} from its log, since enough members have a snapshot of them`;
+    const text = `deletes all slots below ${effect.decree} from its log to save space; snapshots hold their results`;
     return infoOnce(logTracker, text, `${record.node} compacts`);
   }
   return info(snapshotText({ ...effect, slot: effect.decree }));
@@ -426,8 +426,8 @@ export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
   const harm =
     lost + refused === 0
       ? ''
-      : `. Injected faults dropped ${formatQuantity(lost, 'message')}, ` +
-        `and the node refused ${formatQuantity(refused, 'incoming message')}`;
-  const operations = invoked === 0 ? '' : `; ${answered} of ${formatQuantity(invoked, 'operation')} answered`;
-  return debug(`has ${work} since its start${harm}${operations}`);
+      : `. It lost ${formatQuantity(lost, 'message')} to injected faults, ` +
+        `and refused ${formatQuantity(refused, 'incoming message')} as invalid or outdated`;
+  const operations = invoked === 0 ? '' : `. It got answers to ${answered} of ${formatQuantity(invoked, 'operation')}`;
+  return debug(`has so far ${work}${harm}${operations}`);
 }

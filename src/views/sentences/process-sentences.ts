@@ -25,7 +25,7 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
       if (event.port === 0 && subjectIncarnation === 1) return debug('is ready');
       if (event.port === 0) return info(restartText(subjectIncarnation));
       const disk = event.canVote
-        ? `its disk has the id ${event.disk}`
+        ? `its disk has the id ${event.disk} (a new id would show that the disk was lost)`
         : `it has a new disk (id ${event.disk}), so its earlier promises and votes are lost`;
       return debug(`is ready on port ${event.port}; ${disk}`);
     }
@@ -47,7 +47,7 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
     case 'not-reporting':
       if (event.how === 'not yet')
         return info('is not connected to the dashboard yet (a running node tries to connect every second)');
-      if (event.how === 'left') return info('was stopped in its own terminal; the dashboard has all its events');
+      if (event.how === 'left') return info('was stopped in its own terminal; none of its events are missing');
       return warning('is no longer connected to the dashboard: it has exited, or the connection broke');
   }
 }
@@ -132,7 +132,7 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
   const loss = lossRatio === 1 ? '' : ` and loses ${formatRatio(lossRatio)} of ${during}`;
   return (
     `loses ${what.replace(/^all /, '')} in bursts ` +
-    `(each message has a chance of ${formatRatio(enterRatio)} to start a burst; a burst ${length}${loss})`
+    `(${formatRatio(enterRatio)} of the messages start a burst, which ${length}${loss})`
   );
 }
 

@@ -86,7 +86,7 @@ function bootSentence(
   const { members, joiners } = logTracker.settings;
   if (![...members, ...joiners].includes(record.node)) {
     if (isStateDump(record)) return info(wasRunning);
-    return info(incarnation === 1 ? 'starts' : `${restarts} with a new client session`);
+    return info(incarnation === 1 ? 'starts' : `${restarts}; the replicas treat it as a new client`);
   }
   if (!canVote) {
     return warning(
@@ -146,8 +146,8 @@ function preVoteSentence({ record, label, logTracker }: LogSentenceContext): Sen
   // In a one-member cluster there is nobody to ask. The node goes straight to phase 1, which is logged separately.
   if (asked.length === 0) return null;
   const text =
-    'has not heard from a leader for a while; before it tries to lead, ' +
-    `it asks ${formatNodes(asked, label)} whether they still have a leader (pre-vote)`;
+    'has not heard from a leader for a while. Before it takes over, ' +
+    `it asks ${formatNodes(asked, label)} whether the leader is alive (a "pre-vote")`;
   return infoOnce(logTracker, text, `${record.node} pre-vote`);
 }
 
@@ -205,8 +205,10 @@ function clientReplySentence(
 
 /** Describes the answer to a read. For a leader's first read, the sentence also says why answering is safe. */
 function readServedSentence(index: Slot, { record, label, logTracker }: LogSentenceContext): Sentence {
-  const state = index === 0 ? 'from its initial data' : `from its data after executing slot ${index - 1}`;
+  const state = index === 0 ? 'before any slot is executed' : `with the data as of slot ${index - 1}`;
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
-  const why = logTracker.lacksRule ? '' : `: a quorum has confirmed that ${label(record.node)} still leads`;
+  const why = logTracker.lacksRule
+    ? ''
+    : `; the answer is up to date, because a quorum has confirmed that ${label(record.node)} is still the leader`;
   return info(`answers a read ${state}${why}`);
 }

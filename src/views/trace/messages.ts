@@ -238,7 +238,7 @@ class MessageFold implements MessagesView {
     const ballot = answeredBallot(message);
     const own = this.ballots.get(receiver);
     if (ballot === null || own === undefined || ballot.node !== receiver || own.decree !== message.decree) return null;
-    return compareBallots(ballot, own.ballot) < 0 ? `receiver moved on to ${this.ballotText(own.ballot)}` : null;
+    return compareBallots(ballot, own.ballot) < 0 ? `ballot ${this.ballotText(ballot)} was given up` : null;
   }
 
   #foldProcess(record: ProcessRecord): void {
@@ -281,7 +281,7 @@ function deliveryFaultOutcome(record: DeliveryFaultRecord): MessageOutcome {
 /** Short texts for the refusal reasons whose recorded names are unclear. The other names are shown unchanged. */
 const shortRefusalTexts: { readonly [Reason in RefusedDatagramRecord['reason']]?: string } = {
   'not the disk of that seat': 'the sender lost its disk',
-  'not for this disk': 'meant for another node or disk',
+  'not for this disk': 'wrong receiver, or a lost disk',
 };
 
 function refusedDatagramOutcome(record: RefusedDatagramRecord): MessageOutcome {
@@ -331,7 +331,7 @@ class LateLogMessages {
     const own = this.own.get(node);
     if (ballot === null || own === undefined || nodeOfMemberId(ballot.node) !== node) return null;
     const order = compareBallots(ballot, own.ballot);
-    if (order < 0) return `receiver moved on to ${ballotText(own.ballot)}`;
+    if (order < 0) return `ballot ${ballotText(ballot)} was given up`;
     return order === 0 && own.isOver ? `ballot ${ballotText(own.ballot)} was pre-empted` : null;
   }
 }

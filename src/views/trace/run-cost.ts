@@ -169,7 +169,7 @@ function parseObject(text: string): { readonly [name: string]: unknown } {
   }
 }
 
-const titleWidth = 28;
+const titleWidth = 35;
 const columnWidth = 11;
 
 /** Formats the cost as a table of times. `missingCount` is the number of writes that never reached all nodes. */
@@ -183,11 +183,11 @@ export function runCostLines(
     [medianMs, p95Ms, p99Ms, maxMs].map((ms) => `${formatThousands(ms < 10 ? ms : Math.round(ms))} ms`);
   return [
     row('', ['median', '95 %', '99 %', 'longest']),
-    row('until the answer', times(answers)),
-    ...(shownByAll === null ? [] : [row('until all nodes see a write', times(shownByAll))]),
+    row('time to answer a request', times(answers)),
+    ...(shownByAll === null ? [] : [row('time for a write to reach all nodes', times(shownByAll))]),
     ...(missingCount === 0
       ? []
-      : [`  not counted: ${formatQuantity(missingCount, 'value')} that never reached all nodes`]),
+      : [`  these times leave out ${formatQuantity(missingCount, 'write')} that never reached all nodes`]),
     `messages between nodes per request: ${messagesPerRequest}`,
   ];
 }
@@ -195,6 +195,6 @@ export function runCostLines(
 /** Describes the cost in one sentence, with the median and longest times. */
 export function runCostSentence({ messagesPerRequest, answers, shownByAll }: RunCost): string {
   const time = ({ medianMs, maxMs }: TimeDistribution): string => `${medianMs} ms (median), ${maxMs} ms at most`;
-  const spread = shownByAll === null ? '' : `; a new value was visible on all nodes after ${time(shownByAll)}`;
+  const spread = shownByAll === null ? '' : `; acknowledged writes reached all nodes within ${time(shownByAll)}`;
   return `answers took ${time(answers)}${spread}; nodes exchanged ${messagesPerRequest} messages per request`;
 }

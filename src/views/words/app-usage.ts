@@ -20,15 +20,15 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
   bank: [
     { syntax: 'open ACCOUNT', description: 'opens an empty account' },
     { syntax: 'balance ACCOUNT', description: 'shows how much money the account has' },
-    { syntax: 'deposit ACCOUNT AMOUNT', description: `adds money from the bank's own account, "vault"` },
-    { syntax: 'withdraw ACCOUNT AMOUNT', description: `moves money to the bank's own account, "vault"` },
+    { syntax: 'deposit ACCOUNT AMOUNT', description: `moves money from the bank's "vault" to ACCOUNT` },
+    { syntax: 'withdraw ACCOUNT AMOUNT', description: `moves money from ACCOUNT to the bank's "vault"` },
     { syntax: 'transfer FROM TO AMOUNT', description: 'moves money between accounts' },
     { syntax: 'total', description: 'adds up all money in the bank; this sum never changes' },
   ],
   register: [
     { syntax: 'read', description: 'reads the value' },
     { syntax: 'write VALUE', description: 'sets the value' },
-    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; if unset, use (none) as OLD' },
+    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; (none) stands for no value' },
   ],
   custom: [],
 };

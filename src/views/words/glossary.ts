@@ -41,15 +41,15 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'One instance of Paxos, in which the nodes agree on one value. A cluster can run many, one after the ' +
       'other: decree 0, decree 1 and so on.',
-    screenLocation: 'header (press d to start the next decree)',
+    screenLocation: 'the header shows the current decree, and the key d starts the next one',
   },
   {
     word: 'ballot',
     text:
-      'A numbered attempt to get a value accepted (many books say "proposal number"). Ballot 2.p1 is round 2 of ' +
-      'proposer p1, and only p1 may use it. The higher round wins. In the same round, the higher node number ' +
-      'wins: 2.p1 beats 2.p0.',
-    screenLocation: 'node table, column ballot',
+      'A numbered attempt to get a value accepted (many books say "proposal number"). Ballot 2.p1 has two parts: ' +
+      'round 2, and proposer p1, who alone may use it. Ballots are ordered by round, then by node number: ' +
+      '1.p1 < 2.p0 < 2.p1.',
+    screenLocation: 'the "ballot" column of the node table',
     searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number, round or term',
   },
   {
@@ -57,7 +57,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The data that the nodes agree on, such as a number, a film or the next command of a database. A proposal is ' +
       'a ballot together with a value: 1.p0 = x means that ballot 1.p0 proposes the value x.',
-    screenLocation: 'node table, columns accepted and decided',
+    screenLocation: 'the "accepted" and "decided" columns of the node table',
     searchWords:
       'what is a proposal, difference between proposal number and value, ballot or value, what are they agreeing on',
     runWords: 'two proposers want different values',
@@ -67,7 +67,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The first part of a ballot: 2 in 2.p1. With each new attempt, a proposer picks a round higher than any ' +
       'it has seen.',
-    screenLocation: 'node table, column ballot',
+    screenLocation: 'the "ballot" column of the node table',
     searchWords: 'who decides the ballot number, can a proposer use any number it wants',
   },
   {
@@ -82,7 +82,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       "An acceptor's answer to a prepare (phase 1): the acceptor will reject every lower ballot, even after a crash. " +
       'The promise also reports the last proposal that the acceptor accepted, because its value may already be chosen.',
-    screenLocation: 'node table, column promised',
+    screenLocation: 'the "promised" column of the node table',
   },
   {
     word: 'accept',
@@ -90,13 +90,14 @@ export const glossary: readonly GlossaryTerm[] = [
       'In phase 2, a proposer asks the acceptors to accept (vote for) a value. They do so unless they have ' +
       'promised a higher ballot. If the promises reported accepted values, the proposer must use the one from the ' +
       'highest ballot; otherwise any value will do.',
-    screenLocation: 'node table, column accepted',
+    screenLocation: 'the "accepted" column of the node table',
   },
   {
     word: 'quorum, majority',
     text:
       'Enough acceptors to choose a value: usually a majority (more than half), such as 2 of 3 or 3 of 5. ' +
-      'Any two quorums share an acceptor. If a value is chosen, that acceptor reports it to the next proposer.',
+      "Any two quorums share an acceptor. So the next proposer's quorum includes an acceptor that voted for the " +
+      'chosen value.',
     screenLocation: 'certificate of a decision (press y)',
     searchWords: 'how many votes are needed with five servers',
   },
@@ -105,7 +106,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A ballot is pre-empted when an acceptor rejects it because of a promise for a higher ballot. The proposer ' +
       'then waits for a moment, and tries again with a higher number.',
-    screenLocation: 'event log of the preset "duel"',
+    screenLocation: 'run the preset "duel", and look for "pre-empted" in the event log',
   },
   {
     word: 'chosen',
@@ -119,7 +120,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node has decided once it knows which value is chosen, because it counted a quorum of votes or was ' +
       'told by another node. Nodes decide at different times, but never on different values.',
-    screenLocation: 'node table, column decided',
+    screenLocation: 'the "decided" column of the node table',
     runWords: 'when is a value chosen, and when is it learned',
   },
   {
@@ -127,7 +128,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'An acceptor votes for a value when it accepts it in a ballot. A promise is not a vote: it backs no value, and ' +
       'only rules out lower ballots.',
-    screenLocation: 'node table, column accepted',
+    screenLocation: 'the "accepted" column of the node table',
     searchWords: 'difference between a promise and a vote',
   },
   {
@@ -143,8 +144,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'p0 a3 l7 r0 c5',
     text:
-      'Names of nodes: proposer 0, acceptor 3, learner 7, replica 0 and client 5. Usually the numbers continue ' +
-      'across roles: p0, p1, a2, a3. In an atomic broadcast, each role starts at 1: p1, p2, a1, a2.',
+      'Names of nodes. The letter is the role: p for proposer, a for acceptor, l for learner, r for replica, c for ' +
+      'client. Nodes are numbered p0, p1, a2, a3 (in an atomic broadcast: p1, p2, a1, a2).',
     screenLocation: 'node table',
     searchWords: 'what does p0 mean, what is r0',
     runWords: 'how does Paxos work, step by step',
@@ -154,7 +155,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that starts a ballot, collects promises, and asks the acceptors to accept one value. Several ' +
       'may try at once, and a higher ballot stops a lower one.',
-    screenLocation: 'node table, names like p0',
+    screenLocation: 'the nodes whose name starts with p in the node table',
     runWords: 'what do proposers, acceptors and learners do',
   },
   {
@@ -162,21 +163,21 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that promises ballots and votes for values, and saves each promise and vote to disk before it ' +
       'answers. If it loses its disk, it must not vote again.',
-    screenLocation: 'node table, names like a3',
+    screenLocation: 'the nodes whose name starts with a in the node table',
   },
   {
     word: 'learner',
     text:
       'A node that counts the votes of acceptors to find out which value is chosen. It needs a quorum of votes for ' +
       'the same ballot, since votes from different ballots do not add up.',
-    screenLocation: 'node table, names like l7',
+    screenLocation: 'the nodes whose name starts with the letter l in the node table',
   },
   {
     word: 'client',
     text:
       'The program that wants something done: it sends a value or a command, and waits for the answer. A client does ' +
       'not vote.',
-    screenLocation: 'node table, names like c9',
+    screenLocation: 'the nodes whose name starts with c in the node table',
   },
   {
     word: 'leader',
@@ -191,18 +192,18 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A numbered place for one command in a replicated log. Each slot has its own instance of Paxos, which may need ' +
       'several ballots to choose the command. Replicas execute the slots in order.',
-    screenLocation: 'list of slots (press 4) of a replicated log',
+    screenLocation: 'run a replicated log, and press 4 for the list of slots',
     searchWords: 'difference between a ballot and a slot',
   },
   {
     word: 'log',
     text: 'The list of commands that all replicas execute in the same order, one command in each slot.',
-    screenLocation: 'list of slots (press 4) of a replicated log',
+    screenLocation: 'run a replicated log, and press 4 for the list of slots',
   },
   {
     word: 'replica, follower',
     text: 'A replica is a node that executes the commands of a log. A follower is a replica that does not lead.',
-    screenLocation: 'node table of a replicated log, names like r0',
+    screenLocation: 'the nodes whose name starts with r in the node table of a replicated log',
     runWords: 'do all servers have the same data',
   },
   {
@@ -210,7 +211,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The program that executes the commands of the log, such as a database. Each replica has one, and the same ' +
       'commands in the same order give the same data everywhere.',
-    screenLocation: 'page of a replica (press Enter)',
+    screenLocation: 'select a replica in the node table, and press Enter',
   },
   {
     word: 'snapshot',
@@ -222,12 +223,12 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'heartbeat',
     text: 'A message that the leader sends regularly, so that the other nodes know that the leader is still running.',
-    screenLocation: 'list of messages of a replicated log, after you type ":level debug"',
+    screenLocation: 'run a replicated log, type ":level debug", and look at the list of messages',
   },
   {
     word: 'pre-vote',
     text: 'Before a replica tries to become leader, it asks the other replicas whether they still hear from a leader.',
-    screenLocation: 'list of messages, when a replicated log elects a leader',
+    screenLocation: 'stop the leader of a replicated log, and watch the list of messages',
   },
   {
     word: 'linearizable',
@@ -239,9 +240,9 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'lag',
     text:
-      'The number of decided slots that a replica has not executed yet. A replica that was down or cut off ' +
-      'catches up, and its lag returns to 0.',
-    screenLocation: 'node table of a replicated log, column lag',
+      "A replica's lag is the number of decided slots that it has not executed yet. The lag returns to 0 when the " +
+      'replica catches up, for example after a crash.',
+    screenLocation: 'the "lag" column in the node table of a replicated log',
   },
   {
     word: 'no-op',
@@ -271,7 +272,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The number of times that a node has started: 1 at first, 2 after a restart, and so on. Each message ' +
       "carries its sender's incarnation, so the receiver can recognize messages from before a restart.",
-    screenLocation: 'page of a node (press Enter)',
+    screenLocation: 'select a node in the node table, and press Enter',
     runWords: 'an acceptor crashes and restarts',
   },
   {
@@ -290,8 +291,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'p1a p1b p2a p2b',
     text:
-      'Short names of the four messages of Paxos: prepare, promise, accept, accepted. The digit is the ' +
-      'phase; "a" marks the request of a proposer, and "b" the answer of an acceptor.',
+      'Short names of messages, not of proposers. Phase 1 has p1a (prepare) and p1b (promise). ' +
+      'Phase 2 has p2a (accept) and p2b (accepted).',
     screenLocation: 'recordings of replicated logs',
   },
 ];

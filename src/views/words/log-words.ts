@@ -103,18 +103,18 @@ export function firedTimerText(timer: Timer['type'], effects: readonly Effect[])
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
-  'token-resend': 'resends an election message, because its neighbour in the ring of nodes did not answer',
+  'token-resend': 'got no answer from the next node in the leader election, and sends its message again',
   'election-silence': 'has received no election message for a while and restarts the election',
   'announce-resend': 'resends the election result to the nodes that have not confirmed the result',
-  'start-query': 'asks whether the election is over; Paxos starts only after the election',
+  'start-query': 'asks whether a leader is elected yet; the leader will tell it to start Paxos',
   'request-due': 'sends its request',
   'request-retry': 'got no answer and sends its request again',
   'phase-resend': 'is still missing answers and sends its message again',
   'back-off': 'tries again with a higher ballot',
   'decision-resend': 'sends the decision again to the nodes that have not confirmed it',
   'learn-query': 'does not know the decision and asks for it',
-  'scout-resend': 'is still missing promises and sends its prepare again',
-  'commander-resend': 'is still missing votes and sends its accept again',
+  'scout-resend': 'has too few promises so far and resends its prepare message',
+  'commander-resend': 'has too few votes so far and resends its accept message',
   heartbeat: 'sends its next heartbeat',
   'election-timeout': 'has received nothing from a leader for a while',
   'pre-vote-timeout': 'stops waiting for the other replicas to say whether they have a leader',
@@ -239,7 +239,7 @@ export function recoveredLogWords(records: readonly LogRecord[], ballotText: Bal
 }
 
 /**
- * Describes a workload, as in "16 at a time, 64 bytes each, 20 % reads" or "4 operations in 2 sequences". "Sequence" is
+ * Describes a workload, as in "16 at a time, 64 bytes each, 20% reads" or "4 operations in 2 sequences". "Sequence" is
  * the screen's word for a lane: a list of operations that run one after another.
  */
 export function workloadWords(workload: Workload): string {
@@ -249,7 +249,7 @@ export function workloadWords(workload: Workload): string {
   }
   const { operations, outstanding, bytes, readsPercent } = workload;
   const many = operations === null ? '' : `${operations} operations, `;
-  return `${many}${outstanding} at a time, ${bytes} bytes each, ${readsPercent} % reads`;
+  return `${many}${outstanding} at a time, ${bytes} bytes each, ${readsPercent}% reads`;
 }
 
 /** Maps member ids to node ids, without duplicates. A node that is added again gets a new member id: 3, 103, 203. */

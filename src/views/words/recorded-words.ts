@@ -61,13 +61,14 @@ const appResults: readonly Rewording[] = [
   [/^not understood: ((?:open ACCOUNT|put KEY VALUE|read), .*) or (.*)$/, 'not understood; expected one of: $1, $2'],
   [
     /^not understood: an operation is one line; words with spaces go in "double quotes"$/,
-    'not understood; write the operation on one line, and put "double quotes" around any text that has spaces',
+    'not understood; the operation has a line break, or a misplaced quote or "(". ' +
+      'Write it on one line, and put "double quotes" around whole arguments only',
   ],
   [
     /^no: an amount is a whole number from 1 on, of at most ten digits$/,
-    'no: an amount must be a positive whole number with at most ten digits',
+    'no: the amount is not valid; use a positive whole number with at most ten digits',
   ],
-  [/^no: a value has at most (\d+) characters$/, 'no: a value may have at most $1 characters'],
+  [/^no: a value has at most (\d+) characters$/, 'no: the value would be too long; the limit is $1 characters'],
   [/^no: an account's name has at most (\d+) characters$/, 'no: the account name is longer than $1 characters'],
   [/^no: it has no value$/, 'no: this key does not exist'],
 ];
@@ -82,7 +83,7 @@ export const plainResult = (result: string): string =>
 
 // Reasons for ignoring a message.
 
-const stopped = 'so this replica stops; its disk must not be used again';
+const stopped = 'so this replica stops. Its log may be wrong, so restart it only with an empty disk';
 
 /**
  * When you edit a text in this table, do not add, remove or change node names, numbers or quoted text. Users' scenario
@@ -104,11 +105,11 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^accept (\S+) with a second value in slot (\d+)$/,
-    'slot $2 already has a different value in ballot $1, and a ballot may have only one value per slot',
+    'the message proposes a second value for slot $2 in ballot $1, but a ballot may have only one value per slot',
   ],
   [
     /^accept (\S+) with another value than the decided one in slot (\d+)$/,
-    'ballot $1 proposes a value for slot $2, but a different value is already decided there',
+    'slot $2 is already decided, but this accept message (ballot $1) carries a different value',
   ],
   [
     /^a vote for a second value in ballot (\S+)$/,
@@ -167,17 +168,17 @@ const ignoredReasons: readonly Rewording[] = [
     /^a snapshot that cannot be read: saved session (\S+) has not mark and results$/,
     'the received snapshot cannot be read: its data about client session $1 is incomplete',
   ],
-  [/^read (\d+): (".*") is not a read$/, 'request $1 was sent as a read, but $2 is not a read-only command'],
+  [/^read (\d+): (".*") is not a read$/, 'request $1 is marked as read-only, but its command $2 is not a read'],
   [/^a snapshot that cannot be read: (.*)$/, 'the received snapshot cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'this replica cannot join through replica $1, which is not a member of the cluster itself. ' +
-      'Start a replica that is a member. If no member is left, stop all replicas to begin a new log',
+    'replica $1 is not a member of the cluster, so it cannot let this replica join. Start one of the members. ' +
+      'If all members have lost their disks, stop every replica and start again with a new log',
   ],
   [
     /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,
-    'this replica stops, because other replicas (node ids $1) have a different log before slot $2. ' +
-      'Do not start this replica with the same disk again',
+    'this replica stops: in the slots below $2, its log differs from that of other replicas (node ids $1). ' +
+      'Restart it only with an empty disk',
   ],
   [/^this replica stops, and its disk must not be used again: (.*)$/, `$1, ${stopped}`],
   [

@@ -59,11 +59,11 @@ export function memberChangeIncompleteText(leaving: readonly string[], lacking: 
   return `cannot complete the membership change until ${until}${advice}`;
 }
 
-/** Returns "a quorum is 2 of them", or "flexible quorums: phase 1 needs 4 of them, and phase 2 needs 2". */
+/** Returns "a quorum is 2 of them", or "flexible quorums: phase 1 needs 4 members, and phase 2 needs 2". */
 export const quorumSizesText = ({ phase1, phase2 }: QuorumSizes): string =>
   phase1 === phase2
     ? `a quorum is ${phase1} of them`
-    : `flexible quorums: phase 1 needs ${phase1} of them, and phase 2 needs ${phase2}`;
+    : `flexible quorums: phase 1 needs ${formatQuantity(phase1, 'member')}, and phase 2 needs ${phase2}`;
 
 /** Returns a text such as "1st", "2nd" or "11th". */
 export function formatOrdinal(count: number): string {
