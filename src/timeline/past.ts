@@ -147,7 +147,7 @@ export class DiskRecords implements PastRecords {
     return Array.from(places, (place) => {
       const record = stretch[place - first];
       if (record === undefined)
-        throw new Error(`record ${place} of the recording was read earlier, but is missing now`);
+        throw new Error(`cannot read record ${place} of the recording again; the file may have been changed`);
       return record;
     });
   }

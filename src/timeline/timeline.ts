@@ -422,7 +422,7 @@ export class Timeline {
   /** Returns the newest checkpoint up to this event. */
   #checkpointBefore(event: number): Checkpoint {
     const [first] = this.#checkpoints;
-    if (first === undefined) throw new Error('the timeline has no checkpoint to replay from');
+    if (first === undefined) throw new Error('cannot show a past event, because no earlier state of the run was saved');
     const isBetter = (best: Checkpoint, each: Checkpoint): boolean => each.event <= event && each.event > best.event;
     return [...this.#checkpoints, ...this.#nearCheckpoints].reduce(
       (best, each) => (isBetter(best, each) ? each : best),

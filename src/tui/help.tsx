@@ -91,8 +91,8 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '▷ ✕',
     text:
-      'in the diagram, the hollow arrow is a message that is still on its way. The cross is a message that was ' +
-      'lost, or that its receiver refused',
+      'in the diagram, the hollow arrow is a message that is still on its way. The cross is a message that the ' +
+      'network lost, or that the receiver discarded without handling it',
     hint: 'arrows',
   },
   {
@@ -113,12 +113,14 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'E',
     text:
-      'marks the node that tells each node its role: proposer, acceptor or learner. The nodes elect this node in a ' +
-      '"ring election" before Paxos starts. It is not a Paxos leader',
+      'marks the winner of the election at startup (a "ring election"). The winner tells the others whether they ' +
+      'are proposers, acceptors or learners. The winner is not a Paxos leader',
   },
   {
     keys: 'START',
-    text: 'the message that tells all nodes that Paxos can begin. The node marked "E" sends this message',
+    text:
+      'at startup, the nodes wait to be given their roles (proposer, acceptor or learner). This message tells ' +
+      'them that the wait is over, and that Paxos begins',
   },
   { keys: 'pid', text: "the process id: the operating system's number for the node's process" },
   {
@@ -147,8 +149,8 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'sent token 10',
     text:
-      'before Paxos starts, the nodes elect the node that assigns the roles (see "E"). In this ring election, the ' +
-      'node has passed on a message that says "node 10 is a candidate"',
+      'this node has told its neighbour that node 10 is a candidate in the election at startup. The winner of ' +
+      'that election tells the others whether they are proposers, acceptors or learners',
   },
   { keys: 'asks 55', text: 'the client wants the value 55 to be chosen' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
@@ -164,14 +166,14 @@ const logWordHelp: readonly HelpLine[] = [
   {
     keys: 'decided, executed',
     text:
-      'in a replicated log, "decided" is the last slot that the replica knows to be decided. "executed" is the last ' +
-      'slot that it has executed. Slots are numbered from 0, so after 4 slots these columns show 3',
+      'these columns show the last slot that the replica knows to be decided, and the last slot that it has ' +
+      'executed. Slots are numbered from 0, so 3 means the fourth slot',
   },
   {
     keys: 'history',
     text:
       'this column shows a hash of all commands that the replica has executed. Replicas that executed the same ' +
-      'slots have the same hash',
+      'commands have the same hash',
   },
   {
     keys: 'cas',
@@ -198,12 +200,14 @@ const logWordHelp: readonly HelpLine[] = [
   {
     keys: 'bootstrap-probe',
     text:
-      'a message that asks "does a cluster exist already?". The replica with the lowest id sends this question to ' +
-      'the other replicas before forming a new cluster',
+      'a message that asks whether a cluster exists already. The replica with the lowest id asks all the others ' +
+      'before it forms a new cluster',
   },
   {
     keys: 'bootstrap-empty',
-    text: 'a reply to the message "bootstrap-probe". It means "my disk is empty, and I know of no cluster"',
+    text:
+      'a replica was asked whether a cluster exists already, and replies "my disk is empty, and I know of no ' +
+      'cluster"',
   },
   { keys: 'catch-up', text: 'a message that asks other nodes for decisions that the sender may have missed' },
   { keys: 'catching up', text: 'the node is behind, and is fetching the decisions that it missed' },
@@ -231,19 +235,21 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'known',
     text:
-      'in an atomic broadcast, "40" in this column means that the acceptor knows the decisions of the first 40 slots ' +
-      '(0 to 39). This number can be far behind the count at the top of the screen. Acceptors learn of decisions ' +
-      'later than the leader, and report them only in their status messages',
+      'in an atomic broadcast, "40" in this column means that the acceptor knows the decided values of slots 0 to ' +
+      '39. Many more slots may be decided already: acceptors learn of decisions after the leader does, and report ' +
+      'this number only now and then',
   },
   {
     keys: 'top',
-    text: 'in an atomic broadcast, "42" in this column means that the acceptor has not voted in slot 42 or later',
+    text:
+      'in an atomic broadcast, this column shows where the acceptor\'s empty slots begin. "42" means that all its ' +
+      'votes are in slots before slot 42',
   },
   {
     keys: '1 check pending',
     text:
-      'one of the three checks of an atomic broadcast ("same order", "only proposed", "all learned") has no result ' +
-      'yet, for example because a learner is still printing values',
+      "one check of the learners' output has no result yet, for example because a learner is still printing " +
+      'values. The three checks are "same order", "only proposed" and "all learned"',
   },
   {
     keys: 'same order',
@@ -264,26 +270,29 @@ const broadcastWordHelp: readonly HelpLine[] = [
 const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'NODE, FROM, TO',
-    text: 'in place of these words, type node names ("a3 a4"), a role ("acceptors"), or "all"',
+    text: 'where a command shows NODE, FROM or TO, type node names ("a3 a4"), a role ("acceptors"), or "all"',
   },
   {
     keys: 'TYPE',
-    text: 'in place of this word, type a kind of message, such as "promise". Put spaces between several kinds',
+    text: 'where a command shows TYPE, type one or more kinds of message, such as "promise" or "prepare accept"',
   },
   {
     keys: 'burst',
     text:
-      'a burst is a period in which a link loses every message. Example: "burst 5% leave 25%". At each message, a ' +
-      'burst starts with a chance of 5%, or the current burst ends with a chance of 25%. Add "lose 80%" to lose only ' +
-      '80% of the messages in a burst',
+      'a link loses many messages in a row. Example: "burst 5% leave 25% lose 80%". Each message has a 5% chance ' +
+      'of starting a burst. During a burst, each message has a 25% chance of ending it ("leave"), and an 80% ' +
+      'chance of being lost (100% if you omit "lose")',
   },
   {
     keys: 'load 100 64b 20%',
     text:
-      'each client sends 100 operations at once, and a new one whenever one is answered. Each operation has 64 ' +
-      'bytes, and 20% of the operations are reads',
+      'each client keeps 100 operations pending: after every answer, it sends a new operation. Each operation has ' +
+      '64 bytes, and 20% of the operations are reads',
   },
-  { keys: 'mend, heal', text: '"mend" repairs one cut link; "heal" ends all network faults' },
+  {
+    keys: 'mend, heal',
+    text: '"mend p0 -> a3" repairs only the cut link from p0 to a3. "heal" ends all network faults at once',
+  },
   {
     keys: 'hold, release',
     text: '"hold" keeps messages in the network, undelivered; "release" delivers the held messages',
@@ -291,8 +300,8 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'crash, spare',
     text:
-      '"crash" makes a node crash later, at a step that you name (such as "before-send"). "spare a3" cancels the ' +
-      'planned crash of node a3',
+      '"crash" plans a crash for a moment that you name, such as "before-send". The command "spare a3" cancels ' +
+      'the crash that is planned for node a3',
   },
   {
     keys: 'lie, honest',
@@ -312,7 +321,7 @@ const commandWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'before-send',
-    text: 'in a "crash" command: the node crashes just before it sends a message of the given type',
+    text: 'the command "crash a3 before-send promise" makes node a3 crash just before it sends a promise',
   },
 ];
 
@@ -320,8 +329,8 @@ const playWordHelp: readonly HelpLine[] = [
   {
     keys: '1.Amy',
     text:
-      "Amy's ballot in round 1. Ballots are compared by round first, so 2.Amy is higher than 1.Ben. Within one " +
-      'round, the node further down in the Friends table has the higher ballot',
+      'a ballot: round 1, proposed by Amy. The higher round wins, so 2.Amy beats 1.Ben. If the rounds are equal, ' +
+      'the name that comes later in the Friends table wins',
   },
   {
     keys: 'promised',
@@ -339,7 +348,9 @@ const playWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'x z !',
-    text: 'x: the node has crashed; z: it is paused; !: it has lost its disk, so it neither votes nor proposes',
+    text:
+      '"x" marks a crashed node, and "z" a paused node. "!" marks a node that has lost its disk, and no longer ' +
+      'votes or proposes',
   },
   ...diagramHelp,
 ];
@@ -468,8 +479,8 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
     },
     { heading: 'Words that you can use in commands', lines: commandWordHelp },
     { heading: 'Marks and words', lines: symbolHelp },
-    { heading: 'Words of a replicated log', lines: logWordHelp },
-    { heading: 'Words of an atomic broadcast', lines: broadcastWordHelp },
+    { heading: 'Terms used in a replicated log', lines: logWordHelp },
+    { heading: 'Terms used in an atomic broadcast', lines: broadcastWordHelp },
   ];
 }
 

@@ -122,7 +122,7 @@ export async function saveEventLog(
   let isWanted = true;
   if (panes.eventLogFold.dropped > 0 && timeline !== undefined) {
     const matches = eventLogMatcher(state);
-    const look = startBackgroundSearch(store, timeline, `Saving the log to ${path}`);
+    const look = startBackgroundSearch(store, timeline, `Saving the event log to ${path}`);
     const tell = (begin: number, end: number) => timeline.linesBetween(begin, end);
     await readForwards(look, tell, timeline.discarded, state.atEvent ?? timeline.total, (lines) =>
       write(lines.filter(matches)),

@@ -125,9 +125,9 @@ async function runSearch<Item>(
   }
   const extent =
     direction === 1
-      ? 'covered all later events of the run'
+      ? 'went all the way to the newest event'
       : timeline.discarded === 0
-        ? 'covered all earlier events of the run'
+        ? 'went all the way back to the first event'
         : `skipped the first ${formatThousands(timeline.discarded)} events, which are no longer in memory`;
   reportNotFound(store, pane, direction, `. The search ${pane === 'diagram' ? 'of the log ' : ''}${extent}`);
 }

@@ -90,7 +90,7 @@ export function requestOperation(logWalk: LogWalk, node: ManualProcess, operatio
     isDelivered: ({ message, to }) => message.type !== 'slot-accept' || to === node || heard.includes(to),
   });
   const receivers = processNamesOf([node, ...heard]);
-  return `${client.name} sends "${operation}" to ${node.name}; accept messages are delivered only to ${receivers}`;
+  return `${client.name} sends "${operation}" to ${node.name}. Only ${receivers} can receive the "accept" messages`;
 }
 
 /** Picks no replica, one, or all that are reachable. */
@@ -121,7 +121,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
   const isFar = walk.chanceOneIn(2);
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
   walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: (inFlight) => isFar && isOfPast(inFlight) });
-  const note = isFar ? '; these requests and their replies get through even on cut links' : '';
+  const note = isFar ? '; any cut links are opened just for these requests and their replies' : '';
   return `${node.name} asks for any decisions that it missed${note}`;
 };
 
@@ -240,7 +240,7 @@ function decideOnStoppingReplicas(
   const names = processNamesOf(gone);
   const detail = isTold
     ? `but cannot reach ${names}. Afterwards, ${names} ${gone.length > 1 ? 'ask' : 'asks'} for the missed decisions`
-    : 'but its heartbeats are lost. So the other replicas may not learn that these commands were decided';
+    : 'but its heartbeats, which announce the decisions to the other replicas, are lost';
   walk.stepDescriptions.push(`${leader.name} leads and proposes more commands, ${detail}`);
 }
 

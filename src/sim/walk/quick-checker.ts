@@ -112,8 +112,8 @@ export class QuickChecker {
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
-        `a replica told the others that it had executed all slots up to slot ${claimed - 1}, so they may delete ` +
-        `those slots. But it then restarted and forgot slot ${applied}`;
+        `a replica restarted and lost the result of slot ${applied}. The other replicas may have deleted that ` +
+        `slot, because the replica had reported executing all slots up to slot ${claimed - 1}`;
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {
@@ -172,8 +172,8 @@ export class QuickChecker {
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
         const text =
-          `the command in slot ${floor - 1} completed before a read began, ` +
-          `but the read saw only the slots below ${effect.index}`;
+          `a read missed the command in slot ${floor - 1}, which had completed before the read began. The read ` +
+          `saw only the slots before slot ${effect.index}`;
         return effect.index < floor ? { text, slot: null } : null;
       }
       case 'send': {

@@ -256,7 +256,7 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     findProblem: () => {
       const node = seating.findRunningNonMember();
       if (node === null) return null;
-      return `${labelOf(preset.configuration, node)} is running, but has not been added to the list of acceptors`;
+      return `${labelOf(preset.configuration, node)} is running, but the cluster has not made it a voting acceptor`;
     },
     lostProcesses: processesOfNodes(manualProcesses, gone),
     isCheckable: isFirstRun && duplicateNodes.length === 0,
@@ -376,7 +376,7 @@ function nextTimer(manualProcesses: readonly ManualProcess[]) {
 function firstPendingWork(manualProcesses: readonly ManualProcess[]): string | null {
   for (const { name, machine } of manualProcesses) {
     const [first] = machine?.pendingWork?.() ?? [];
-    if (first !== undefined) return `${name} failed to finish its work: ${first}`;
+    if (first !== undefined) return `${name} is stuck: ${first}`;
   }
   return null;
 }

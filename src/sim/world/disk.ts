@@ -37,7 +37,8 @@ export function formatDisk(id: string, storesBytes = true): Disk {
 }
 
 export function writeBatch(disk: Disk, batch: readonly PersistRecord[]): void {
-  if (disk.unsyncedBatch !== null) throw new Error(`disk ${disk.id}: a batch written before the sync of the last one`);
+  if (disk.unsyncedBatch !== null)
+    throw new Error(`the simulator tried to write to disk ${disk.id} before the previous write had finished`);
   const { replacesAllRecords, records } = diskWriteOf(batch);
   disk.unsyncedBatch = {
     replacesContent: replacesAllRecords,

@@ -286,7 +286,7 @@ const hasDecree = (message: Message): message is Message & { decree: Decree } =>
 
 function removeItem<Item>(items: Item[], item: Item): void {
   const place = items.indexOf(item);
-  if (place < 0) throw new Error('not on the table');
+  if (place < 0) throw new Error('the simulator tried to remove a message or timer that is no longer pending');
   items.splice(place, 1);
 }
 

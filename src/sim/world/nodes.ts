@@ -451,7 +451,7 @@ function recordProcessEvent(nodes: SimulatedNodes, simulatedNode: SimulatedNode,
 
 function simulatedNodeOf(nodes: SimulatedNodes, node: NodeId): SimulatedNode {
   const simulatedNode = nodes.byProcessKey.get(node);
-  if (simulatedNode === undefined) throw new RangeError(`no node ${node} in this world`);
+  if (simulatedNode === undefined) throw new RangeError(`the simulated cluster has no node ${node}`);
   return simulatedNode;
 }
 

@@ -24,7 +24,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'n v',
         hint: 'next violation',
-        label: 'show the events that prove the next violation',
+        label: 'go to the next violation in the list, and show the events that prove it',
         effect: stepEvidence(1),
       },
       { keys: 'N', label: 'the previous violation', effect: stepEvidence(-1) },
@@ -37,7 +37,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'space',
         hint: 'next step',
-        label: 'go to the next step of a lecture, a question or a scenario',
+        label: 'go to the next step of the lecture, answer or scenario that is being shown',
         effect: (state) => stepGuide(state, 1),
       },
       {
@@ -98,7 +98,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (violation !== undefined) {
     const unit = protocolScreenOf(facts).decisionUnit;
     return decreeOfViolation(violation, facts) === null
-      ? `There is no decision to explain: this violation is not about one particular ${unit}.`
+      ? `This key explains how one ${unit} was decided, but this violation is not about a single ${unit}.`
       : null;
   }
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
@@ -181,7 +181,7 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
   const node = nodeOf(facts, screen.selected);
   if (node === null) return 'No node is selected. Press 4 to list the slots, select a slot, and press y.';
   if (node.replica === null)
-    return `${node.label} keeps no log. Press 4 to list the slots, select a slot, and press y.`;
+    return `${node.label} stores no decisions. To see how a slot was decided, press 4, select the slot, and press y.`;
   if (!protocolScreenOf(facts).slotPane.isExecutor(node)) return `No slot is decided ${yetText(facts)}.`;
   return `${node.label} has executed no slot ${yetText(facts)}.`;
 }

@@ -103,7 +103,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' Next time, press 2 to duplicate a message.'),
+        effect: releaseChosenMessage('duplicate', ' The key for duplicating has changed from "d" to "2".'),
         whyUnavailable: mayReleaseMessages,
       },
       {
@@ -168,7 +168,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = 'There is nothing to undo. This page shows the details of the run; its usual key is i.';
+  const text = 'There is nothing to undo, so u opened the details of the run instead.';
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 

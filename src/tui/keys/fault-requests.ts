@@ -150,8 +150,7 @@ function setNodeFault(facts: RunFacts, request: NodeFaultRequest): ScreenCommand
 }
 
 export function healNetwork(state: State, facts: RunFacts): ScreenCommand {
-  const waiting =
-    facts.heldMessages.length === 0 ? '' : ' The messages that were held are still not delivered: press h to see them.';
+  const waiting = facts.heldMessages.length === 0 ? '' : ' Some messages are still held: press h to see them.';
   const done = `All network faults have ended.${waiting}`;
   return setNetworkFaults(
     expectedNetworkFaults(state, facts),
@@ -324,7 +323,8 @@ export function parseFaultCommand(
 /** Parses `mend`, which repairs a cut link. */
 function parseMendCommand(words: readonly string[], state: State, facts: RunFacts): ParsedCommand {
   const cut = parseFault(['cut', ...words].join(' '), nodesOf(facts), () => '');
-  if (!cut.ok) return words.length === 0 ? requestRejected('Which link? Write "mend p0 -> a3".') : cut;
+  if (!cut.ok)
+    return words.length === 0 ? requestRejected('Name the link to repair, for example "mend p0 -> a3".') : cut;
   const isCut = faultsInForce(facts).some((fault) => isEqual(fault, cut.value));
   return isCut ? parsedCommands(removeFault(state, facts, cut.value)) : requestRejected('That link is not cut.');
 }

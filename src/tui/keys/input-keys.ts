@@ -228,7 +228,7 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   },
   'home-filter': {
     prompt: () => 'Search:',
-    hint: () => 'Up and Down select a match, Enter opens it. Tab moves to the list of matches. Esc cancels.',
+    hint: () => 'Up and Down select a match, Enter opens it. Tab ends typing. Esc cancels.',
     parse(text, { home }) {
       if (text.trim() === '') return parsedCommands();
       return chosenEntry(home) === undefined
@@ -245,7 +245,7 @@ function commandExamples(state: State, facts: RunFacts): string {
   const node = (nodeOf(facts, state.selected) ?? nodesOf(facts)[0])?.label ?? 'a4';
   const examples =
     state.screen === 'home'
-      ? '"run2", "sim duel", "play case-1" or "tour"'
+      ? '"tour", "play case-1" or "sim duel"'
       : facts.mayControl && facts.endReason === null
         ? `"kill ${node}", "pause ${node}" or "faults"`
         : '"filter decided" or "export svg"';

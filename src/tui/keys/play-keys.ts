@@ -70,8 +70,8 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
   if (scenarioProgress === null) {
     return title === 'play' || title === ''
       ? 'No scenario is loaded. Press Enter to deliver a message.'
-      : 'The scenario cannot continue, because you made moves of your own. Press u to undo them, or Enter to deliver ' +
-          'a message.';
+      : 'Your own moves have left the scenario. To return to it, undo them with u. To play on without it, press ' +
+          'Enter.';
   }
   return scenarioProgress.nextCommand === null
     ? 'The scenario has no more steps. You can go on with moves of your own.'
@@ -80,7 +80,7 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
 
 const mayPlayFreely = playPermission(({ playState: { scenarioProgress } }) =>
   scenarioProgress === null || scenarioProgress.nextCommand === null
-    ? 'You are already choosing the moves yourself: there is no scenario step to play. Press u to undo a move.'
+    ? 'There is no scenario step to follow, so you choose every move. Press u to undo a move.'
     : null,
 );
 
@@ -153,9 +153,9 @@ export const playKeys: readonly KeySection[] = [
         hint: 'continue',
         currentHint: enterKeyHint,
         label:
-          'play the next step of the scenario. If you are choosing the moves yourself, Enter acts on what is ' +
-          'selected: it delivers a message, fires a timer, or makes a node propose. In the diagram, Enter undoes all ' +
-          'moves after the selected row',
+          'play the next step of the scenario.\nIf you choose the moves yourself: deliver the selected message, ' +
+          'fire the selected timer, or let the selected node propose.\nIn the diagram: undo all moves after the ' +
+          'selected row',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },
@@ -349,7 +349,7 @@ export const playKeys: readonly KeySection[] = [
         effect: focusNextList(1),
       },
       { keys: 'shift-tab', label: 'previous list', effect: focusNextList(-1) },
-      { keys: '1', label: 'go to the list of nodes (the Friends table)', effect: focusList('friends') },
+      { keys: '1', label: 'go to the Friends table, where each friend is one node', effect: focusList('friends') },
       {
         keys: '3',
         label: 'go to the list of messages in flight (sent, but not delivered yet)',
@@ -385,7 +385,9 @@ export const playKeys: readonly KeySection[] = [
       },
       {
         keys: ':',
-        label: 'type a command, such as "inject Amy->Ben prepare 3.Amy" (which forges a message)',
+        label:
+          'type a command. For example, "inject Amy->Ben prepare 3.Amy" forges a prepare message with the ballot ' +
+          '3.Amy',
         effect: ask('command'),
       },
       {
@@ -431,7 +433,7 @@ function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Trans
 function withNewKeyNotice(effect: KeyEffect, action: string, newKey: string): KeyEffect {
   return (before, facts) => {
     const { state, commands } = effect(before, facts);
-    const text = `That worked, but from now on use the key ${newKey} to ${action}.`;
+    const text = `Done. This key is outdated: the new key to ${action} is ${newKey}.`;
     return transitionTo(withFooterNotice(state, text, 'info'), ...commands);
   };
 }
@@ -498,10 +500,10 @@ function returnToEvent(state: State, { playView, playState }: PlayContext, event
   const there = followNewestEvent(state, playView);
   return commandCount === 0
     ? transitionTo(
-        withFooterNotice(there, 'There is nothing to rewind: the selected row belongs to your last move.', 'info'),
+        withFooterNotice(there, 'There is nothing to undo: you made no move after the selected row.', 'info'),
       )
     : transitionTo(
-        withFooterNotice(there, 'Rewound to the selected step. Press ctrl-r to redo the later moves.', 'info'),
+        withFooterNotice(there, 'The moves after the selected row were undone. Press ctrl-r to redo them.', 'info'),
         {
           type: 'unplay',
           commandCount,

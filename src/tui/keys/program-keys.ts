@@ -46,7 +46,12 @@ export const homeKeys: KeySection = {
       effect: (state) => openChosenEntry(state, true),
       whyUnavailable: maySimulateChosenEntry,
     },
-    { keys: '/ f', hint: 'search', label: 'search the entries by keyword', effect: ask('home-filter') },
+    {
+      keys: '/ f',
+      hint: 'search',
+      label: 'search everything on the home screen by keyword',
+      effect: ask('home-filter'),
+    },
     {
       keys: 'tab right',
       hint: 'next section',
@@ -74,7 +79,7 @@ export function openChosenEntry(before: State, isSimulated: boolean): Transition
 }
 
 const leaveKeyLabel =
-  'close this page. If the page shows a log line, a message or a violation, also jump to that moment of the run';
+  'close this page. If the page shows an event, a message or a violation, also go to the time when it happened';
 const closeKeyLabel = 'close the open page, or clear the search and the filter. This key never quits the program';
 
 export const programKeys: readonly KeySection[] = [

@@ -175,7 +175,9 @@ const wholeRunKeys: KeySection = {
     {
       keys: 'W',
       hint: 'keep',
-      label: 'save the recording of this run to a file; for other formats, type :export or :save',
+      label:
+        'save the recording of this run to a file. For a diagram, type ":export svg"; for a scenario, type ":save ' +
+        'scenario"',
       effect: perform({ type: 'keep', saveRequest: { what: 'recording', file: null } }),
       whyUnavailable: requiresOpenRun,
     },

@@ -58,8 +58,8 @@ const mayBranch: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   if (facts.clockState === null)
     return (
-      'Only a simulation can continue from a past event, and this run is not a simulation. To start one, select ' +
-      'a preset on the home screen and press s.'
+      'Only a simulation can continue from a past event. To start a simulation, select a preset on the home ' +
+      'screen and press s.'
     );
   return state.atEvent === null
     ? 'First go back to a past event, with the Left arrow or the "{" key. Then press A to start a second simulation ' +
@@ -69,7 +69,8 @@ const mayBranch: Permission = (state, facts) => {
 
 const mayCompareBranches: Permission = (_state, facts) =>
   facts.branchComparison === null
-    ? 'There is no second run to compare with. To start one, go back with the Left arrow or the "{" key, and press A.'
+    ? 'There is nothing to compare yet. Go back with the Left arrow, and press A to start a second simulation ' +
+      'from there.'
     : null;
 
 const mayReturnToPresent: Permission = (state, facts) => {
@@ -85,7 +86,7 @@ export const timeKeys: KeySection = {
     {
       keys: '. right',
       hint: 'step',
-      label: 'go one event forward. If a simulation is stopped, this key runs it one event at a time',
+      label: 'go one event forward. In a simulation that you have stopped with s, each press runs one more event',
       effect: stepEvents(1),
       whyUnavailable: mayStep(1),
     },
@@ -104,8 +105,8 @@ export const timeKeys: KeySection = {
         return viewedEvent === null ? 'freeze' : ''; // No hint while frozen: the E key unfreezes.
       },
       label:
-        'stop or continue a simulation. If the nodes are real processes, they keep running and only the screen ' +
-        'freezes',
+        'in a simulation: stop or resume the run. With real processes: freeze only the screen, while the nodes ' +
+        'keep running',
       effect: toggleClock,
       whyUnavailable: mayToggleClock,
     },
@@ -120,18 +121,18 @@ export const timeKeys: KeySection = {
       keys: 'A',
       hint: 'continue here',
       label:
-        'start a second simulation (a branch) from the past event that you are viewing, to try other faults. The ' +
-        'original run is kept',
+        'start a second simulation from the past event on the screen, so that you can try other faults. The first ' +
+        'simulation is kept',
       effect: branch,
       whyUnavailable: mayBranch,
     },
     {
       keys: 'V',
       hint: 'compare',
-      currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other branch' : null),
+      currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'switch' : null),
       label:
-        'compare the original run with the second run that you started with the key A; press V again to switch ' +
-        'between the two',
+        'compare two simulations side by side (first press A to start the second one). Press V again to switch to ' +
+        'the other simulation',
       effect: compareBranches,
       whyUnavailable: mayCompareBranches,
     },
@@ -332,8 +333,8 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
     const event = findMomentOfLongRun(events, text, atEvent ?? 0, searchedEventsMax);
     if (event !== null) return parsedEffect((state, facts) => goToEvent(state, facts, event));
     return requestRejected(
-      `"${text}" was not found. This run is long, so only part of it was searched. Try a time such as "2.0s", or ` +
-        'search for a slot, ballot, leader, crash or fault.',
+      `"${text}" was not found, but in this long run only the beginning was searched for text. You can jump ` +
+        'anywhere by time ("2.0s"), slot, ballot, leader, crash or fault.',
     );
   }
   const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);

@@ -104,7 +104,7 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
     isFocused: isDiagramFocused(state),
     parts: listTitleParts(list, {
       followKey: isPlayground ? 'Esc' : 'F',
-      hint: hasHint ? `f filter, such as ${filterExample(facts)}` : '',
+      hint: hasHint ? `key f filters by ${filterExample(facts)}` : '',
     }),
     countText: listCountText(list, facts),
     headRows: layout === null ? [] : [paintColumnNames(layout, state)],
@@ -270,7 +270,7 @@ export function deliveryText({ state, endedAtMs, sentAtMs, stateDetail }: Messag
 export function filterExample(facts: RunFacts): string {
   const labelWith = (...roles: readonly Role[]): string =>
     nodesOf(facts).find((node) => node.roles.some((role) => roles.includes(role)))?.label ?? 'a node';
-  if (protocolScreenOf(facts).isHosted) return `${nodesOf(facts)[0]?.label ?? 'a node'} or text from a message`;
+  if (protocolScreenOf(facts).isHosted) return `${nodesOf(facts)[0]?.label ?? 'a node'} or a word in a message`;
   return (
     `${labelWith('acceptor', 'replica')}, 1.${labelWith('proposer', 'replica')} ` +
     `or ${protocolScreenOf(facts).decisionUnit} 0`

@@ -148,7 +148,7 @@ function viewedEventSegments({ playbackSpeed }: State, { viewedEvent, events, ki
   }
   if (viewedEvent.isPast)
     return [{ text: ` ${place}: E returns to ${kind === 'recorded' ? 'the end' : 'now'} `, look: looks.warnChip }];
-  return [{ text: ` stopped at ${place}: s runs `, look: looks.warnChip }];
+  return [{ text: ` ${place}: press s to resume `, look: looks.warnChip }];
 }
 
 /**
@@ -288,7 +288,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   if (endReason !== null && (facts.kind !== 'recorded' || !isReadWhole))
     return { text: `Stopped: ${endReason}`, look: looks.warn, isUrgent: true };
   if (verdict.stuck !== null && cluster.lossRatio < 1 && isElecting(facts)) {
-    const who = protocolScreenOf(facts).decisionUnit === 'decree' ? 'the node that assigns the roles' : 'a leader';
+    const who = protocolScreenOf(facts).decisionUnit === 'decree' ? 'a node to set up the cluster' : 'a leader';
     return { text: `${viewedEventText(facts)}Electing ${who} ...`, look: looks.dim, isUrgent: false };
   }
   // While a guide is open, the user cannot propose a value. So leave out the advice to propose one.
@@ -304,7 +304,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     return { text: `Unknown: ${verdict.unknown[0]}`, look: looks.warn, isUrgent: true };
   }
   if (verdict.state === 'holds' && isVerdictLate(facts)) {
-    const text = `${verdict.pending} events are not checked yet: reports from some nodes are still missing`;
+    const text = `${verdict.pending} events are not checked yet: some nodes have not reported what they did`;
     return { text, look: looks.warn, isUrgent: true };
   }
   if (facts.viewedEvent !== null) {

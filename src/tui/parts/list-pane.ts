@@ -141,7 +141,7 @@ export function emptyListReason(view: ListView, otherwise: string): string {
   if (olderItems !== null && olderItems.progress !== null) return `no match yet; still searching older ${itemNoun}s`;
   const items = `${droppedCount > 0 && olderItems === null ? 'recent ' : ''}${itemNoun}`;
   if (filter !== '') return `no ${items} contains "${filter}"; Esc clears the filter`;
-  if (onlyNode !== null) return `no ${items} is about ${onlyNode}; press o to show all nodes`;
+  if (onlyNode !== null) return `no ${items} involves ${onlyNode}; press o to show all nodes`;
   if (level === 'warning') return `no ${items}s with warnings or errors; press e to change what is shown`;
   if (level === 'error') return `no ${items}s with errors; press e to change what is shown`;
   return otherwise;

@@ -39,7 +39,7 @@ export function toggleLoad(facts: RunFacts): ScreenCommand {
 const stopLoadCommand: ScreenCommand = {
   type: 'request',
   request: { type: 'load', client: null, workload: null },
-  doneText: 'Load stopped. Operations that were already sent will still be answered.',
+  doneText: 'The clients stopped generating load. Operations already sent will still be answered.',
 };
 
 const startLoadCommand = (workload: LoadWorkload, client: NodeId | null, who: string): ScreenCommand => ({
@@ -74,8 +74,8 @@ function parseLoadOption(word: string): Partial<LoadWorkload> | string {
   const value = Number(digits);
   if (digits === undefined) {
     return (
-      `"${word}" is not understood. Example: "load 100 64b 20% c3" makes client c3 keep 100 operations going at ` +
-      'once, with 64 bytes each and 20% reads. You may leave out any part. "load off" stops the load.'
+      `"${word}" is not understood. Example: "load 100 64b 20% c3" means 100 operations at once, 64 bytes each, ` +
+      '20% reads, from client c3. Every part is optional. "load off" stops the load.'
     );
   }
   if (unit === 'b') {

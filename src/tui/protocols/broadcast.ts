@@ -97,7 +97,7 @@ export const broadcastScreen: ProtocolScreen = {
     whyNoSlots: null,
     whyNoLoad: 'Only clients of a replicated log can generate load. Here, press p to submit one value.',
     whyNoNextDecree:
-      'An atomic broadcast starts the next Paxos instance (slot) by itself. Press p to submit another value.',
+      'An atomic broadcast starts new Paxos instances by itself when values arrive. Press p to submit a value.',
     whyNoMembershipChange: 'You cannot add or remove acceptors in an atomic broadcast.',
     whyNoPaceChange: null,
     whyNoCertificate: null,
@@ -146,7 +146,7 @@ function multicastGroupText({ roles }: NodeView, { cluster }: RunFacts): string 
   const [role] = roles;
   const name = role === 'client' || role === 'proposer' || role === 'acceptor' || role === 'learner' ? role : null;
   const group = name === null ? undefined : groups?.[`${name}s`];
-  if (group === undefined || group.port === 0) return `the ${name}s (no multicast address)`;
+  if (group === undefined || group.port === 0) return `all ${name}s`;
   return `the ${name}s, at ${group.address}:${group.port}`;
 }
 
@@ -194,8 +194,8 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
   const parts: { readonly [part in ReplicaView['state']]: string } = {
     idle: 'no, and this node does not know who leads',
     scouting: 'not yet: this node is asking for promises (phase 1)',
-    leading: node.isLeader ? 'yes' : 'no: this node still thinks that it leads, but another node has a higher ballot',
-    following: 'no: the acceptors follow another proposer',
+    leading: node.isLeader ? 'yes' : 'no longer: another node has a higher ballot, but this node has not noticed',
+    following: 'no; this node believes that another proposer is the leader',
   };
   return [
     pageRow('leader', node.processState === 'up' || node.processState === 'paused' ? parts[state] : 'no'),
@@ -206,7 +206,8 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    'if one more acceptor loses its data, a decided slot could be decided again, with a different value.',
+    'if one more acceptor loses its data, the acceptors without data form a quorum. That quorum could choose a ' +
+      'second value for a decided slot.',
   ),
 ];
 
@@ -218,7 +219,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
       ? 'no: this acceptor is not on the list of members, so its votes do not count'
       : member.disk === replica.diskId
         ? 'yes: this acceptor is on the list of members, so its votes count'
-        : 'no: this acceptor lost its data and restarted with a new disk, so its votes do not count';
+        : 'no: this acceptor restarted with an empty disk and forgot its promises, so its votes do not count';
   const members = configuration?.members.map((member) => nodeLabelIn(facts, member.node)).join(' ') ?? '';
   return [
     pageRow('disk', replica.diskId ?? 'not reported yet'),
@@ -230,7 +231,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
     ),
     ...(configuration === null
       ? []
-      : [pageRow('members', `${members}; any ${configuration.quorums.phase2} are a quorum`)]),
+      : [pageRow('members', `${members}; any ${configuration.quorums.phase2} of these acceptors are a quorum`)]),
     ...(tolerableAcceptorFailures(facts.cluster) === 0 ? noSpareAcceptorRows : []),
     pageRow(
       'promised',
@@ -242,7 +243,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
       'known',
       replica.decidedBelow === null
         ? 'not reported yet'
-        : `the decisions of all slots below slot ${replica.decidedBelow}`,
+        : `the decided value of every slot before slot ${replica.decidedBelow}`,
     ),
     pageRow(
       'empty slots',
@@ -266,7 +267,7 @@ export function parseSubmittedValue(text: string, state: State, facts: RunFacts)
 }
 
 function inputHint(_text: string, state: State, facts: RunFacts): string {
-  const client = selectedClientText(state, facts) || ' (through the first running client)';
+  const client = selectedClientText(state, facts) || ' (through a running client)';
   return `Submit any line of text${client}. Each learner will print the line once.`;
 }
 
@@ -353,7 +354,7 @@ export function courseCheckRows(facts: RunFacts, width: number, rows: number, gl
 function courseChecksTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
   const { traffic, cluster, elapsedMs } = facts;
   const { operationsPerSecond } = traffic.currentTraffic(elapsedMs);
-  const parts = [{ text: "of the learners' output", paint: dim }];
+  const parts = [{ text: 'on what learners print', paint: dim }];
   if (operationsPerSecond > 0 && facts.endReason === null)
     parts.push({ text: `${rateText(operationsPerSecond)} values/s`, paint: accent });
   const { submittedCount = 0, unsubmittedCount = 0 } = cluster.learnedValues ?? {};

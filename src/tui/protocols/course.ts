@@ -43,8 +43,8 @@ export const courseScreen: ProtocolScreen = {
     whyNoNextDecree: noHostedDecisionsReason,
     whyNoMembershipChange: noHostedDecisionsReason,
     whyNoPaceChange:
-      'The pace cannot be changed, because external programs use their own timers. To slow their messages, type ' +
-      '":delay".',
+      'The speed of external programs cannot be changed: they use their own timers. You can only delay their ' +
+      'messages, with ":delay".',
     whyNoCertificate: noHostedDecisionsReason,
   },
   faultExample,

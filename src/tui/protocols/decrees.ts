@@ -125,7 +125,8 @@ function stateAndFaultText(node: NodeView, facts: RunFacts, width: number): stri
 
 function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   const disk = node.mustAbstain
-    ? 'wiped: the node has forgotten its promises, so it neither votes nor proposes'
+    ? 'erased. The node forgot its promises, so it does not vote. It also forgot which ballots it used, so it ' +
+      'does not propose'
     : 'the original one';
   const phase = node.ballotPhase === '' ? '' : ` (${node.ballotPhase})`;
   const ballot = node.ballot === null ? 'none: this node has not proposed' : formatBallotIn(facts, node.ballot) + phase;
@@ -136,13 +137,17 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
     roleRows: [
       pageRow(
         'role',
-        node.hasAssignedRole ? node.roles.join(', ') : `not assigned yet; it will be "${node.roles.join(', ')}"`,
+        node.hasAssignedRole
+          ? node.roles.join(', ')
+          : `none yet; this node is waiting to become ${node.roles.join(', ')}`,
       ),
       pageRow(
         'election',
         node.isLeader
-          ? 'this node won the election before Paxos started, so it tells each node its role. It is not a Paxos leader'
-          : 'before Paxos starts, the nodes elect one node to assign the roles. This node was not elected',
+          ? 'at startup, one node is elected to tell the others whether they are proposers, acceptors or ' +
+              'learners. This node won. That does not make it a Paxos leader'
+          : 'at startup, one node is elected to tell the others whether they are proposers, acceptors or ' +
+              'learners. This node was not elected',
       ),
       pageRow('disk', disk),
     ],
@@ -168,7 +173,9 @@ function parseProposal(text: string, _state: State, facts: RunFacts): ParsedComm
   const trimmed = text.trim();
   if (trimmed === '') return requestRejected('Type a value, such as 99. To send it to proposer p1, type "99 p1".');
   if (nodesOf(facts).some((node) => node.label === trimmed && node.roles.includes('proposer'))) {
-    return requestRejected(`The value is missing. Type a value and then the proposer, as in "99 ${trimmed}".`);
+    return requestRejected(
+      `${trimmed} is a proposer, not a value. To let ${trimmed} propose the value 99, type "99 ${trimmed}".`,
+    );
   }
   const match = /^(.+)\s+p(\d+)$/.exec(trimmed);
   if (match === null) return parsedCommands(proposeValue(facts, trimmed, null));

@@ -103,7 +103,9 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   }
   if (hostedNode === null)
     return {
-      roleRows: [pageRow('role', 'a helper service of paxos-tui, which any node can send requests to')],
+      roleRows: [
+        pageRow('role', 'a built-in service, such as a key-value store; any node can send requests to this service'),
+      ],
       stateRows: [],
     };
   const { name: program = '' } = facts.cluster.preset ?? {};

@@ -111,8 +111,8 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? 'It will forget its promises, so it may no longer vote. To let it vote again, type ":members remove ' +
-        `r${node.node} add r${node.node}".`
+      ? 'It will forget its promises, so it will stop voting. To let it vote again as a new member, type ' +
+        `":members remove r${node.node} add r${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
   statisticsRowsWanted: trafficRowsWanted,
@@ -191,8 +191,8 @@ function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterVie
   const parts: { readonly [part in ReplicaView['state']]: string } = {
     idle: 'no, and this node does not know who leads',
     scouting: 'not yet: this node is asking for promises (phase 1)',
-    leading: node.isLeader ? 'yes' : 'no: this node still thinks that it leads, but another node has a higher ballot',
-    following: 'no: this node follows another replica',
+    leading: node.isLeader ? 'yes' : 'no longer: another replica has a higher ballot, but this replica has not noticed',
+    following: 'no; this replica believes that another replica is the leader',
   };
   return [
     pageRow('role', membershipTexts[membershipStatusOf(node.node, replica.diskId, log)]),
@@ -224,7 +224,9 @@ function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, 
     pageRow('behind', behind),
     pageRow(
       'snapshot',
-      replica.snapshotSlot === null ? 'none' : `holds the result of all slots below slot ${replica.snapshotSlot}`,
+      replica.snapshotSlot === null
+        ? 'none'
+        : `the state after executing all slots before slot ${replica.snapshotSlot}`,
     ),
     pageRow(
       'history',
@@ -240,7 +242,10 @@ function clientRows({ client }: NodeView): readonly PageRow[] {
   if (client === null) return [];
   const { invokedOperations, answeredOperations, lastOperation, lastResult, workload } = client;
   return [
-    pageRow('workload', workload === null ? 'none: press p to send an operation' : workloadWords(workload)),
+    pageRow(
+      'workload',
+      workload === null ? 'this client sends nothing by itself; press p to send an operation' : workloadWords(workload),
+    ),
     pageRow('asked for', formatCount(invokedOperations, 'operation')),
     pageRow(
       'answered',

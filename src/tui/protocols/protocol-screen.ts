@@ -87,7 +87,7 @@ export type NodePageRows = {
   readonly messageCountNote?: string;
 };
 
-export const lostVoteWarning = 'The node will forget everything, including any promises, so it may no longer vote.';
+export const lostVoteWarning = 'The node will forget everything, including any promises, so it will not vote.';
 
 // Session requests shared by several protocols. The footer shows a request's `doneText` once the request is accepted.
 
@@ -104,8 +104,8 @@ export function proposeValue(facts: RunFacts, value: string, proposer: NodeId | 
     doneText:
       winner === null
         ? `${proposed}.`
-        : `${proposed} too late: the value ${winner.value} is already chosen. To choose another value, press d, ` +
-          'which starts a new instance of Paxos.',
+        : `${proposed} too late: the value ${winner.value} is already chosen. Press d to start a new instance of ` +
+          'Paxos, then propose again.',
   };
 }
 
@@ -133,10 +133,10 @@ export function selectedRunningClient(state: State, facts: RunFacts): NodeId | n
 }
 
 /**
- * If the selected node is a client, returns a note such as " (through c3, which is selected)". Otherwise returns an
+ * If the selected node is a client, returns a note such as " (through the selected client, c3)". Otherwise returns an
  * empty string.
  */
 export function selectedClientText(state: State, facts: RunFacts): string {
   const client = nodeOf(facts, state.selected);
-  return client?.client == null ? '' : ` (through ${nodeLabelIn(facts, client.node)}, which is selected)`;
+  return client?.client == null ? '' : ` (through the selected client, ${nodeLabelIn(facts, client.node)})`;
 }

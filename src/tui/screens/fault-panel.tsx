@@ -167,11 +167,7 @@ export const faultKinds: readonly FaultKindRow[] = [
     ({ linkText }) => `burst 5% leave 25% lose 100% ${linkText}`,
   ),
   faultKindRow('delay', 'Messages arrive later.', ({ linkText }) => `delay 80-120ms ${linkText}`),
-  faultKindRow(
-    'duplication',
-    'Some messages arrive twice; a vote must count only once.',
-    ({ linkText }) => `duplicate 20% ${linkText}`,
-  ),
+  faultKindRow('duplication', 'Some messages arrive twice.', ({ linkText }) => `duplicate 20% ${linkText}`),
   faultKindRow('reordering', 'Later messages overtake earlier ones.', ({ linkText }) => `reorder 30% ${linkText}`),
   faultKindRow('one-way cut', 'A link loses all messages in one direction.', ({ linkText }) => `cut ${linkText}`),
   faultKindRow(
@@ -181,13 +177,13 @@ export const faultKinds: readonly FaultKindRow[] = [
   ),
   faultKindRow(
     'hold',
-    'Messages stop on the way until you deliver them (key h).',
+    'Messages wait until you deliver them. Press h to see them.',
     ({ replyText }) => `hold ${replyText}`,
   ),
   ...crashKinds,
   faultKindRow(
     'wiped disk',
-    'The node restarts with an empty disk, and must not vote.',
+    'The node loses its saved promises, so it stops voting.',
     ({ nodeLabel }) => `wipe ${nodeLabel}`,
   ),
   ...otherKinds.flat(),
@@ -300,7 +296,7 @@ function noHeldMessagesLines({ columns, selected }: State, facts: RunFacts): rea
   return [
     'Nothing is held.',
     '',
-    'To stop messages on their way, press B and choose "hold", or type for example',
+    'To make messages wait, press B and choose "hold", or type for example',
     `    :${hold === undefined ? 'hold' : faultCommandExample(hold, selected, facts)}`,
     'Held messages wait here, in order, until you deliver, drop or duplicate them.',
   ].map(plainLine);

@@ -22,7 +22,7 @@ const homeIntroText = 'Learn how computers agree even if some crash. New here? O
 
 /** The hint above the search results, depending on how well they match the user's words. */
 const matchTexts: { readonly [match in NonNullable<ShownEntries['match']>]: string } = {
-  close: 'The best answer is at the top. Press Enter to see it step by step.',
+  close: 'The best answer is at the top. Press Enter to see a run that shows it.',
   near: 'These answers match only some of your words. The closest is at the top.',
   none: 'Nothing matches your search. Does one of these questions help?',
 };
@@ -174,7 +174,7 @@ type HomeLine = {
 /** The one-line summary of each collapsed section. A section with '' here shows its first entry instead. */
 const sectionSummaries: { readonly [name in SectionName]: string } = {
   Learn: '',
-  Questions: 'questions and terms: press / to search them',
+  Questions: 'Paxos questions and terms: press / to search',
   Run: 'clusters',
   'Play by hand': '',
   'Break it': 'broken versions of Paxos, each with a run that fails',

@@ -5,7 +5,7 @@
 import { branchMilestones } from '../../timeline/branch.js';
 import { chosenProposalIn } from '../../views/cluster/outcome.js';
 import { formatBallotIn } from '../../views/cluster/node-cells.js';
-import { formatCount, formatSeconds, formatThousands, formatList } from '../../views/words/words.js';
+import { formatCount, formatOrdinal, formatSeconds, formatThousands, formatList } from '../../views/words/words.js';
 import type { Evidence } from '../../checker/verdict/verdict.js';
 import { paces } from '../../faults/pace.js';
 import { faultsInForce, affectsNode, faultSentence } from '../state/faults-in-force.js';
@@ -67,9 +67,9 @@ export function runPage(state: State, facts: RunFacts): Page {
           ),
         ]
       : url === null
-        ? [pageRow('address', 'none: other terminals cannot watch this run')]
+        ? [pageRow('address', 'this run has no address, so other terminals cannot watch it')]
         : [
-            pageRow('to watch', 'run this command in another terminal (read-only):'),
+            pageRow('to watch', 'to watch without making changes, run this in another terminal:'),
             pageRow(null, `paxos-tui attach '${url}'`),
           ];
   if (preset === null) return { title: 'This run', rows: [pageRow('this dashboard', rights), ...attach] };
@@ -102,9 +102,10 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
   const names = notChecked.map((name) => (name === 'bank-total' ? `${name} (only for the application "bank")` : name));
   const why =
     level !== 'steps'
-      ? '. This run does not record enough for these checks. To check more, start it with --set trace=steps.'
+      ? '. These checks need a record of every step of every node. To record that, start the run with --set ' +
+        'trace=steps.'
       : notChecked.some((name) => name !== 'bank-total')
-        ? '. These checks need the code of the application that the replicas run, which is not available here.'
+        ? ". These checks must run the replicas' application, but this dashboard does not have its code."
         : '';
   return [
     pageRow(
@@ -121,15 +122,16 @@ function eventCountText({ events }: RunFacts): string {
   if (events.discarded === 0) return `${formatThousands(events.total)}; you can go back to any of them`;
   const discarded = formatThousands(events.discarded);
   return (
-    `${formatThousands(events.total)}; you cannot go back to the first ${discarded}, which are now only in the ` +
-    'recording'
+    `${formatThousands(events.total)} in total. You cannot go back to the first ${discarded} events, which are ` +
+    'now only in the recording'
   );
 }
 
 function accessRightsText(kind: RunFacts['kind'], mayControl: boolean): string {
   if (kind === 'recorded') return 'shows a recording';
-  if (kind === 'simulated') return 'can watch and control the run, which is a simulation (virtual time, no processes)';
-  return mayControl ? 'can watch and control the run' : 'can only watch the run';
+  if (kind === 'simulated')
+    return 'lets you watch and control the run, which is a simulation without real processes or real time';
+  return mayControl ? 'lets you watch and control the run' : 'lets you watch the run, but not control it';
 }
 
 function violationPage(facts: RunFacts, index: number): Page {
@@ -161,7 +163,8 @@ function violationPage(facts: RunFacts, index: number): Page {
 function evidenceSourceText(evidence: Evidence, facts: RunFacts): string {
   const who = evidence.node === null ? 'the supervisor' : nodeLabelIn(facts, evidence.node);
   const seconds = formatSeconds(evidence.atMs);
-  return `reported by ${who} at ${seconds} s (record ${evidence.sequence}, incarnation ${evidence.incarnation})`;
+  const start = formatOrdinal(evidence.incarnation);
+  return `reported by ${who} at ${seconds} s (report number ${evidence.sequence} since its ${start} start)`;
 }
 
 /** The page as plain text, for the clipboard. */
@@ -225,7 +228,7 @@ function expandedLinePage(facts: RunFacts): Page {
   const { event, explanation } = shown;
   const rows = shown.type === 'eventLog' ? logLineRows(shown.line) : messageRows(shown.message, facts);
   return {
-    title: shown.type === 'eventLog' ? `Event ${event}` : `A message of event ${event}`,
+    title: shown.type === 'eventLog' ? `Event ${event}` : `Message sent at event ${event}`,
     rows: [
       ...rows,
       ...explanation.map((text, index) => pageRow(index === 0 ? 'that is' : '', text)),
@@ -331,7 +334,7 @@ function slotLines(view: SlotView, facts: RunFacts): readonly string[] {
       : [
           slotPageRow(
             'snapshot',
-            'the result of this slot is in a snapshot (a saved copy of the state) on ' +
+            'a snapshot (a saved copy of the state) taken after this slot was executed is on ' +
               `${nodeLabels(nodesWithSnapshot, facts)}`,
           ),
         ]),
@@ -372,8 +375,8 @@ function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string
       : [
           slotPageRow(
             '',
-            `proposes the same value as ballot ${formatBallotIn(facts, adoptedFrom)}, because that value may already ` +
-              'be chosen',
+            `reuses the value that was accepted in ballot ${formatBallotIn(facts, adoptedFrom)}, because that ` +
+              'value may already be chosen',
           ),
         ]),
     ...valueLines(value, digest, facts),
@@ -384,7 +387,7 @@ function valueLines(value: string | null, digest: number, facts: RunFacts): read
   if (value === null) return [slotPageRow('value', unknownValueText(digest))];
   if (value === noOp) return [slotPageRow('value', 'a no-op: a command that does nothing, and only fills the slot')];
   const commands = commandsOf(value);
-  if (commands === null) return [slotPageRow('value', 'a list of commands that cannot be decoded')];
+  if (commands === null) return [slotPageRow('value', 'cannot be shown: the value could not be decoded into commands')];
   const [one, several] = protocolScreenOf(facts).slotPane.commandNouns;
   const whose = (client: NodeId | null, session: number): string =>
     client === null ? `session ${session.toString(36)}` : nodeLabelIn(facts, client);
@@ -462,11 +465,11 @@ const branchMilestonesMax = 200;
 function branchesPage({ columns }: State, facts: RunFacts, offset: number): Page {
   const { branchComparison } = facts;
   if (branchComparison === null)
-    return { title: 'Two branches', rows: [], lines: ['There is only one branch.'], offset };
+    return { title: 'Comparison', rows: [], lines: ['There is no second simulation to compare with.'], offset };
   const { event, atMs, thisBranch, otherBranch } = branchComparison;
   const blocks = [
-    ['This branch', ...branchLines(thisBranch, event, facts)],
-    ['The other branch (V switches to it)', ...branchLines(otherBranch, event, facts)],
+    ['This simulation', ...branchLines(thisBranch, event, facts)],
+    ['Other simulation (V switches to it)', ...branchLines(otherBranch, event, facts)],
   ];
   return {
     title: `Branched at event ${event}, ${formatSeconds(atMs)} s`,
@@ -484,7 +487,7 @@ function branchLines(way: BranchOutcome, since: number, facts: RunFacts): readon
   return [
     branchOutcomeText(way, facts),
     '',
-    ...(shown.length === 0 ? ['No leader change, decision or fault since the two branches split.'] : shown),
+    ...(shown.length === 0 ? [`No leader change, decision or fault since event ${since}.`] : shown),
     ...(more === 0 ? [] : [`... and ${more} more`]),
   ];
 }

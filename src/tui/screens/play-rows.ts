@@ -156,7 +156,7 @@ export function playNodeDetailRow(state: PlayState, playView: PlayView, columns:
 function playNodeDetailText(friend: PlayNode): string {
   const { ballotProgress, requestedValue, processState, mustAbstain, isAcceptor, isProposer } = friend;
   if (processState === 'gone') return 'down; press r to restart, or R to restart with an empty disk';
-  if (mustAbstain) return 'lost its disk, so it may no longer vote or propose';
+  if (mustAbstain) return 'lost its disk, so it no longer votes or proposes';
   const may = isAcceptor
     ? isProposer
       ? ''
@@ -370,7 +370,7 @@ export function scenarioStepLines(
     ];
   if (!isFollowingScenario(playView, state))
     return lines(
-      `You are choosing the moves. Press Space for the scenario's next step: ${scenarioProgress.nextSentence}`,
+      `Make your own move, or press Space to play the scenario's next step: ${scenarioProgress.nextSentence}`,
       dim,
     );
   return [...comment, ...lines(`next ${glyphs.pointer} ${scenarioProgress.nextSentence}`, bold)];

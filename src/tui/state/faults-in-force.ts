@@ -138,8 +138,8 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
       const lost = lossRatio === 1 ? what : `${percentText(lossRatio)} of ${what}`;
       return (
-        `${lost} are lost during bursts (periods of loss). At each message, a burst starts with a chance of ` +
-        `${percentText(enterRatio)}, or the current burst ends with a chance of ${percentText(leaveRatio)}`
+        `${lost} are lost during bursts (periods of loss). Each message has a ${percentText(enterRatio)} chance ` +
+        `of starting a burst. In a burst, each has a ${percentText(leaveRatio)} chance of ending it`
       );
     }
     case 'delay': {
@@ -149,7 +149,7 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
     case 'duplicate':
       return `${percentText(effect.ratio)} of ${what} arrive twice`;
     case 'reorder':
-      return `${percentText(effect.ratio)} of ${what} are overtaken by later ones`;
+      return `${percentText(effect.ratio)} of ${what} arrive out of order`;
     case 'hold':
       return `${what} are held`;
   }

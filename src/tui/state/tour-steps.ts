@@ -79,7 +79,7 @@ export const tourSteps: readonly TourStep[] = [
       'Three friends choose a film, and you deliver every message. Amy wants to propose a film: press p, then ' +
       'Enter. Do her first messages name the film?',
     explanation:
-      'No, her messages name only her ballot, 1.Amy. A ballot is a round number plus a name, so no two proposers ' +
+      'No, her messages carry only her ballot, 1.Amy. A ballot is a round number plus a name, so no two proposers ' +
       'share a ballot. Each new attempt uses a higher ballot, so everybody can tell which attempt is newer.',
     isDone: ({ playState }) => playState?.friends.some(({ ballotProgress }) => ballotProgress !== null) === true,
   },
@@ -91,8 +91,9 @@ export const tourSteps: readonly TourStep[] = [
       'Phase 1: Amy asks for promises. Press Enter to deliver messages until she has promises from a majority (2 of ' +
       'the 3 friends). What do the friends promise?',
     explanation:
-      'The friends promise to reject every ballot below 1.Amy, and report what they have accepted: nothing yet. Any ' +
-      'two majorities share a friend, so a later proposer always hears of a film that a majority accepted.',
+      "The friends promise to reject every ballot below Amy's ballot, 1.Amy. Each promise also reports that " +
+      "friend's last vote: none so far. From these reports, a proposer finds out whether a film may already be " +
+      'chosen.',
     isDone: (seen) => proposedValue(seen, 'Amy') !== '',
     offTrackReason: noMessagesHint,
   },
@@ -104,8 +105,8 @@ export const tourSteps: readonly TourStep[] = [
       'Phase 2: now Amy names her film, Alien. Deliver her accept messages one by one until the film is CHOSEN. How ' +
       'many votes does that take, and who knows that the film is chosen?',
     explanation:
-      'It takes two votes. Once a majority has accepted Alien in the same ballot, that film is chosen for good. At ' +
-      'that moment nobody knows this, since each friend knows only its own vote.',
+      'A film is chosen for good once a majority (2 of the 3 friends) has voted for it in the same ballot. At ' +
+      'that moment nobody knows that Alien is chosen, since each friend knows only its own vote.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 0,
     offTrackReason: noMessagesHint,
   },
@@ -117,8 +118,8 @@ export const tourSteps: readonly TourStep[] = [
       'The film Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds ' +
       'out. How many votes does a friend need, and must they be from the same ballot?',
     explanation:
-      'To learn the result, a friend needs two votes (a majority) from the same ballot. Votes from different ballots ' +
-      'do not add up. Amy even sends her own vote to herself, and counts it only when that message arrives.',
+      'To learn the result, a friend must receive two votes (a majority) from the same ballot. Votes from ' +
+      "different ballots do not add up. Amy's own vote can be one of her two, but only once you deliver it to her.",
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -126,9 +127,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'adopt',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'We rewind: Amy and Ben have accepted Alien, so it is chosen, but nobody knows that. Cal wants ' +
-      'Casablanca. Press 1 to go to the friends, select Cal with Down, and press p, then Enter. Deliver messages ' +
-      'until he has two promises. Which film must he propose?',
+      'We rewind: Amy and Ben have accepted Alien, so it is chosen, but nobody knows that. Cal wants Casablanca. ' +
+      'Select Cal in the Friends table (1, then Down). Let him propose (p, then Enter). Deliver messages until he ' +
+      'has two promises. Which film must he propose?',
     explanation:
       "Cal must propose Alien. Every majority includes a friend who accepted Alien, and that friend's promise tells " +
       'Cal so. That is what phase 1 is for: a chosen film stays chosen.',
@@ -139,21 +140,21 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'A new game: nothing is chosen yet. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Let Cal ' +
-      'propose: press 1, select him with Down, and press p, then Enter. Deliver messages until he has the promises ' +
-      'of Amy and Ben. Which film must he propose?',
+      'A new game: nothing is chosen. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Select Cal ' +
+      'in the Friends table (1, then Down). Let him propose (p, then Enter). Deliver messages until he has the ' +
+      'promises of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, which has the higher ballot. Cal cannot tell whether Barbie is already chosen, but ' +
-      'he can rule out Alien. If Alien had been chosen, Ben would have found it in phase 1, and would not have ' +
-      'proposed Barbie.',
+      "Cal must propose Barbie, the film accepted in the higher ballot: it may already be chosen. Amy's film " +
+      'cannot be. If a majority had accepted her film, one of them would have told Ben in phase 1, and Ben would ' +
+      'have proposed it too.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
     offTrackReason: (seen) =>
       proposedValue(seen, 'Cal') === ''
         ? noMessagesHintForCal(seen)
-        : 'Cal has heard of only one film, but this step needs him to hear of both. Press u to go back. Then deliver ' +
-          "the promises of Amy and Ben to Cal, before you deliver Cal's promise to himself.",
+        : "Cal's promises report only one film, but this step needs both. Press u to go back. Then deliver the " +
+          'promises from Amy and from Ben first. Leave the promise from Cal undelivered.',
   },
   {
     name: 'without-phase-1',
@@ -195,11 +196,12 @@ export const tourSteps: readonly TourStep[] = [
     name: 'lost-disk',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'Amy and Ben have accepted Alien, so it is chosen. Now Ben loses his disk: press 1, and select him with ' +
-      'Down. Press X to crash him, and R (shift-r) to restart him with an empty disk. May he still vote?',
+      'Amy and Ben have accepted Alien, so it is chosen. Now Ben loses his disk. Select Ben in the Friends table ' +
+      '(1, then Down). Crash him (X), and restart him with an empty disk (R, that is shift-r). May he still vote?',
     explanation:
-      'No. Ben has forgotten his vote for Alien, and Cal never heard of that film. Ben and Cal are a majority, so ' +
-      'they could choose a second film. That is why a node that has lost its disk must not vote.',
+      'No. Alien is chosen, but Ben has forgotten his vote, and Cal never heard of it. Ben and Cal are a ' +
+      'majority, so they could choose a different film as well. That is why a node that has lost its disk must ' +
+      'not vote.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
@@ -210,8 +212,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'duel',
     setup: { type: 'play', commands: duelSetup },
     task:
-      "Amy is in phase 2, but Cal has started phase 1. Deliver Cal's prepare to Ben first, and then Amy's accept to " +
-      'Ben. Select each message with Up and Down, and press Enter. How does Ben answer Amy, and what will she do?',
+      'Amy is in phase 2, but Cal has started phase 1. Each has sent Ben a message. Deliver Cal\'s "prepare" to ' +
+      'Ben first, then Amy\'s "accept". (Up and Down select a message; Enter delivers it.) How does Ben answer ' +
+      'Amy, and what will she do?',
     explanation:
       "Ben rejects Amy's ballot, because Cal's is higher. Amy will retry with an even higher ballot, and then Cal " +
       'may be rejected. Such a duel can go on for ever, so real systems wait a random time before they retry, or ' +
@@ -228,9 +231,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'one-dies',
     setup: { type: 'preset', name: 'run3', isSimulated: false },
     task:
-      'Now the nodes are real processes. Wait until they have decided a value. Select an acceptor with Down, and ' +
-      'press X to kill it. Then press d to start a new instance of Paxos, called a decree. Can the two other ' +
-      'acceptors decide a value?',
+      'Now the nodes are real processes, and three are acceptors. Wait until a value is decided. Select an ' +
+      'acceptor with Down, and press X to kill it. Then press d to start Paxos again for a new value (a new ' +
+      '"decree"). Can the two remaining acceptors decide it?',
     explanation:
       'Yes. Any two of the three acceptors are a majority, so nobody waits for the dead acceptor. Its disk is ' +
       'intact: press r to restart that acceptor.',
@@ -328,21 +331,21 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   1: {
     quirk: 'forgets-promise',
     explanation:
-      'It is bug 1: promises are not written to disk. After a crash, a friend forgets a promise and accepts a ' +
-      'lower ballot. Then two films may be chosen.',
+      'The answer is bug 1: promises are not written to disk. After a crash, a friend forgets a promise and ' +
+      'accepts a lower ballot. So two different films can end up chosen.',
   },
   2: {
     quirk: 'promise-omits-accepted',
     explanation:
-      'It is bug 2: promises do not report earlier votes. So the next proposer does not hear of a film that is ' +
-      'already chosen, and proposes a different film.',
+      'The answer is bug 2: promises do not report earlier votes. So the next proposer does not hear of a film ' +
+      'that is already chosen, and proposes a different film.',
   },
   3: {
     quirk: 'accepts-below-promise',
     explanation:
-      'It is bug 3: friends break their promises. Suppose Ben promises Cal to reject lower ballots. Then Ben ' +
-      "still votes in Amy's lower ballot, and her film is chosen. Cal does not know of that vote, so his own film " +
-      'may be chosen too.',
+      'The answer is bug 3: a friend promises to reject lower ballots, but votes in one anyway. That late vote ' +
+      'can get a film chosen. The proposer of the higher ballot does not know this, and can get a different film ' +
+      'chosen too.',
   },
 };
 
@@ -358,8 +361,8 @@ export const challenges: readonly TourStep[] = [
     setup: { type: 'play', commands: [`${friendsCommand} quirk=forgets-promise`] },
     task:
       'These friends have a bug: they do not write promises to disk, so a crash makes them forget. Your goal: get ' +
-      'two different films chosen. Press p to propose, Tab to switch lists, X to crash a friend, r to restart that ' +
-      'friend and u to undo.',
+      'two different films chosen. Keys: p proposes, X crashes a friend, r restarts it, u undoes. Tab moves ' +
+      'between messages, timers and friends.',
     explanation:
       'A promise must survive a crash. Here a promise was forgotten, so two different films each got a majority. ' +
       'Press ctrl-s to save your moves as a scenario.',
@@ -374,9 +377,9 @@ export const challenges: readonly TourStep[] = [
       possibleBugs: Object.values(bugsByAnswer).map(({ quirk }) => quirk),
     },
     task:
-      'This Paxos has one of three bugs. Bug 1 loses promises in a crash. Bug 2 leaves earlier votes out of ' +
-      'promises. Bug 3 lets a node break its promise, even without a crash. Play until you know the bug. Then ' +
-      'type its number, as in ":answer 1".',
+      'The friends have one of three bugs. Bug 1: they forget promises, but only in a crash. Bug 2: their ' +
+      'promises do not report earlier votes. Bug 3: they ignore their promises, even without a crash. Play until ' +
+      'you know the bug. Then type its number, as in ":answer 1".',
     explanation: Object.fromEntries(
       Object.entries(bugsByAnswer).map(([answer, { explanation }]) => [answer, explanation]),
     ),
@@ -387,9 +390,9 @@ export const challenges: readonly TourStep[] = [
     name: 'endless-duel',
     setup: { type: 'play', commands: [friendsCommand, 'propose Amy value=Alien', 'propose Cal value=Barbie'] },
     task:
-      'This Paxos has no bug, but it may never decide. Let Amy and Cal outbid each other with higher ballots until ' +
-      `both reach round ${duelRounds} with nothing chosen. A rejected proposer tries again when its timer fires ` +
-      '(press Tab to go to the timers, then Enter).',
+      'Even without a bug, Paxos can run for ever and choose nothing. Let Amy and Cal outbid each other until ' +
+      `both reach round ${duelRounds} with nothing chosen. To make a rejected proposer try a higher ballot, fire ` +
+      'its timer: press Tab to go to the timers, then Enter.',
     explanation:
       'Everyone followed the rules, but still no film was chosen. Real systems end such a duel with random waits ' +
       'or a leader. Press ctrl-s to save your moves as a scenario.',
@@ -424,9 +427,9 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Select it with Up ' +
       'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
     explanation:
-      'Another replica leads now, with a higher ballot. It ran phase 1 once for all slots, and so found every chosen ' +
-      'command. No command is lost. To try another failure, rewind with the { key until the old leader is alive. ' +
-      'Then press A.',
+      'Another replica leads, and no command is lost. In phase 1, a majority sent it their votes for all slots, ' +
+      'which include every chosen command. To try another failure, rewind with the { key to before the kill. Then ' +
+      'press A to rerun from there.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -451,12 +454,13 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-seat',
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
-      'Select replica r2 and press X to kill it. Press R to restart it with an empty disk (y confirms). r2 copies ' +
-      'the log, but may not vote: it forgot its promises. To let r2 vote as a new member, type ":members remove r2 ' +
-      'add r2" and press Enter.',
+      'Select replica r2 and press X to kill it. Press R to restart it with an empty disk (y confirms). r2 forgot ' +
+      'its promises, so it does not vote. Replace the old r2 with the empty r2, as a new member: type ":members ' +
+      'remove r2 add r2" and press Enter.',
     explanation:
-      'Your change of members is a command in the log, so all replicas agree on the slot where it takes effect. From ' +
-      'that slot on, r2 votes again. This is safe, because the promises that r2 forgot apply only to earlier slots.',
+      'The change of members is a command in the log, so all replicas agree on the slot where it takes effect. ' +
+      'From that slot on, r2 votes as a new member. This is safe: the forgotten promises came from the old ' +
+      'member, which no longer counts.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {

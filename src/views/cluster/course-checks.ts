@@ -117,7 +117,8 @@ function checkAllLearned(view: ClusterView, learned: LearnedValues): LearnerOutp
  */
 export function notLearnedReason(view: ClusterView): string | null {
   const { learnedValues } = view;
-  if (learnedValues === null) return 'this cluster runs no atomic broadcast, so nothing was learned';
+  if (learnedValues === null)
+    return 'this check applies only to an atomic broadcast, but this cluster runs another protocol';
   const nodes = [...view.nodes.values()];
   // We wait for every node except clients that the preset does not list. Those submit only what a user types.
   const isAwaited = ({ node, roles }: NodeView): boolean =>

@@ -102,13 +102,14 @@ export const formatProposalIn = (facts: ShownRun, proposal: Proposal): string =>
 
 /** Returns the view of the replicated log. Throws for other clusters, since they have no such view. */
 export function logViewOf({ cluster: { logView } }: ShownRun): LogClusterView {
-  if (logView === null) throw new Error('a cluster of single decrees was asked for its log');
+  if (logView === null) throw new Error('cannot show a replicated log, because this cluster does not keep one');
   return logView;
 }
 
 /** Returns the view of learned values. Throws if the cluster is not an atomic broadcast. */
 export function learnedViewOf({ cluster: { learnedValues } }: ShownRun): LearnedValuesView {
-  if (learnedValues === null) throw new Error('only an atomic broadcast has learned values');
+  if (learnedValues === null)
+    throw new Error("cannot show the learners' output, because this cluster does not run an atomic broadcast");
   return learnedValues;
 }
 

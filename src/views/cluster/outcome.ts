@@ -109,7 +109,7 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
   // The warning for when no further acceptor may lose its data (see `couldStartSecondBroadcast`). The header has room
   // only for this short text; each acceptor's page explains the danger.
-  const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'unsafe to restart an acceptor';
+  const noSpare = cluster.preset?.storage === 'disk' ? "don't erase acceptor disks" : "don't restart any acceptor";
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
     ...slotOutcome(run, isShort),
