@@ -257,7 +257,7 @@ const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life i
     killed: 'is not paused',
   },
   release: {
-    down: 'is not running, so the held messages that it sent are lost',
+    down: 'is not running, so the held messages addressed to it are lost',
     paused: 'is paused: resume it first',
   },
   'plan-crash': {
