@@ -32,8 +32,8 @@ export function delayRangeOf(wait: TimerWait, attempt: number): { readonly minMs
 export const resentDatagramsMax = 16;
 
 /**
- * While fewer slots than this are in flight, a leader proposes commands without waiting for a full batch. With more
- * slots in flight, it collects commands until a batch is full or votes arrive.
+ * While fewer slots than this are in flight, a leader proposes commands without waiting for a full batch. Otherwise it
+ * collects commands until a batch is full or votes arrive.
  */
 export const smallBatchesInFlightMax = 4;
 

@@ -245,7 +245,7 @@ type ForwardedClient = {
   campaignCount: number;
 };
 
-/** Whether the sender is a member of the active configuration. Non-members cannot promise, vote or reject. */
+/** Whether the sender is a member of the active configuration. Only members' promises, votes and rejections count. */
 export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, disk: string): boolean =>
   configuration !== null && mayVote(configuration, node, disk, bugs);
 
@@ -317,8 +317,9 @@ export function probeAcceptors(proposer: Proposer, effects: Effect[]): void {
 }
 
 /**
- * Sends an extra probe, at most once per probe interval. The limit prevents an endless loop: an answer can trigger an
- * extra probe, and all proposers receive every answer, so two proposers could keep triggering each other.
+ * Sends an extra probe, at most once per tick of the `acceptor-probe` or `lead` timer. The limit prevents an endless
+ * loop. An answer can trigger an extra probe, and all proposers receive every answer. So two proposers could keep
+ * triggering each other.
  */
 export function probeEarly(proposer: Proposer, effects: Effect[]): void {
   if (proposer.hasProbedEarly) return;

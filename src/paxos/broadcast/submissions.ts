@@ -120,8 +120,8 @@ const resendsBeforeForwarding = 5;
 /** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
 /**
- * Forwarding lasts this long, counted in the proposer's regular probes of the acceptors. It then stops, because the
- * client may be able to reach the leader again.
+ * Forwarding goes on for this many probes after the client has stopped resending. It then ends, because the client may
+ * be able to reach the leader again.
  */
 const forwardingProbesMax = 100;
 /**

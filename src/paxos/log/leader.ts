@@ -136,7 +136,7 @@ function valueForSlot(
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
   if (batch !== null) return { value: batch, adoptedFrom: null };
-  // No command is queued. Fills the slots with no-ops until the latest membership change takes effect.
+  // No batch is ready. Fills the slots with no-ops until the latest membership change takes effect.
   const last = replica.membership?.configurations.at(-1)?.from ?? 0;
   return slot < last ? { value: noOp, adoptedFrom: null } : null;
 }

@@ -198,7 +198,10 @@ export type Scout = {
   /** For each member id, the lowest slot that the member's promise covers. Set once all its parts have arrived. */
   readonly promiseStartByMember: Map<NodeId, Slot>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
-  /** For each slot, the highest-ballot proposal that any promise reported. Removed when the leader proposes there. */
+  /**
+   * For each slot, the highest-ballot proposal in the promises that have fully arrived. Removed when the leader
+   * proposes there.
+   */
   readonly highestAccepted: Map<Slot, Proposal>;
   /** One above the highest slot that a promise reported. */
   endSlot: Slot;

@@ -186,7 +186,8 @@ function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Ef
  * Another proposer may still be working on the decree, so the ballot starts only after one node has asked several
  * times. After a restart, the first query is enough.
  *
- * If no value was chosen yet, later queries start another ballot. Each ballot doubles the number of queries needed.
+ * If no value was chosen yet, later queries start another ballot. Each ballot doubles the number of queries needed, up
+ * to `queriesBeforeBallotMax`.
  */
 function handleQuery(proposer: Proposer, from: NodeId, decree: Decree, proposing: ProposerState): Effect[] {
   if (proposing.phase !== 'idle') return resumePostponedTimers(proposer, proposing);

@@ -134,7 +134,7 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
-  // A running candidate takes its token off the ring. If a token has circled twice, its candidate must be down.
+  // A running candidate takes its token off the ring. If a token has circled twice, the ring is skipping its candidate.
   if (token.hops >= 2 * ring.nodes.length) return effects;
   return [...effects, ...sendTokenToNext(ring, { ...token, hops: token.hops + 1 })];
 }

@@ -45,7 +45,10 @@ export type Bootstrap = {
   readonly bugs: Bugs;
   /** The disk id of this replica; null before the first input. */
   ownDiskId: string | null;
-  /** True only at the initial member with the lowest id, and only until it sees a sign of an existing cluster. */
+  /**
+   * Whether this node may create the cluster. True only at the initial member with the lowest id. A sign of an existing
+   * cluster clears the flag, but only while this node does not know the members.
+   */
   mayBootstrap: boolean;
   /** The latest known disk id of each other replica. The leader needs the disk id to add a replica as a member. */
   readonly diskByNode: Map<NodeId, string>;
