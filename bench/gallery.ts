@@ -83,30 +83,30 @@ The gallery has broken versions of Paxos, each with one wrong rule. Commands and
 random runs expose each bug. Each seed gives one run. The cluster and the faults of these runs are chosen so that the
 wrong rule matters (\`src/sim/gallery/bug-setups.ts\`).
 
-- The column *its property* names the safety or progress property that the broken version violates.
-- The column *seeds until violated* says how many seeds had to be tried before a run violated the row's property.
-  The column *seeds until disagreement* says how many had to be tried before a run decided two values.
-  Each figure is the median of ${beginnings.length} searches. A search tries up to ${seedsMax} seeds in a row.
-  The searches begin at the seeds ${beginnings.join(', ')}.
-- The first failing run is reduced to a short scenario. The column *shrunk to* says how many events it has.
-  The property that this scenario violates is in parentheses. A dash means that the column does not apply.
+- *Property* is the safety or progress property that the broken version violates.
+- *Seeds until violated* is the number of seeds that we tried until a run violated that property.
+- *Seeds until two values* is the number of seeds that we tried until a run decided two different values.
+- *Shrunk to* is the number of events left after the first failing run was reduced to a short scenario. That scenario
+  may violate a different property, which is named in parentheses. A dash means that the column does not apply.
+
+Each number of seeds is the median of ${beginnings.length} searches. A search tries up to ${seedsMax} consecutive seeds.
+The searches begin at the seeds ${beginnings.join(', ')}.
 
 ## Single decrees
 
-| quirk | what is wrong | its property | seeds until violated | seeds until disagreement | shrunk to |
+| quirk | what is wrong | property | seeds until violated | seeds until two values | shrunk to |
 | --- | --- | --- | ---: | ---: | ---: |
 ${tableOf(brokenSingleDecreeVersions, rows)}
 
 ## Logs
 
-Most broken versions of the log fail in some other way than by deciding two values for one slot. So this table
-leaves out the column *seeds until disagreement*.
+This table has no column *seeds until two values*, because few of these bugs make a log decide two values.
 
-- *Commands* is the number of commands in the scenario that \`npx paxos-tui gallery NAME\` plays.
-- *No scenario* means that the failure could not be reproduced with scenario commands.
-- A dash under *seeds until violated* means that random schedules hardly ever find the bug, so it was not measured.
+- *Commands* is the length of the scenario that \`npx paxos-tui gallery NAME\` plays.
+- *No scenario* means that the failing random run could not be written as a scenario.
+- A dash under *seeds until violated* means that random schedules hardly ever find the bug, so we did not count seeds.
 
-| quirk | what is wrong | its property | seeds until violated | commands | shrunk to |
+| quirk | what is wrong | property | seeds until violated | commands | shrunk to |
 | --- | --- | --- | ---: | ---: | ---: |
 ${tableOf(brokenLogVersions, rows)}
 
@@ -114,7 +114,7 @@ ${tableOf(brokenLogVersions, rows)}
 
 The columns mean the same as for logs.
 
-| quirk | what is wrong | its property | seeds until violated | commands | shrunk to |
+| quirk | what is wrong | property | seeds until violated | commands | shrunk to |
 | --- | --- | --- | ---: | ---: | ---: |
 ${tableOf(brokenBroadcastVersions, rows)}
 `;
