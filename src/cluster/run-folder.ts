@@ -321,7 +321,7 @@ export function startRunFolderGuard(options: {
     onUnexpectedExit: () =>
       journal().note(
         'warning',
-        `the helper process for stopping leftover nodes has exited. If paxos-tui is killed now, ${leftoverWarning}`,
+        `the clean-up process of paxos-tui has exited. If paxos-tui is killed now, ${leftoverWarning}`,
       ),
   });
   teardown.add(() => guard.dismiss());

@@ -90,8 +90,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Like "pace", but for runs without the dashboard (--headless). At another speed, a fault that is planned ' +
-        'for a fixed time may hit an earlier or later step of Paxos.',
+      'Like "pace", but for runs without the dashboard (--headless). The pace can change how far Paxos has got ' +
+        'when a planned fault happens.',
     ),
     'full',
   ),

@@ -65,7 +65,7 @@ const clientLoadShape = sectionShape({
     describe(wholeNumberShape(1, 100_000), 'How many operations may be waiting for an answer at the same time.'),
     1,
   ),
-  bytes: v.optional(describe(wholeNumberShape(1, operationLengthMax), 'Minimum length of an operation, in bytes.'), 16),
+  bytes: v.optional(describe(wholeNumberShape(1, operationLengthMax), 'Minimum size of an operation, in bytes.'), 16),
   reads: v.optional(ratioShape('Share of the operations that are reads, such as 0.5 or 50%.'), 0),
 });
 
@@ -76,17 +76,16 @@ const clientShape = v.pipe(
     count: v.optional(
       describe(
         wholeNumberShape(1, nodesPerRoleMax),
-        'How many clients have these settings. Each runs in its own process.',
+        'Number of clients to start with these settings, each in its own process.',
       ),
       1,
     ),
     lanes: v.optional(
       describe(
         v.array(laneShape, expectedMessage('a list of lists of operations, such as [[put A 9, get A], [get B]]')),
-        'The operations that the client sends, as one or more lists. Each list is sent in order, independently ' +
-          'of the others. With [[put A 9, get A], [get B]], the client sends "put A 9" and "get B" at the same ' +
-          'time. It sends "get A" once "put A 9" is answered. In an operation, $client stands for the number of ' +
-          'this client, counting from 0.',
+        'The operations that the client sends. With [[put A 9, get A]], it sends "put A 9", waits for the answer, ' +
+          'and then sends "get A". Several lists, as in [[put A 9], [get B]], run in parallel. In an operation, ' +
+          '$client is replaced by 0 for the first client, 1 for the second, and so on.',
       ),
     ),
     keys: v.optional(
@@ -122,8 +121,8 @@ const clientShape = v.pipe(
   ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    'the settings "keys", "times" and "pause" also need the setting "lanes", which holds lists of operations ' +
-      'to send. For one list of two operations, add "lanes: [[put A 9, get A]]"',
+    'the settings "keys", "times" and "pause" work only for a client with a list of operations. Add one, as in ' +
+      '"lanes: [[put A 9, get A]]"',
   ),
 );
 
@@ -204,7 +203,7 @@ const replicasMax = Math.min(nodesPerRoleMax, memberIdStride - 1);
 
 export const logShape = sectionShape({
   ...titleFieldShapes,
-  f: v.optional(describe(wholeNumberShape(0, 31), 'Number of replicas that may fail. The cluster has 2f+1 replicas.')),
+  f: v.optional(describe(wholeNumberShape(0, 31), 'The cluster has 2f+1 replicas, of which f may fail.')),
   nodes: v.optional(
     describe(
       sectionShape({
@@ -218,7 +217,7 @@ export const logShape = sectionShape({
         joiners: v.optional(
           describe(
             wholeNumberShape(0, replicasMax),
-            'Number of replicas that can join later. Such a replica votes only after a "members add" command adds it.',
+            'Number of replicas that can join later. Such a replica votes only after you add it with "members add".',
           ),
           0,
         ),

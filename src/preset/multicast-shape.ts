@@ -35,7 +35,10 @@ const valueCountShape = wholeNumberShape(0, valuesMax);
 
 const clientShape = sectionShape({
   count: v.optional(
-    describe(wholeNumberShape(1, idInGroupMax), 'How many clients have these settings. Each runs in its own process.'),
+    describe(
+      wholeNumberShape(1, idInGroupMax),
+      'Number of clients to start with these settings, each in its own process.',
+    ),
     1,
   ),
   values: v.optional(
@@ -132,8 +135,8 @@ const broadcastSettingsShape = sectionShape({
   'acceptors-max': v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'Maximum number of acceptors. A quorum is a majority of this number: with 5, a quorum is 3 acceptors, ' +
-        'even if you start fewer than 5.',
+      'Maximum number of acceptors. It sets the quorum size: with 5, a quorum is 3 acceptors, even if you start ' +
+        'fewer than 5.',
     ),
   ),
 });

@@ -46,7 +46,7 @@ function parseOverride(text: string): Override | string {
   if (equals < 1 || key === '') return 'expected key=value, such as loss=20%';
   const path = parsePath(key);
   if (path === null)
-    return 'expected the name of a setting before "=", such as "loss", "nodes.acceptors" or "clients.0.value"';
+    return 'expected the name of a setting (such as "loss", "nodes.acceptors" or "clients.0.value") before "="';
   const written = text.slice(equals + 1).trim();
   if (path.at(-1) === 'value') return { text, path, value: written === 'null' ? null : written };
   const document = parsePlainYaml(written);

@@ -68,7 +68,7 @@ export const partitionShape = (naming: NodeNaming, about: string) =>
 function partitionListShape({ nodeShape, partitionExample }: NodeNaming, about: string) {
   const message = expectedMessage(`at least two groups of nodes with "|" between them, such as ${partitionExample}`);
   return v.pipe(
-    v.array(v.array(nodeShape('A node of this group.'), expectedMessage('a list of nodes')), message),
+    v.array(v.array(nodeShape('A node on this side of the partition.'), expectedMessage('a list of nodes')), message),
     v.description(about),
     v.minLength(2, message),
     v.check(
@@ -171,8 +171,8 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     ),
     on: messageTypeShape(
       protocol,
-      'Type of the message that triggers the crash. With "before-send", the node crashes before it sends such ' +
-        'a message. With the other three moments, it crashes after it receives one.',
+      'Type of the message that triggers the crash. The node crashes when it receives such a message, or with ' +
+        '"point: before-send", when it is about to send one.',
     ),
     nth: v.optional(
       describe(
@@ -304,8 +304,8 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   ),
   honest: v.optional(
     naming.nodeShape(
-      'Undoes the fault "lie": the disk of this node really saves its writes again, including those that it ' +
-        'had only pretended to save. Writes that a crash has already lost stay lost.',
+      'Ends the fault "lie" on this node. Its disk now really saves all writes, including those that it had only ' +
+        'pretended to save. Writes that a crash has already lost stay lost.',
     ),
   ),
 });
@@ -353,13 +353,12 @@ export const plannedFaultShape = (naming: NodeNaming) =>
     ),
     v.check(
       (fault) => fault.wipe === undefined || fault.restart !== undefined,
-      'this entry in "faults" has the setting "wipe", which erases a disk during a restart, but no "restart". ' +
-        'Add "restart" with the node to restart, or remove "wipe"',
+      '"wipe" works only together with "restart". Add "restart" and the node to this fault, or remove "wipe"',
     ),
     v.check(
       (fault) => fault.node === undefined || fault.loss !== undefined,
-      'the setting "node" is allowed only in a fault with "loss", where it limits the message loss to one node. ' +
-        `Remove "node". Other faults name their node directly, as in "kill: ${naming.linkExample[1]}"`,
+      'the setting "node" works only together with "loss". Other faults name their node directly, as in "kill: ' +
+        `${naming.linkExample[1]}"`,
     ),
   );
 

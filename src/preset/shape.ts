@@ -32,8 +32,8 @@ const clientShape = sectionShape({
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
-      'The number of the proposer that this client asks first, counting from 0. Higher numbers wrap around: ' +
-        'with 3 proposers, 3 means proposer 0.',
+      'The proposer that this client asks first, counting from 0. The count wraps around: with 3 proposers, 3 ' +
+        'means proposer 0.',
     ),
     0,
   ),

@@ -122,7 +122,7 @@ function permissionProblem(path: string, isFolder: boolean): string | null {
   const stat = lstatSync(path);
   const kind = isFolder ? 'folder' : 'file';
   if (isFolder ? !stat.isDirectory() : !stat.isFile())
-    return `${path} is ignored, because it is not an ordinary ${kind} (it may be a link). Remove it`;
+    return `${path} is ignored, because it is not an ordinary ${kind} (it might be a link). Remove it`;
   if (stat.uid !== userId()) return `${path} is ignored, because it belongs to another user`;
   if ((stat.mode & 0o077) === 0) return null;
   const mode = (stat.mode & 0o777).toString(8);

@@ -79,9 +79,7 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
   return {
     lineNumber,
-    reason:
-      `${sum}, but the file lists ${nodes}. Only lines that end in "con" (consensus node) count as nodes. Correct ` +
-      'the numbers, or add or remove such lines',
+    reason: `${sum}, but the file lists ${nodes}. Each node needs one line that ends in "con" (consensus node)`,
   };
 }
 
@@ -97,8 +95,8 @@ function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: read
   const [, count = '', ...rest] = words;
   if (counts.has(role))
     return (
-      `the number of ${role.toLowerCase()} is given twice. Use this line for the number of ${next.toLowerCase()} ` +
-      `instead, as in "${next} 3"`
+      `the number of ${role.toLowerCase()} is given twice. Expected the number of ${next.toLowerCase()} here, as ` +
+      `in "${next} 3"`
     );
   counts.set(role, Number(count));
   if (!/^\d{1,4}$/.test(count) || rest.length > 0) {

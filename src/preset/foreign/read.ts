@@ -49,7 +49,7 @@ export function readHostsFile(text: string, file: string): UncheckedPresetResult
     file,
     read.hosts,
     clients,
-    'The nodes of this cluster come from your file. The clients wait for you to type a value.',
+    'This cluster runs the nodes listed in your file. The clients wait for you to type a value.',
   );
 }
 
@@ -65,7 +65,7 @@ export function readConfigFile(text: string, file: string, wishedF: number | nul
   const { toleratedFailures, ports } = read.config;
   const data: LogInput = {
     title: `${formatQuantity(ports.length, 'replica')} of a chat`,
-    teaches: 'The replicas of this cluster come from your file. The client waits for you to type messages.',
+    teaches: 'This cluster runs the replicas listed in your file. The client waits for you to type messages.',
     f: toleratedFailures,
     log: { app: 'chat' },
     clients: [{}],

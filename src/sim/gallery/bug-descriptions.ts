@@ -32,7 +32,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'forgets-accepted': describeBug(
     'accept-respects-promise',
     'Bug: an acceptor does not save its accepted value to disk, so a restart can erase a chosen value.',
-    'The database ScyllaDB had a similar bug: a value that a node had accepted could expire (issue 6149, 2020).',
+    'The database ScyllaDB had a similar bug: a node could delete an accepted value after a time limit (issue ' +
+      '6149, 2020).',
   ),
   'accepts-below-promise': describeBug(
     'accept-respects-promise',
@@ -44,8 +45,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'accept-keeps-promise': describeBug(
     'accept-respects-promise',
-    'An acceptor that accepts a ballot must reject lower ballots from then on. Bug: it still accepts a lower ' +
-      'ballot, and so overwrites the newer value.',
+    'After accepting a value in one ballot, an acceptor must reject all lower ballots. Bug: it does not, so an ' +
+      'older proposal can overwrite the value.',
     'The database ScyllaDB had this bug in its Paxos-based transactions. A node could accept a lower ballot after ' +
       'accepting a higher one (issue 6139, 2020).',
   ),
@@ -82,9 +83,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'wiped-disk-votes': describeBug(
     'promise-monotone',
     'Bug: a node that lost its disk continues to vote, as if it had never promised anything.',
-    'Paxos Made Live (2007), section 5.1, describes this problem. There, a replica that has lost its disk does ' +
-      'not vote until a new instance of Paxos has run from start to finish. By then, its forgotten promises no ' +
-      'longer matter.',
+    'Paxos Made Live (2007), section 5.1, describes this problem and a cure: after losing its disk, a replica ' +
+      'does not vote until it has watched a new instance of Paxos from start to finish.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
@@ -164,7 +164,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
     'one-value-per-ballot',
     'Bug: a proposer does not save its ballot to disk. After a restart, it uses the same ballot again for another ' +
       'value.',
-    'Paxos Made Simple (2001), section 2.5, warns of this bug: a proposer must keep its highest ballot on disk.',
+    'Paxos Made Simple (2001), section 2.5, requires a proposer to keep its highest ballot on disk.',
   ),
   'believes-one-vote': describeBug(
     'learned-means-chosen',
@@ -179,8 +179,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
     'learned-means-chosen',
     'Bug: a learner adds up votes from different ballots. So it may treat a value as chosen although no ballot ' +
       'has a quorum of votes.',
-    'The Raft paper (2014), section 5.4.2 and figure 8, also warns against counting like this. If a majority ' +
-      'has stored a log entry, but in different terms (ballots), the entry can still be overwritten.',
+    'The Raft paper (2014), section 5.4.2 and figure 8, shows a similar trap: a log entry from an earlier term ' +
+      '(ballot) can be overwritten even after a majority has stored it.',
   ),
   'answers-with-a-vote': describeBug(
     'learned-means-chosen',
@@ -232,9 +232,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Bug: after a restart, a replica wrongly reports that some slots are safely stored elsewhere and deleted. ' +
-      'So a new leader does not propose in these slots, but waits for a copy. If the only copy is on a crashed ' +
-      'replica, it waits forever.',
+    'Bug: after a restart, a replica wrongly reports that it has deleted some decided slots. So a new leader ' +
+      'proposes nothing there, and waits to be sent the decisions. If that replica then crashes, the leader may ' +
+      'wait forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -261,29 +261,30 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'counts-votes-of-other-ballots': describeLogBug(
     'learned-means-chosen',
-    'Bug: a leader that is elected again counts votes for its earlier ballot as votes for its new one.',
+    'Bug: a replica that leads for a second time counts "accepted" replies for its old ballot towards its new ' +
+      'ballot.',
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'A leader proposes x for a slot, but a newer leader gets y chosen. Bug: the old leader learns of y, yet ' +
-      'keeps leading. Its message "this slot is decided" names no value, so a replica that accepted x believes ' +
-      'that x was chosen.',
+    'Leader r0 proposes x for a slot, but leader r1 gets y chosen. Bug: r0 learns of y, yet keeps leading. It ' +
+      'announces "this slot is decided" without naming the value. So a replica that accepted x believes that x ' +
+      'was chosen.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'A leader proposes x, but a newer leader gets y chosen. Bug: the old leader loads a snapshot (a copy of ' +
-      'the state) that includes y, yet keeps leading. When it announces "this slot is decided", a replica that ' +
-      'accepted x believes that x was chosen.',
+    'Leader r0 proposes x for a slot, but leader r1 gets y chosen. Bug: r0 loads a snapshot (a copy of the ' +
+      'state) that includes y, yet keeps leading. It announces "this slot is decided" without naming the value. ' +
+      'So a replica that accepted x believes that x was chosen.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
-    'During phase 1, a replica learns that a value was chosen for a slot in a higher ballot. Bug: the replica ' +
-      'ignores this, and proposes a different value for that slot.',
+    'During phase 1, a replica learns that a newer leader already got a value chosen for a slot. Bug: the ' +
+      'replica ignores this, and proposes a different value for that slot.',
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
-    'A replica accepts x for a slot, but y is chosen in another ballot. Bug: when the replica hears that the slot ' +
-      'is decided, it executes x.',
+    'A replica accepts command x for a slot, but another ballot decides on command y. Bug: when the replica ' +
+      'hears that the slot is decided, it executes x.',
   ),
   'applies-over-holes': describeLogBug(
     'total-order',
@@ -334,9 +335,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'The replicas of a cluster all lose their disks and start a new log. A replica outside the cluster still ' +
-      'has the old log. Bug: the others do not check which log it has, and copy its old decisions into the new ' +
-      'log.',
+    'All members of a cluster lose their disks and start a new log. A replica that was waiting to join still has ' +
+      'the old log. Bug: the members copy its old decisions into the new log.',
   ),
 };
 
@@ -353,23 +353,22 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'believes-any-table': {
     breaks: 'membership',
     sentence:
-      'A learner asks who the acceptors are. Bug: it believes a delayed answer from before the cluster was set ' +
-      'up again from scratch. So it ignores the votes of the current acceptors.',
+      'A new cluster has replaced an old one. Bug: a learner takes its list of acceptors from a delayed message of ' +
+      'the old cluster. So it ignores the votes of the new acceptors.',
     known: null,
   },
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'Bug: a proposer adds an acceptor whose disk still holds votes from a different, older cluster. Such a ' +
-      'vote can then replace a value that is already chosen.',
+      'An acceptor still holds a value that it accepted in an older cluster. Bug: a proposer lets it join the new ' +
+      'cluster. The acceptor reports the old value in phase 1, and that value can replace a chosen one.',
     known: null,
   },
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'An acceptor saves a proposed list of acceptors, but a different list wins. Bug: after a restart, the ' +
-      'acceptor uses the losing list, and refuses proposers with the winning one. If a quorum needs this ' +
-      'acceptor, no leader is elected.',
+      'An acceptor saves a proposed list of acceptors, which never takes effect. Bug: after a restart, it treats ' +
+      'that list as the valid one. So it refuses proposers that use the real list, and they may never get a quorum.',
     known: null,
   },
   'heeds-unseated-proposers': {
@@ -382,9 +381,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Bug: acceptors report "this slot is decided" before they save that to disk. The new leader therefore ' +
-      'proposes nothing in the slot. If the acceptors then restart and forget the decision, no node tells the ' +
-      'learners the value.',
+      'Bug: acceptors tell a new leader "this slot is decided" before they save the decision to disk. The leader ' +
+      'skips the slot, since it seems finished. If the acceptors then restart and forget the decision, the ' +
+      'learners never get the value.',
     known: null,
   },
   'counts-twins-promises': {
@@ -397,22 +396,22 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer asks the acceptors which ballots were already used. Bug: the proposer ignores a ' +
-      'newly added acceptor. If no other answer mentions its last ballot, the proposer uses that ballot again.',
+      'A restarted proposer asks the acceptors which ballots were already used. Bug: it ignores the answer of a ' +
+      'newly added acceptor. If only that answer names the latest ballot, the proposer uses the same ballot twice.',
     known: null,
   },
   'counts-votes-without-digest': {
     breaks: 'agreement',
     sentence:
-      'To save space, a vote carries only a checksum of the value, and learners get the value separately. Bug: ' +
-      'a learner does not compare the checksum. So it may count votes for x as votes for y.',
+      'To save space, a vote carries only a checksum of the value, and learners get the value separately. Bug: a ' +
+      'learner ignores the checksum. So it may count votes for x as votes for y.',
     known: null,
   },
   'tells-each-value-once': {
     breaks: 'all-learned',
     sentence:
-      'A learner must print a value twice if it was submitted twice. Bug: if both copies are chosen together in one ' +
-      'slot, the learner prints only one.',
+      'Clients submit the same value twice, and the leader puts both copies in one batch. Bug: the learner prints ' +
+      'the value once instead of twice.',
     known: null,
   },
 };

@@ -133,7 +133,7 @@ function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   if (hasFailed(outcome)) return { state: 'failed', text: `${unfinishedWork}; this was checked ${whenText}` };
   if (unfinishedWork === null) return { state: 'held', text: `${finishedWork} no later than ${whenText}` };
   const text =
-    'no decision was expected in this run: either too few nodes were still running, or no client had a value ' +
+    'no decision was required in this run: either too few nodes were still running, or no client had a value ' +
     'to propose';
   return { state: 'held', text };
 }

@@ -71,7 +71,7 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
     const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
     const start = isStarted ? `${each.name} ${how}. Then ` : '';
     walk.stepDescriptions.push(
-      `${cutOff}${start}${node.name} tries to propose which acceptors belong to the cluster${reached}`,
+      `${cutOff}${start}${node.name} tries to propose a list of acceptors for the cluster${reached}`,
     );
   }
 }

@@ -95,8 +95,8 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [behind, ...strangers].includes(from) || [behind, ...strangers].includes(to));
   lead();
   walk.stepDescriptions.push(
-    `${processNamesOf(members)} lose their disks and start a new log. Decisions from before the loss, which ` +
-      `must stay out of the new log, are still on ${processNamesOf(strangers)}`,
+    `${processNamesOf(members)} lose their disks and start a new log. The old log still exists on ` +
+      `${processNamesOf(strangers)}`,
   );
   const far = members.filter((node) => node !== behind);
   walk.setConnectivity((from, to) => far.includes(from) !== far.includes(to));
@@ -104,7 +104,7 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
     `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. ` +
-      `The decisions there date from before the disks were lost, so ${behind.name} must not copy them`,
+      `${behind.name} must not copy decisions from the old log into the new one`,
   );
   return true;
 }

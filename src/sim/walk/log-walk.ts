@@ -121,7 +121,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
   const isFar = walk.chanceOneIn(2);
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
   walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: (inFlight) => isFar && isOfPast(inFlight) });
-  const note = isFar ? '; any cut links are opened just for these requests and their replies' : '';
+  const note = isFar ? '; these requests and their replies get through even where links are cut' : '';
   return `${node.name} asks for any decisions that it missed${note}`;
 };
 

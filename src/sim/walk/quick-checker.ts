@@ -112,8 +112,8 @@ export class QuickChecker {
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
-        `a replica restarted and lost the result of slot ${applied}. The other replicas may have deleted that ` +
-        `slot, because the replica had reported executing all slots up to slot ${claimed - 1}`;
+        `a replica reported that it had executed all slots up to slot ${claimed - 1}, but lost slot ${applied} ` +
+        'in a restart. The other replicas trust such a report, and may have deleted that slot';
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {
@@ -329,7 +329,7 @@ export class QuickChecker {
       if (number > 0) this.#voters = null;
       const disks = members.map(({ disk }) => disk).join(' ');
       const known = this.#configurations.get(number) ?? disks;
-      if (known !== disks) return { text: `nodes disagree about version ${number} of the member list`, slot: null };
+      if (known !== disks) return { text: `nodes disagree about the members of configuration ${number}`, slot: null };
       this.#configurations.set(number, disks);
     }
     for (const { disk } of members) this.#voters?.add(disk);

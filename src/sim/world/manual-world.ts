@@ -119,7 +119,7 @@ export function createManualWorld(options: WorldOptions): ManualWorld {
 export function skipElection(world: ManualWorld, nodes: Iterable<NodeId>): void {
   const { configuration } = world.nodes.options.preset;
   const leader = consensusNodes(configuration).at(-1);
-  if (leader === undefined) throw new RangeError('a cluster without nodes');
+  if (leader === undefined) throw new RangeError('cannot pick a leader: the cluster has no nodes');
   const { proposers, acceptors, learners } = configuration;
   const message: Message = { type: 'start', election: 1, leader, roles: { proposers, acceptors, learners } };
   const before = new Set(world.inFlight);

@@ -440,9 +440,7 @@ export function logStateSpaceOf(world: LogWorld): StateSpace {
           for (let place = 0; place < count; place++) {
             const number = own[states[at + place] ?? -1];
             if (number === undefined)
-              throw new RangeError(
-                'one search thread sent another the id of a replica state, but never sent the state itself',
-              );
+              throw new RangeError('a search thread received a reference to a replica state that it does not know');
             states[at + place] = number;
           }
         }

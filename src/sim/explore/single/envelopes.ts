@@ -86,7 +86,7 @@ export function createProposerLearnerLinks(envelopes: Envelopes): ProposerLearne
         const { from, to } = itemOf(envelopes, parcel);
         if (from === null || to === null)
           throw new Error(
-            'the search found a message to or from an acceptor among the messages between proposers and learners',
+            'the search stored a message in the wrong list: this list is only for proposers and learners',
           );
         return { envelopeId: parcel, from, to, remainingLinksId: add(withoutEnvelope(set, parcel)) };
       });

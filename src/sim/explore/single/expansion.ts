@@ -74,7 +74,7 @@ export function createExpansion(options: ExpansionOptions) {
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);
-    if (seat === undefined) throw new RangeError(`no proposer or learner ${to}`);
+    if (seat === undefined) throw new RangeError(`the search expected node ${to} to be a proposer or a learner`);
     const budget = draft.before(layout.faultBudgetIndex);
     const step = proposerLearnerSteps.receiveEnvelope(draft.before(seat), parcel, place);
     if (step === null) return;

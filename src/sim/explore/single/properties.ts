@@ -129,8 +129,8 @@ function historyAfterSend(
     if (!facts.votes.some((vote) => isSameProposal(vote, message.proposal))) {
       const { value, ballot } = message.proposal;
       const text =
-        `says that it accepted ${value} in ballot ${ballotText(ballot)}, but has not stored this vote. ` +
-        'So a later proposer may never learn of the vote';
+        `says that it accepted ${value} in ballot ${ballotText(ballot)}, but has not stored this vote. So a later ` +
+        'proposer may miss the vote';
       findings.push({ property: 'accept-respects-promise', text });
     }
     return facts;
@@ -143,7 +143,7 @@ function historyAfterSend(
     const [report, held] = [message.accepted, last].map((each) =>
       each === null ? 'nothing' : proposalText(each, ballotText),
     );
-    const risk = 'So a proposer may overwrite a chosen value';
+    const risk = 'So a proposer could overwrite a chosen value';
     const text = `reports ${report} in its promise, although it last accepted ${held}. ${risk}`;
     findings.push({ property: 'safe-at', text });
   }

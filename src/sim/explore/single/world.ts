@@ -218,7 +218,7 @@ function createStateReceiver({
   const numberOf = (numbers: readonly number[], theirs: number): number => {
     const number = numbers[theirs];
     if (number === undefined)
-      throw new RangeError(`one search thread sent another the id ${theirs}, but never sent the data with that id`);
+      throw new RangeError(`a search thread received a reference (id ${theirs}) to data that it does not have`);
     return number;
   };
   const set = (theirs: EnvelopeSet): EnvelopeSet =>
