@@ -67,7 +67,7 @@ export function readKeyFile(file: string): KeyResult {
         text === ''
           ? 'an empty file'
           : isCut
-            ? `only ${text.length} of them. Copy the original key file again`
+            ? `only ${text.length} ${text.length === 1 ? 'digit' : 'digits'}. Copy the original key file again`
             : 'other text';
       return { ok: false, reason: `--key ${file}: ${expected}, found ${found}` };
     }

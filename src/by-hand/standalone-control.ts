@@ -54,7 +54,7 @@ export class StandaloneControl {
       case 'resume':
         return this.#rejectUnowned(request.node, 'pause it with kill -STOP PID, resume with kill -CONT PID');
       case 'next-decree':
-        return requestRejected('this cluster runs a log: to fill the next slot, send a command');
+        return requestRejected('this cluster starts each new decree by itself, when a client sends a request');
       default:
         return this.#sharedRequests.handleRequest(request);
     }

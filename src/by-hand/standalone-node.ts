@@ -204,7 +204,7 @@ async function openHostSocket(
     const own = ownIndex ?? 0;
     const hint =
       replicaIdHint(own, hosts, places) ??
-      `the config file puts replica ${own} on ${hosts[own]}. To run it on this host instead, first stop it there`;
+      `the config file says that replica ${own} runs on ${hosts[own]}. Start it there, or free the port here`;
     throw new WorkerFailure(error.code, `${error.message}; ${hint}`, { cause: error });
   });
   if (ownIndex === null) return { socket, listenAddress: `port ${socket.port}` };
@@ -214,9 +214,7 @@ async function openHostSocket(
     const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
-  const whose = isStray
-    ? `; this replica now runs here instead of on ${hosts[ownIndex]}, its host in the config file`
-    : '';
+  const whose = isStray ? `; this replica runs here, although the config file says ${hosts[ownIndex]}` : '';
   const all = `port ${socket.port} on every network interface of this host (${localAddresses().join(', ')})${whose}`;
   return { socket, listenAddress: socket.address === '0.0.0.0' ? all : `${socket.address}:${socket.port}` };
 }
@@ -230,7 +228,7 @@ function replicaIdHint(own: number, hosts: readonly string[], { addresses }: Hos
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
   return fitting < 0
     ? null
-    : `the config file assigns this host (${hosts[fitting]}) to replica ${fitting}. ` +
+    : `the config file says that this host (${hosts[fitting]}) runs replica ${fitting}. ` +
         `Use --id ${fitting} instead of --id ${own}`;
 }
 

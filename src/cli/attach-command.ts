@@ -22,7 +22,7 @@ With --key, nodes on other hosts can connect too, over TCP.
 
 General options that also apply:
   --app <app>  the app that the replicas run; only used with --config (default:
-               the app of the replicas on this host, or chat if none is running)
+               the app of a replica that runs on this host, otherwise chat)
 
 Examples:
   paxos-tui attach
@@ -69,7 +69,7 @@ export function addAttachCommand(
     )
     .option(
       '--acceptors <number>',
-      'with a paxos.conf: number of acceptors; give the same number as when you started the nodes',
+      'number of acceptors, for a paxos.conf; use the same --acceptors as for the nodes',
       wholeNumberParser(1, idsPerGroup - 1),
       3,
     )

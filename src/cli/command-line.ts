@@ -145,7 +145,7 @@ function usageErrorText(
 const usageErrorRewrites: readonly (readonly [RegExp, string])[] = [
   [/^option '(--[\w-]+)[^']*' argument '(.*)' is invalid\. /s, '$1 $2: '],
   [/: Allowed choices are /, ': expected one of '],
-  [/^option '(.*)' argument missing$/, '$1: the value is missing'],
+  [/^option '(.*)' argument missing$/, '$1: this option needs a value'],
   [/^required option '(.*)' not specified$/, '$1 is missing'],
   [
     /^too many arguments(?: for '.*')?\. Expected (\d+) arguments? but got (\d+)$/,
@@ -167,7 +167,7 @@ function createProgram(version: string): Command {
     )
     .option(
       '--headless',
-      'no dashboard: print the log and a verdict. ' +
+      'no dashboard: print the events and a verdict. ' +
         'The run ends as soon as it fails or reaches its goal, such as a decision',
     )
     .option('--json', 'no dashboard: print each event as a line of JSON, and the verdict on stderr')
@@ -190,7 +190,7 @@ function createProgram(version: string): Command {
     .addOption(
       new Option(
         '--netem <where>',
-        'let the firewall apply the network-wide loss rate, instead of paxos-tui (needs root and a multicast preset)',
+        'simulate message loss with firewall rules (needs root, and a preset that uses multicast)',
       ).choices(['kernel']),
     )
     .addOption(

@@ -311,8 +311,8 @@ class CourseSession {
     if (first === undefined) return;
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
     const why =
-      "The course's test scripts kill only processes that have the config file's path as an argument. " +
-      'Pass that path to every process that you start';
+      "To clean up after a test, the course's scripts kill the processes whose arguments include the config " +
+      "file's path. Pass that path to every process that you start";
     this.#run.note(
       'warning',
       `${name} was stopped, but left processes running: ${truncateText(first, 80)}${more}. ${why}`,
@@ -510,8 +510,8 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `messages from ${node.name} to other ${node.role} are lost, because paxos-tui cannot listen on the same ` +
-          `port as ${node.name}. Sharing a port needs Perl, or Node.js 22.12 or later. Install one of them`,
+        `messages from ${node.name} to other ${node.role} are lost, because paxos-tui cannot intercept and ` +
+          'forward them. To fix this, install Node.js 22.12 or later, or Perl',
       );
     }
     if (event.type === 'overflow') {
@@ -550,7 +550,7 @@ class CourseSession {
     if (this.#rolesWithOwnTraffic.has(role)) return;
     this.#rolesWithOwnTraffic.add(role);
     const limit = 'paxos-tui cannot drop or delay a message from a node to itself';
-    this.#run.note('info', `${name} multicasts to all ${role}, so it also receives its own messages. ${limit}`);
+    this.#run.note('info', `${name} multicasts to all ${role}, including itself. ${limit}`);
   }
 
   #deliver({ key, from, to, text, roleIndex, bytes }: HostedDatagram): void {
@@ -572,9 +572,9 @@ const shellCommand = [...(existsSync('/bin/bash') ? ['/bin/bash', '--norc'] : ['
 const valueBatchMax = 500;
 
 const externalTrafficText =
-  "paxos-tui could not isolate the network, so the programs' multicast messages could reach other computers.\n" +
+  "paxos-tui cannot isolate the network, so the programs' multicast messages might reach other computers.\n" +
   'To prevent that, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1". ' +
-  'Or, if the messages may leave this machine, add --may-leave';
+  'To allow it, add --may-leave';
 
 /**
  * Returns a multicast address and ports that no other program uses. The ports must be unique too, since some programs

@@ -116,7 +116,7 @@ function handleRequest<Node extends ProgramNode>(
     case 'load':
       return requestRejected(options.loadRefusalReason);
     case 'next-decree':
-      return requestRejected('paxos-tui cannot make your own programs start a new decree (an instance of Paxos)');
+      return requestRejected('starting a new decree (an instance of Paxos) works only with built-in nodes');
   }
 }
 

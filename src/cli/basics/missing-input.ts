@@ -21,14 +21,13 @@ export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
     broadcast: () => missingBroadcastValues(preset),
   });
 
-const needsTypingReason = (input: string): string =>
-  `waits for ${input} from the keyboard, but this run has no dashboard to type in`;
+const needsTypingReason = (input: string): string => `expects you to type ${input}, but this run has no dashboard`;
 
 function missingProposedValue({ clients, expect }: Preset): MissingWorkload | null {
   if (expect.outcome !== 'decided' || clients.some(({ value }) => value !== null)) return null;
   const suggestedOverride = 'clients.0.value=55';
-  const action = clients.length === 0 ? 'add a client and its value' : 'set the value that the first client proposes';
-  const advice = `${action} with --set ${suggestedOverride}`;
+  const action = clients.length === 0 ? 'add a client that proposes a value' : 'make a client propose a value';
+  const advice = `${action}, for example with --set ${suggestedOverride}`;
   return clients.length === 0
     ? { reason: 'has no clients', advice, suggestedOverride: null }
     : { reason: needsTypingReason('a value'), advice, suggestedOverride };
@@ -55,7 +54,7 @@ const exampleCommands: { readonly [app in AppName]: string } = {
 
 function missingLogWorkload(clients: Preset['clients'], app: AppName): MissingWorkload | null {
   if (clients.some(({ workload }) => workload?.type === 'load' && workload.operations === null)) {
-    const advice = "limit the requests, for example with --set 'clients=[{load: {operations: 1000}}]'";
+    const advice = "limit the number of operations, for example with --set 'clients=[{load: {operations: 1000}}]'";
     return {
       reason: 'would never end, because one of its clients sends requests forever',
       advice,
@@ -64,7 +63,7 @@ function missingLogWorkload(clients: Preset['clients'], app: AppName): MissingWo
   }
   if (clients.some(({ workload }) => workload !== undefined)) return null;
   const suggestedOverride = `clients.0.lanes=[[${exampleCommands[app]}]]`;
-  const action = clients.length === 0 ? 'add a client with a command to send' : 'give a client a command to send';
+  const action = clients.length === 0 ? 'add a client that sends a command' : 'make a client send a command';
   const advice = `${action}, for example with --set '${suggestedOverride}'`;
   return clients.length === 0
     ? { reason: 'has no clients', advice, suggestedOverride: null }

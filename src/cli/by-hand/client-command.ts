@@ -9,7 +9,7 @@ import type { RunOptions } from '../basics/run-options.js';
 const helpText = `
 The config file has one "host port" line per replica. Start the replicas with
 "paxos-tui replica" and the same file. The client sends what you type to the
-leader, and resends it if no answer comes. Even a resent command is executed
+leader, and resends it if no answer comes. Even a resent operation is executed
 only once.
 Keys: Tab completes a word, Up recalls earlier lines, and ctrl-d quits.
 
@@ -18,7 +18,7 @@ answer before it sends the next operation, and prints one result per line.
 
 General options that also apply:
   --app <app>  the app that the replicas run. By default, the client uses the
-               app of the replicas on this host, or chat if none runs here.
+               app of a replica that runs on this host, otherwise chat.
 
 Examples:
   paxos-tui client --config config.txt
@@ -60,13 +60,13 @@ export function addClientCommand(
     )
     .option(
       '--id <number>',
-      'in a chat: with --id 3, your messages begin with "client 3: "',
+      'your number in a chat; with --id 3, your messages begin with "client 3: "',
       wholeNumberParser(0, 999_999),
     )
     .option('--name <name>', 'in a chat: your messages begin with this name (default: your login name)', parseChatName)
     .option(
       '--timeout <seconds>',
-      'give up if a request is not answered within this time (default: no limit in a terminal, otherwise 60 s)',
+      'give up if an operation is not answered within this time (default: no limit in a terminal, otherwise 60 s)',
       parseSeconds,
     )
     .addOption(new Option('--client_id <number>').argParser(wholeNumberParser(0, 999_999)).hideHelp())

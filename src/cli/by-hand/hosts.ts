@@ -56,17 +56,16 @@ const deploymentProblems: { readonly [tool in DeploymentTool]: (hosts: Deploymen
   compose({ hosts }) {
     const odd = hosts.find((host) => isIpAddress(host) || host.includes('.'));
     if (odd === undefined && new Set(hosts).size === hosts.length) return null;
-    return (
-      'for Docker Compose, give each replica a different host name without dots, such as r0, r1 and r2; ' +
-      `found "${odd ?? hosts.find((host, place) => hosts.indexOf(host) < place)}"${odd === undefined ? ' twice' : ''}`
-    );
+    if (odd !== undefined) return `Docker Compose needs host names without dots, such as r0; found "${odd}"`;
+    const repeated = hosts.find((host, place) => hosts.indexOf(host) < place);
+    return `Docker Compose needs a different host name for each replica; found "${repeated}" more than once`;
   },
   kubernetes({ hosts }) {
     const name = statefulSetName(hosts);
     const index = hosts.findIndex((host, place) => host !== `${name}-${place}.${name}`);
     if (index < 0) return null;
     return (
-      'Kubernetes gives each replica a fixed host name, ' +
+      'Kubernetes gives each replica a host name of the form POD.SERVICE, ' +
       `so the config file must say "${name}-${index}.${name}" instead of "${hosts[index]}"`
     );
   },

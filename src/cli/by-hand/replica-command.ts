@@ -56,7 +56,7 @@ export function addReplicaCommand(program: Command, setExitCode: (code: number) 
     .option('--loss <ratio>', 'fraction of received messages to drop, such as 5%', parseRatio)
     .option(
       '--skip-slot <n>',
-      'for testing: leave a gap in the log, by making the initial leader skip slot n',
+      'for testing: the initial leader skips slot <n>, which leaves a gap in the log',
       parseCount,
     )
     .option(
@@ -98,7 +98,7 @@ export function addHostsCommands(
     .description('print an ssh script, Docker Compose file or Kubernetes file that starts all replicas')
     .argument('<file>', 'file that lists the replicas, one per line, as a host and a port')
     .addOption(
-      new Option('--print <tool>', 'the tool that will start the replicas')
+      new Option('--print <tool>', 'what to print: an ssh script, a Docker Compose file or a Kubernetes file')
         .choices(['ssh', 'compose', 'kubernetes'])
         .makeOptionMandatory(),
     )

@@ -166,8 +166,8 @@ function createDelayedPrinter() {
 
 /** Explains how a member that has a new disk gets its vote back. */
 const rejoinAdvice = (id: number): string =>
-  `To vote again, the replica must rejoin as a new member. Type "members add ${id} remove ${id}" in a client: ` +
-  `this adds the new replica ${id} and removes the old one`;
+  'To vote again, the replica must rejoin the cluster with its new disk. ' +
+  `Type "members add ${id} remove ${id}" in a client: "add" admits the new disk, and "remove" retires the old disk`;
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
@@ -185,7 +185,7 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
     case 'other version':
       return `${message}; use the version of paxos-tui that wrote this data, or a later version`;
     case 'other cluster':
-      return `${message}. A replica with a different config file or app wrote it; ${elsewhere}`;
+      return `${message}. That cluster used a different config file or app; ${elsewhere}`;
     case 'other node':
       return `${message}, but you are starting replica ${id}; ${elsewhere}`;
     case 'no disk':
@@ -236,8 +236,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     unanswered.set(from, count);
     if (count !== unansweredJoinsMax) return [];
     return [
-      `replica ${from} does not answer, perhaps because it runs an older version: ` +
-        'start all replicas with the same version of paxos-tui',
+      `replica ${from} does not answer, perhaps because it runs an older version of paxos-tui. ` +
+        'Start all replicas with the same version',
     ];
   };
   /**
@@ -401,7 +401,7 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
  */
 const historyLineLegend =
   'each EXECUTION HISTORY line below shows how many slots this replica has executed (SEQ NUM). ' +
-  'HASH is a checksum of their commands. All replicas should print the same HASH for the same SEQ NUM';
+  'HASH is a checksum of the executed commands. All replicas should print the same HASH for the same SEQ NUM';
 
 const historyLine = (slot: Slot, history: number): string =>
   `EXECUTION HISTORY SEQ NUM ${slot + 1} HASH ${history.toString(16).padStart(8, '0')}`;

@@ -25,9 +25,7 @@ export function addCourseCommands(
 ): void {
   program
     .command('course')
-    .description(
-      'run one process of the course project: an atomic broadcast, in which all learners print the same sequence',
-    )
+    .description('run one client, proposer, acceptor or learner of the course project on atomic broadcast')
     .argument('[words...]', 'a role, an id and a config file, such as "acceptor 1 paxos.conf"; options may follow')
     .allowUnknownOption()
     .addHelpText('after', `\n${courseHelp(null).replace(/^usage: /, 'Arguments in detail:\n  ')}`)

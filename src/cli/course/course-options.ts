@@ -220,7 +220,7 @@ const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {
   client: 'Submits each line of standard input as a value. Runs until you stop it, even after the input ends.',
   proposer: 'One proposer leads. The others wait, and take over if the leader fails. Runs until you stop it.',
   acceptor:
-    'Accepts or rejects proposals. A restarted acceptor has forgotten its promises and could break them, ' +
-    'so its votes no longer count.',
+    'Accepts or rejects proposals. It has no disk, so a restart erases its promises. ' +
+    'After a restart, its votes no longer count.',
   learner: 'Prints the learned values, one per line. All learners print them in the same order.',
 };

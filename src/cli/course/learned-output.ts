@@ -104,8 +104,8 @@ export function openLearnedValuesFile(path: string, fail: (reason: string) => vo
     const other = findDifference(file, bytes, known, bytesLearned);
     if (other !== null) {
       stopWithReason(
-        `${path}:${linesLearned + other.line}: ${other.description}. The file comes from another run; ` +
-          'choose another file with --out',
+        `${path}:${linesLearned + other.line}: ${other.description}. The file is from another run; ` +
+          'write to a new file with --out',
       );
       return;
     }
@@ -151,7 +151,7 @@ function findDifference(
   const line = ours?.findIndex((text, index) => text !== theirs?.[index]) ?? 0;
   return {
     line: line + 1,
-    description: `this line has ${quoteLine(theirs?.[line])}, but the learner learned ${quoteLine(ours?.[line])}`,
+    description: `the file has ${quoteLine(theirs?.[line])} here, but this learner learned ${quoteLine(ours?.[line])}`,
   };
 }
 

@@ -20,12 +20,12 @@ const tutorialScenarios = [
   {
     scenario: 'case-1',
     title: 'Case 1: a value is chosen',
-    who: 'A majority accepted the value, so the next proposer sees it in a promise and must propose it too.',
+    who: 'A majority accepted the value. Majorities overlap, so the next proposer hears of it and must propose it.',
   },
   {
     scenario: 'case-2',
     title: 'Case 2: a promise reports a value',
-    who: 'Only one of five nodes accepted the value. The next proposer must propose it, in case it was chosen.',
+    who: 'One of five nodes accepted the value. The next proposer cannot rule out a majority, and must propose it.',
   },
   {
     scenario: 'case-3',
@@ -79,7 +79,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       name: '',
       title: 'Next lesson: agreeing on many commands',
       teaches: [
-        'Three more tasks, in which the nodes agree on many commands: who becomes leader, who may vote, and why all ' +
+        'Three more tasks. They show who becomes leader, who may vote, and why all ' +
           'nodes get the commands in the same order.',
       ],
       target: { type: 'step', name: 'new-leader' },
@@ -193,7 +193,7 @@ export async function loadAllEntries(
         group,
         name,
         title: '',
-        teaches: [sentence, `The example run violates "${breaks}".`, ...(known ?? '').split('\n')],
+        teaches: [sentence, `The example run violates the property "${breaks}".`, ...(known ?? '').split('\n')],
         target: { type: 'exhibit', name } as const,
       })),
     ),

@@ -113,8 +113,8 @@ async function savePage(
     return {
       isSaved: false,
       text:
-        `This run is too long for a web page (over ${formatThousands(pageRecordsMax)} events). Save it with :record, ` +
-        `then export a part with "paxos-tui export", for example with ${page.fittingPart}.`,
+        `This run is too long for a web page (over ${formatThousands(pageRecordsMax)} events). ` +
+        `Type :record to save the run. To export a part, use "paxos-tui export" with ${page.fittingPart}.`,
     };
   }
   const problem = writeWholeLines(target, { lines: [page.text], canOverwrite: false, mode: 0o666 });
@@ -145,7 +145,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   const { configuration, quirks = [] } = preset;
   if (decisionUnitOf(configuration) === 'slot') {
     return {
-      problem: 'Only basic Paxos can be saved as a scenario. Type :record to save this run.',
+      problem: 'Only single-decree Paxos can be saved as a scenario. Type :record instead.',
     };
   }
   const commands = commandsFromTrace(records, configuration, wholeTrace);
@@ -196,7 +196,7 @@ async function presetWithManualFaults(
     return fault === null ? [] : [{ atMs, fault }];
   });
   const [earliest] = written;
-  if (earliest === undefined) return { problem: 'Nothing to save yet. First cause a fault, such as killing a node.' };
+  if (earliest === undefined) return { problem: 'Nothing to save yet. Kill a node or cut a link, then save again.' };
   if (!document.has('faults')) document.set('faults', document.createNode([]));
   for (const { atMs, fault } of written) {
     const at = `${Math.max(0, Math.round(clock.toPresetMs(atMs)))}ms`;

@@ -27,7 +27,7 @@ const courseTests = {
   run: { about: 'each client submits 100 values', values: 100, planOverrides: {} },
   'run-1000': { about: 'each client submits 1,000 values', values: 1_000, planOverrides: {} },
   loss: {
-    about: '10% of multicasts are lost, for all their receivers at once',
+    about: '10% of the multicasts are lost, and reach no receiver',
     values: 100,
     planOverrides: { sharedLossRatio: lossRatio },
   },
@@ -47,7 +47,7 @@ const courseTests = {
     planOverrides: { acceptors: runningOfThreeAcceptors(1), timeLimitMs: 5_000 },
   },
   'own-loss': {
-    about: 'each receiver independently loses 10% of its messages',
+    about: 'each receiver misses a different 10% of the multicasts',
     values: 100,
     planOverrides: { rules: [{ ...noFault, lossRatio }] },
   },

@@ -10,15 +10,17 @@ import type { GradeOptions } from './grade.js';
 const helpText = `
 A submission for the atomic broadcast course is a folder with acceptor.sh,
 proposer.sh, learner.sh and client.sh. Each test runs in a copy of the folder,
-on an isolated network. Tests:
+on an isolated network.
+
+The tests are:
 
   run            each of two clients submits 100 values
   run-1000       each of two clients submits 1,000 values
-  loss           10% of multicasts are lost, for all their receivers at once
+  loss           10% of the multicasts are lost, and reach no receiver
   catch-up       one learner starts late and must learn the earlier values
   2-acceptors    only two of the three acceptors are started
   1-acceptor     only one of three acceptors runs: learners must learn nothing
-  own-loss       each receiver loses its own random 10% of the multicasts
+  own-loss       each receiver misses a different 10% of the multicasts
   acceptor-dies  one acceptor is killed while clients submit values
   leader-dies    the leader (a proposer) is killed while clients submit values
 
@@ -27,14 +29,15 @@ In the table of results:
   FAILED    values were not learned in time
   WRONG     safety was violated; for example, learners disagree on the order,
             or a value was learned twice or without a quorum
-  too busy  a failure that does not count, because other software kept this
-            machine busy during the test
+  too busy  no verdict: the test did not pass, but other software was
+            slowing this machine down
 
 A submission can also be a single program, which is started once per node (see
 "paxos-tui host --help"). Use -w to choose the workload: the kind of requests
-that clients send. On the command line, give the program files, or give their
-folders and name the file with --bin. Such a program gets different tests:
-"calm", which has no faults, and one test for each of these faults:
+that clients send. List the program files on the command line. If you list
+folders instead, --bin names the program in each folder.
+
+A single program gets the test "calm" (no faults), and one test for each fault:
 
   delay, loss, partition, pause, kill
 
@@ -67,7 +70,7 @@ export function addGradeCommand(
 ): void {
   program
     .command('grade')
-    .description('test submissions one after the other, and print a table of the results')
+    .description("test each student's submission, and print a table of the results")
     .argument(
       '[submissions...]',
       'the folders to grade, or the program files if each submission is a single program (see below)',
@@ -75,7 +78,7 @@ export function addGradeCommand(
     .addOption(
       new Option(
         '-w, --workload <name>',
-        'grade single programs instead of course folders, and test them with this kind of client request',
+        'the kind of requests that clients send; use it if each submission is a single program (see below)',
       ).choices(hostedWorkloads),
     )
     .option('--bin <file>', 'the name of the program in each folder')
@@ -85,7 +88,7 @@ export function addGradeCommand(
     .option('--csv <file>', 'write the results as CSV to this file')
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--recordings <folder>', 'keep the recordings of failed tests in this folder')
-    .option('--time-limit <seconds>', 'time limit for each submission', parseSeconds, 600)
+    .option('--time-limit <seconds>', 'time limit for all tests of one submission', parseSeconds, 600)
     .option(
       '--config <file>',
       "config file with the multicast addresses (default: paxos.conf in the submission's folder, or in its parent)",

@@ -272,8 +272,8 @@ export async function runWithRetries({
 function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attempt {
   const [busy, all] = [busyMs, passedMs].map((ms) => Math.round(ms / 1_000));
   const reason =
-    `${attempt.reason}. The test is not counted as failed, because other software may have slowed it down: ` +
-    `the test took ${all} s, and the machine was busy for ${busy} s`;
+    `${attempt.reason}. The test gets no verdict, because other software was slowing this machine down ` +
+    `for ${busy} s of the test's ${all} s`;
   return { ...attempt, state: 'too busy', reason };
 }
 

@@ -49,7 +49,7 @@ export function harderTestLines(
     `${hadDelays ? '' : 'this run had no faults and no delays. '}For a harder test, run:`,
     `  ${shellQuoted(['paxos-tui', ...kept, ...[...added].flat(), ...words.slice(end)])}`,
     ...(faults.includes('kill')
-      ? ['the command above kills and restarts nodes, so your program must keep its data on disk']
+      ? ['this harder test kills and restarts nodes. Only data that your program saves on disk survives a kill']
       : []),
   ];
 }

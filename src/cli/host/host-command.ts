@@ -121,10 +121,10 @@ export function addHostCommand(
     )
     .option('--node-count <n>', 'number of nodes', parseNodeCount, 5)
     .option('--nodes <names>', 'names of the nodes, such as n1,n2,n3, instead of --node-count', parseNodeNames)
-    .option('--time-limit <seconds>', 'how long clients send requests (default with --headless: 60)', parseSeconds)
+    .option('--time-limit <seconds>', 'how long clients send requests (default with --headless: 60 s)', parseSeconds)
     .option('--rate <n>', 'requests per second, summed over all clients', parseRate, 5)
     .addOption(
-      new Option('--concurrency <n>', 'number of clients; 4n means four per node')
+      new Option('--concurrency <n>', 'number of clients, such as 10; write "4n" for four per node')
         .argParser(parseConcurrency)
         .default({ count: 1, isEach: true }, '1n'),
     )
@@ -132,7 +132,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--latency-dist <name>',
-        'how delays vary: "uniform" is between 0 and twice --latency; "exponential" is mostly short, sometimes long',
+        'how delays vary: "uniform" is from 0 to 2 x latency; "exponential" is mostly short, sometimes long',
       )
         .choices(latencyDistributions)
         .default('constant'),
@@ -148,12 +148,15 @@ export function addHostCommand(
     )
     .option(
       '--nemesis-interval <seconds>',
-      'average duration of each fault, and of the time between faults',
+      'on average, each fault lasts this long, and so does the pause after it',
       parseSeconds,
       10,
     )
     .addOption(
-      new Option('--topology <name>', 'for the broadcast workload: the network layout that is suggested to the nodes')
+      new Option(
+        '--topology <name>',
+        'for the broadcast workload: which neighbours the "topology" message gives each node',
+      )
         .choices(topologyNames)
         .default('grid'),
     )
@@ -185,12 +188,12 @@ export function addHostCommand(
     .option('--log-net-send', 'with --headless: also print all messages (like --log-level debug)')
     .option('--log-net-recv', 'same as --log-net-send')
     .option('--test-count <n>', 'this option has no effect; exactly one test is run')
-    .option('--cwd <folder>', 'run all nodes in this folder, instead of one folder per node')
+    .option('--cwd <folder>', 'run all nodes in the given folder, instead of one folder per node')
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--course <folder>', 'test the atomic broadcast project in the given folder (no --bin is needed)')
     .option(
       '--config <file>',
-      'with --course: config file with the multicast addresses (default: paxos.conf in that folder, or in its parent)',
+      'with --course: file with the multicast addresses (default: paxos.conf in the project folder or its parent)',
     )
     .option(
       '--values <n>',
@@ -201,7 +204,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--acceptors <n>',
-        'with --course: how many of the three acceptors to start. For another total, write "2/5" to start two of five',
+        'with --course: how many acceptors to start: "2" starts two out of three, "2/5" two out of five',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
@@ -295,13 +298,13 @@ function parseRate(text: string): number {
 function parseConcurrency(text: string): Concurrency {
   const [, digits, each] = /^(\d{1,3})(n?)$/.exec(text) ?? [];
   if (digits !== undefined && Number(digits) > 0) return { count: Number(digits), isEach: each === 'n' };
-  throw new InvalidArgumentError('expected a number such as 10, or 4n for four clients per node');
+  throw new InvalidArgumentError('expected a number such as 10, or "4n" for four clients per node');
 }
 
 function parseAvailability(text: string): number {
   const share = text === 'total' ? 1 : parseRatioText(text);
   if (share !== null) return share;
-  throw new InvalidArgumentError('expected the word "total", or a fraction such as 0.95');
+  throw new InvalidArgumentError('expected a fraction such as 0.95, or "total" for all requests');
 }
 
 function parseNemesis(text: string): readonly NemesisName[] {

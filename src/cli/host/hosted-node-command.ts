@@ -9,12 +9,12 @@ one JSON object per line (see "paxos-tui host --help"). Any test tool that uses
 this format will work.
 
 Together, the nodes form a key-value store with read, write and compare-and-set.
-Test tools call this workload lin-kv.
+To test such a store, choose the workload lin-kv.
 
 With --disk, a node remembers its promises after it is killed. Without --disk, a
 restarted node cannot vote.
 
-Example: write a script that starts a node, then test it under three faults.
+Example: generate a start script, then test the nodes under three faults.
   paxos-tui node --script ./paxos-node --disk disks
   paxos-tui host --bin ./paxos-node -w lin-kv --nemesis partition,kill,pause
 
@@ -28,10 +28,7 @@ export function addNodeCommand(program: Command, setExitCode: (code: number) => 
     .command('node')
     .description('run one replica as a program that "paxos-tui host" can test')
     .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
-    .option(
-      '--script <file>',
-      'write a script that starts the node, then exit; use it with test tools that cannot pass arguments',
-    )
+    .option('--script <file>', 'only generate a start script, for test tools that cannot pass arguments to a node')
     .addHelpText('after', helpText)
     .action(async (options: HostedNodeOptions) => {
       setExitCode(await (await import('./hosted-node.js')).runHostedNode(options));

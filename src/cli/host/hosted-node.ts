@@ -250,7 +250,7 @@ function writeStartScript(file: string, disk: string | undefined): number {
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(
-      `--disk ${disk} is an absolute path, so data from one test stays there and can make the next test fail. ` +
+      `--disk ${disk} is an absolute path, so each test starts with the data of the previous test, and may fail. ` +
         'Use a relative path: "paxos-tui host" starts each node in a new, empty folder',
     );
   }

@@ -112,7 +112,7 @@ async function search(
     const shrinking = hunt.shrink(failed, () => {
       const { failure, played = [] } = hunt.shortest ?? {};
       const state = `${formatQuantity(played.length, 'step')} (attempt ${++replays})`;
-      progress.show(() => `${failure?.property} is violated; looking for a shorter example, now ${state}`);
+      progress.show(() => `${failure?.property} is violated; shortest failing run so far: ${state}`);
     });
     const late = delay(Math.min(shorteningLimitS * 1_000, 2 ** 31 - 1), null, { ref: false });
     shrunk = await Promise.race([shrinking, late, firstSignal.then(() => null)]);
@@ -122,8 +122,8 @@ async function search(
   const tried = `${formatQuantity(scheduleCount, 'schedule')} tried, seed ${seed} (repeat with --seed ${seed})`;
   if (shortest !== null) {
     const code = reportFailure(shortest, own, options, seed, scheduleCount);
-    const when = signal === null ? `after ${shorteningLimitS} s (raise --time-limit for more time)` : 'early';
-    if (shrunk === null) printNotice(`a shorter failing run might exist: the search for one stopped ${when}\n${tried}`);
+    const when = signal === null ? `after ${shorteningLimitS} s (to search longer, raise --time-limit)` : 'early';
+    if (shrunk === null) printNotice(`a shorter failing run might exist: the search stopped ${when}\n${tried}`);
     return signal === null ? code : reportInterruption(signal);
   }
   if (signal !== null) {
@@ -134,7 +134,7 @@ async function search(
   process.stdout.write(options.json === true ? resultJson(null, { seed, schedules: scheduleCount }) : text);
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
-    printNotice(`finding a rare bug can take thousands of tries; to search longer, use ${longer}`);
+    printNotice(`finding a rare bug can take thousands of schedules; to search longer, use ${longer}`);
   }
   return exitCodes.success;
 }
@@ -153,8 +153,8 @@ function reportFailure(
   const about = [
     `${shortest.failure.property} is violated: ${shortest.failure.text}.`,
     `With seed ${seed}, paxos-tui tried ${formatQuantity(scheduleCount, 'schedule')} ` +
-      '(orders of messages and faults). Below is the shortest failing one that it found, ' +
-      `with ${formatQuantity(deliveries, 'delivered message')}.`,
+      '(orders of messages and faults). Below is the shortest failing schedule found. ' +
+      `It delivers ${formatQuantity(deliveries, 'message')}.`,
     `Repeat it: ${command}`,
   ];
   const text = scheduleText(about, own, shortest);

@@ -139,7 +139,7 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   const rest =
     skipped === 0
       ? ''
-      : `. It skipped ${formatQuantity(skipped, 'other step')}, because part of the recording is missing`;
+      : `. Part of the recording is missing, so ${formatQuantity(skipped, 'step')} could not be run again`;
   if (difference === null) {
     return [`replay: paxos-tui ran ${formatQuantity(steps, 'recorded step')} again, with the same results${rest}`];
   }
@@ -148,14 +148,14 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   return [
     `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}. ` +
       `The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s. ` +
-      `In the file, this is the line that contains the text "incarnation":${incarnation} and "sequence":${sequence}`,
+      `To find that step, search the recording for "incarnation":${incarnation} and "sequence":${sequence}`,
     ...recorded.map((line) => `  - ${line}`),
-    ...(now ?? [`(when this step is run again, ${node} fails with an error)`]).map((line) => `  + ${line}`),
+    ...(now ?? [`(in the replay, ${node} fails with an error at this step)`]).map((line) => `  + ${line}`),
   ];
 }
 
 const coreMismatchText =
-  'This version of paxos-tui wrote the recording, so either the file was edited or the run is not reproducible';
+  'The version of paxos-tui is the same, so either the recording was edited or the run is not reproducible';
 
 const evidenceLines = ({ evidence }: Violation): readonly string[] =>
   evidence.map(({ atMs, text }) => `            ${(atMs / 1000).toFixed(3)} s: ${text}`);

@@ -14,8 +14,8 @@ Examples:
   paxos-tui ask                        list all questions
   paxos-tui ask partition              search for the word "partition"
   paxos-tui ask 45                     show question 45 and its example run
-  paxos-tui ask 45 --without-rule      break the first rule of that answer
-  paxos-tui ask 45 --without-rule 3    break the third rule of that answer
+  paxos-tui ask 45 --without-rule      break the first rule that it relies on
+  paxos-tui ask 45 --without-rule 3    break the third rule that it relies on
 
 With --headless, the answers are printed as plain text.
 `;
@@ -27,7 +27,7 @@ export function addAskCommand(program: Command, installation: Installation, setE
     .argument('[words...]', 'keywords of the question, or its number')
     .option(
       '--without-rule [which]',
-      'show what goes wrong if the nodes break the answer\'s first rule; "--without-rule 2" breaks its second rule',
+      'show what goes wrong if the nodes break a rule of Paxos; a number selects the rule (default: 1, see below)',
     )
     .addHelpText('after', helpText)
     .action(async (words: readonly string[], { withoutRule }: { readonly withoutRule?: true | string }) => {

@@ -46,11 +46,7 @@ export function addPlayCommand(
     .description('play Paxos by hand: you deliver, drop and duplicate every message')
     .argument('[scenario]', 'name of a scenario (such as case-1, case-2 or case-3), or a file')
     .option('--print', 'print all steps of a scenario (the default if there is no terminal)')
-    .addOption(
-      new Option('--as <format>', 'export a web page, on which you deliver the messages in a browser').choices([
-        'html',
-      ]),
-    )
+    .addOption(new Option('--as <format>', 'export a web page that lets you play in a browser').choices(['html']))
     .option('--out <file>', 'with --as html: write the web page to this file')
     .option('--acceptors <n>', 'number of acceptors, if you give no scenario (default: 5)', parseCount)
     .option('--proposers <n>', 'number of nodes that may propose, if you give no scenario (default: all)', parseCount)

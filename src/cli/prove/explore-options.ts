@@ -34,6 +34,11 @@ export type ExploreOptions = {
  */
 const unexplorableBugs: readonly BugName[] = ['answers-before-sync', 'wiped-disk-votes'];
 
+const unexplorableBugText = (bug: BugName, reason: string): string =>
+  `"explore" cannot find the bug ${bug}, because ${reason}. To see the bug, run "paxos-tui gallery ${bug}"`;
+
+const perfectDisksReason = 'it assumes that disks are never slow and never lose data';
+
 /** Returns what to explore: a single decree or a log, and its bounds. For invalid options, returns an error text. */
 export function explorationSubject(
   options: ExploreOptions,
@@ -41,8 +46,7 @@ export function explorationSubject(
 ): Exploration['subject'] | string {
   const ofBroadcast = quirks.find(isBroadcastBug);
   if (ofBroadcast !== undefined) {
-    const reason = 'is a bug in atomic broadcast, and "explore" does not support atomic broadcast';
-    return `--quirk ${ofBroadcast} ${reason}; see paxos-tui gallery ${ofBroadcast}`;
+    return unexplorableBugText(ofBroadcast, 'it does not support atomic broadcast');
   }
   return options.log === true ? replicatedLogSubject(options, quirks) : singleDecreeSubject(options, quirks);
 }
@@ -58,14 +62,11 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
     return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
-    return '--loss cannot be combined with "--duplicate any". Leave out --loss: lost messages are checked anyway';
+    return 'leave out --loss: it does not work with "--duplicate any". The search still includes lost messages';
   const ofLog = quirks.find(isLogBug);
-  if (ofLog !== undefined) return `--quirk ${ofLog} is a bug of replicated logs; add --log to explore it`;
+  if (ofLog !== undefined) return `${ofLog} is a bug in the replicated log; add --log to explore that protocol`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
-  if (outside !== undefined) {
-    const reason = 'it does not simulate slow or lost disks';
-    return `"explore" cannot find the bug ${outside}, because ${reason}. To see it, run paxos-tui gallery ${outside}`;
-  }
+  if (outside !== undefined) return unexplorableBugText(outside, perfectDisksReason);
   const counts = { proposers, acceptors, learners, rounds, timers };
   return { type: 'decree', bounds: { ...counts, duplicates: duplicate, crashes: crash, loss: loss === true } };
 }
@@ -75,7 +76,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   if (options.learners !== undefined) return 'leave out --learners: in a replicated log, every replica is a learner';
   if (options.duplicate !== undefined || options.loss !== undefined) {
     const name = options.loss === true ? '--loss' : '--duplicate';
-    return `leave out ${name}: --log already includes lost and duplicated messages`;
+    return `leave out ${name}: the search of a replicated log always includes lost and duplicated messages`;
   }
   // The model of a replicated log has no retransmission timers: it assumes that any message can be resent at any time.
   if (options.timers !== undefined) return 'leave out --timers: this option does not apply to a replicated log (--log)';
@@ -92,10 +93,9 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   }
   const outside = quirks.find((name) => !explorableLogBugs.includes(name));
   if (outside !== undefined) {
-    const reason = isLogBug(outside)
-      ? 'is a bug that "explore" cannot find, because it checks only ballots, votes and decisions'
-      : 'is a bug in single-decree Paxos, so explore it without --log';
-    return `--quirk ${outside} ${reason}; see paxos-tui gallery ${outside}`;
+    if (unexplorableBugs.includes(outside)) return unexplorableBugText(outside, perfectDisksReason);
+    if (isLogBug(outside)) return unexplorableBugText(outside, 'the search leaves out that part of the protocol');
+    return `${outside} is a bug in single-decree Paxos; leave out --log to explore it`;
   }
   const bounds = { replicas: acceptors, leaders: proposers, slots, rounds, catchUps: catchUp, crashes: crash };
   return { type: 'log', bounds };

@@ -102,7 +102,7 @@ function printExploration(
   const lines: string[] = [];
   if (end.state === 'complete') lines.push(`search complete: ${checked}; ${held} within the bounds listed below`);
   if (end.state === 'stopped') lines.push(`interrupted: ${checked}; no violation so far`);
-  if (end.state === 'full') lines.push(`stopped at --states-max: ${checked}; no violation so far`);
+  if (end.state === 'full') lines.push(`reached the --states-max limit: ${checked}; no violation so far`);
   if (found !== null) lines.push(...violationLines(found, size, writtenTo));
   lines.push(`bounds: ${describeExplorationBounds(exploration)}`);
   process.stdout.write(`${lines.join('\n')}\n`);

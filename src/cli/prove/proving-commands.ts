@@ -155,26 +155,27 @@ export function addSimCommand(program: Command, installation: Installation, setE
       '--strokes',
       'test a replicated log or an atomic broadcast by taking random steps (see "Random walks" below)',
     )
-    .option(
-      '--small',
-      'make a replicated log smaller (fewer replicas, commands and slots), so that rare cases happen sooner',
-    )
+    .option('--small', 'for a replicated log: use fewer replicas, commands and slots, so that rare cases happen sooner')
     .option(
       '--shrink',
       'if the run violates a property, shorten the run to a scenario with as few commands as possible',
     )
-    .option('--out <file>', 'with --shrink: write the scenario to this file')
-    .option('--quirk <name>', 'run a broken version of Paxos (see "paxos-tui gallery"); may be repeated', appendValue)
+    .option('--out <file>', 'with --shrink: save the shortened run in this file')
+    .option(
+      '--quirk <name>',
+      'run a broken version of Paxos (see "paxos-tui gallery"); repeat the option for several bugs',
+      appendValue,
+    )
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
-      'with --seeds: repeat one in <n> runs, to check that it gives the same result; 0 means never (default: 1)',
+      'with --seeds: simulate every n-th seed twice, and compare the results; 0 turns this off (default: every seed)',
       wholeNumberParser(0, 999_999),
     )
     .option('--cores <n>', 'with --seeds: number of cores to use (default: all)', wholeNumberParser(1, 999_999))
     .option(
       '--shard <k/n>',
-      'with --seeds: share the work among machines; 3/8 runs the third of 8 parts of the seed range',
+      'with --seeds: share the work among machines; 3/8 splits the seeds into 8 parts and simulates part 3',
       parseShard,
     )
     .option(
@@ -261,7 +262,7 @@ export function addGalleryCommand(
   program
     .command('gallery')
     .description('show broken versions of Paxos, each with a run that violates safety')
-    .argument('[quirk]', 'name of a broken version (default: list all of them)')
+    .argument('[quirk]', 'name of a broken version of Paxos; leave it out to list them all')
     .addHelpText('after', galleryHelpText)
     .action(async (name: string | undefined) => {
       const { listGallery, showBrokenVersion } = await import('./gallery.js');
@@ -275,7 +276,7 @@ export function addGalleryCommand(
 const exploreHelpText = `
 General options that also apply:
   --json  print one object: how the search ended, its bounds and counts, and the
-          scenario of a violation
+          steps that lead to a violation, if there is one
 
 This command is a model checker: it runs the nodes' real code, and tries every
 order of events within the bounds that the options set. If it finds a violation,
@@ -289,8 +290,8 @@ finds a bug, choose a broken version of Paxos with --quirk.
 What is explored for single-decree Paxos (the nodes agree on one value):
   - The nodes are proposers, acceptors and learners. No leader is elected. Each
     proposer has one request with its own value.
-  - Messages arrive in any order, and some never arrive. So the search includes
-    lost messages, even without --loss.
+  - Messages arrive in any order, and some never arrive. So the search always
+    includes lost messages.
   - A node that crashes restarts from its disk at once. It may also crash
     between saving to its disk and sending its messages.
   - States that differ only in the names of acceptors count once (symmetry
@@ -298,15 +299,15 @@ What is explored for single-decree Paxos (the nodes agree on one value):
 
 What is explored with --log:
   - The nodes are replicas of a log. Every replica is an acceptor, so
-    --acceptors sets their number. --proposers sets how many of them may become
+    --acceptors sets their number. --proposers sets how many replicas may become
     leader. Each possible leader has one client.
-  - Messages from a replica that leads, or tries to, may be delayed, duplicated
-    or lost, without any limit.
+  - The messages that a possible leader sends may be delayed, duplicated or
+    lost any number of times.
   - Replies are simplified, to keep the search small:
       The promises or votes of a quorum arrive together.
       A rejection arrives immediately or never.
       A replica that asks for missed decisions (--catch-up) gets them at once.
-  - A leader's heartbeats are explored only if they announce a decision.
+  - Heartbeats are left out, except those that announce a decision.
   - Reads, snapshots, membership changes and cluster startup are not explored.
 
 Examples:
@@ -359,7 +360,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--loss',
-      'rarely needed: drop messages explicitly. Without this option, a lost message is one that is never delivered',
+      'rarely needed: count the loss of a message as a step. This adds states, but never changes the verdict',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(

@@ -63,10 +63,10 @@ async function playScenario(
 
 function summaryOf(commands: number, unanswered: number, different: number): string {
   const all = formatQuantity(commands, 'command');
-  if (different > 0)
-    return `the output of ${different} of ${all} differs from the file; use --write to save the new output`;
-  if (unanswered > 0) return `the file has no expected output for ${unanswered} of ${all}; use --write to add it`;
-  return `${all}, all output as expected`;
+  if (different > 0) return `${different} of ${all} gave unexpected output; use --write to save the new output`;
+  if (unanswered > 0)
+    return `the file has no expected output for ${unanswered} of ${all}; use --write to save this run's output`;
+  return `ran ${all}; the output was as expected`;
 }
 
 function changesText(unanswered: number, different: number): string {

@@ -201,7 +201,8 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
 /** If a coverage goal is still missed after this many seeds, the summary says that the goal may be unreachable. */
 const seedsForFullCoverage = 1_000;
 const missingGoalsShownMax = 5;
-const unreachableGoalHint = 'They might be impossible in this cluster: for example, a single proposer has no rival';
+const unreachableGoalHint =
+  'some situations may be impossible in this cluster; for example, a duel needs two proposers';
 
 export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange = kept): readonly string[] {
   const { name, seeds, events, decrees, repeated, failed, sights, sightings, slotWord } = kept;
@@ -219,16 +220,14 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
     `${name}, seeds ${first} to ${last}: ${runs} finished, ${held}`,
     `${formatThousands(events)} events, ${formatThousands(decrees)} ${slotWord}; ${repeatedSeedsText(seeds, repeated)}`,
     `${sights.length - unseen.length} of ${sights.length} tricky situations occurred in these runs${
-      unseen.length === 0 ? '' : `. Still missing: ${missing.join(', ')}${more}`
+      unseen.length === 0 ? '' : `. These did not: ${missing.join(', ')}${more}`
     }`,
-    ...(isTame
-      ? [`none of the ${formatThousands(seeds)} runs reached the missing situations. ${unreachableGoalHint}`]
-      : []),
+    ...(isTame ? [unreachableGoalHint] : []),
   ];
 }
 
 function repeatedSeedsText(seeds: number, repeated: number): string {
-  if (repeated === 0) return 'each seed was simulated only once, so reproducibility was not checked';
+  if (repeated === 0) return 'no run was repeated to check that the same seed gives the same result';
   const which = repeated === seeds ? 'every run' : `${formatThousands(repeated)} of the runs`;
   return `repeated ${which}, to check that the same seed gives the same result`;
 }

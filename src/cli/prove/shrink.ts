@@ -32,7 +32,7 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'not-by-hand') {
     printNotice(
       `seed ${seed} violates "${outcome.property}", but --shrink cannot shorten this run. ` +
-        'The violation disappeared when the run was converted to a scenario',
+        '--shrink first converts the run to a scenario, and that scenario did not show the violation',
     );
     return exitCodes.propertyViolated;
   }
@@ -70,8 +70,8 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   }
   if (outcome.state !== 'failed') {
     process.stdout.write(
-      `seed ${seed}: no property was violated, so --shrink has no failing run to shorten\n` +
-        'to search for a failing seed, use --seeds 1..1000 instead of --shrink and --seed\n',
+      `seed ${seed}: no property was violated, so --shrink has no failing run to shorten.\n` +
+        'To search for a failing seed, use --seeds 1..1000 instead of --shrink and --seed\n',
     );
     return exitCodes.success;
   }
@@ -96,7 +96,7 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
       '--shrink tried to reduce the run to one decree (instance of Paxos), but then the violation disappeared',
     );
   if (keptPart === 'election')
-    notes.push('the scenario includes the leader election, because the violation did not occur without it');
+    notes.push('the scenario includes the leader election, because the violation depends on it');
   if (!isMinimal) notes.push('--shrink reached its limit of attempts, so a shorter scenario may exist');
   return notes;
 }
@@ -109,7 +109,7 @@ function scenarioComment(
   const { property, violation, before, after } = shrunk;
   const bugs = quirks.map((quirk) => `"${quirk}"`).join(' and ');
   const wrong = quirks.length === 0 ? '' : ` with the ${quirks.length === 1 ? 'bug' : 'bugs'} ${bugs}`;
-  const faults = { plain: '', swarm: ' under random faults', strokes: ' with random steps' }[mode];
+  const faults = { plain: '', swarm: ' under random faults', strokes: ' on a random walk' }[mode];
   return [
     `${property} is violated: ${violation.text}.`,
     `This is a shortened run of the preset "${name}"${wrong}${faults} (seed ${seed}). ` +

@@ -137,7 +137,7 @@ function protocolProblem(
   if (small === true && !support.hasSmallPresets)
     return `--small works only for presets that use a replicated log, but ${found}`;
   if (strokes === true && !support.hasRandomWalks)
-    return `--strokes works only for presets that use a replicated log or atomic broadcast, but ${found}`;
+    return `--strokes (a random walk) works only for a replicated log or atomic broadcast, but ${found}`;
   const misfit = bugs.find((bug) => !support.hasBug(bug));
   if (misfit === undefined) return null;
   const protocol = isBroadcastBug(misfit) ? 'broadcast' : isLogBug(misfit) ? 'log' : 'decrees';
@@ -150,10 +150,11 @@ function optionsProblem(options: SimCommandOptions): string | null {
   const { seeds, seed, set, record, keepGoing, cores, repeatEvery, shrink, out, swarm, strokes, shard, report } =
     options;
   if (swarm === true && strokes === true)
-    return 'choose one way to test: --swarm (random faults) or --strokes (random protocol steps, without a clock)';
+    return '--swarm and --strokes are two different kinds of random test: give only one (see "paxos-tui sim --help")';
   if (set.some((override) => override.startsWith('seed='))) return 'in a simulation, use --seed instead of --set seed';
   if (out !== undefined && shrink === undefined) return '--out needs --shrink';
-  if (shrink === true && seeds !== undefined) return '--shrink needs one seed: use --seed instead of --seeds';
+  if (shrink === true && seeds !== undefined)
+    return '--shrink shortens a single run: give one seed, as in --seed 7, instead of --seeds';
   if (shrink === true && record !== undefined) {
     return 'give --record or --shrink, not both';
   }

@@ -12,7 +12,7 @@ const recordingArgument = 'a recording; an incomplete one works too';
 
 const replayHelpText = `
 General options that also apply:
-  --headless  print the log and the verdict
+  --headless  print the events and the verdict
   --json      print each recorded event as a line of JSON
 
 Examples:
@@ -47,7 +47,7 @@ paxos-tui adds two checks of its own:
   - No file ends in the middle of a line.
 
 If too few acceptors ran to form a quorum (see --acceptors), the learners' files
-must be empty. They are then not expected to contain the proposed values.
+must be empty. In that case, check 3 is expected to fail.
 
 Exit codes:
   0 every property holds
@@ -120,7 +120,7 @@ export function addRecordingCommands(
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many of the three acceptors ran (default: all). For another total, "2/5" means two of five',
+      'with --course: how many acceptors ran: "2" means two out of three, "2/5" two out of five (default: 3)',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

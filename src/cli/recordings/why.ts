@@ -120,8 +120,8 @@ function highestDecreeIn(record: TraceRecord): number {
 
 const decreeRangeText = (place: string, last: Decree): string =>
   last === firstDecree
-    ? `the run has only ${place} ${firstDecree}`
-    : `the run has only ${place}s ${firstDecree} to ${last}`;
+    ? `the run's only ${place} is ${place} ${firstDecree}`
+    : `the run's ${place}s are numbered ${firstDecree} to ${last}`;
 
 function formatReport(answer: DecisionReport, { preset }: RunStartRecord): string {
   const lines = formatDecisionReport(answer, preset.configuration, reportColumns());

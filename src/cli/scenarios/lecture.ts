@@ -62,10 +62,7 @@ async function playLecture(text: string, file: string, installation: Installatio
     const [, moment] = /^until +(.+)$/.exec(first) ?? [];
     if (moment === undefined)
       return refuse(`expected "run" and a preset name, or "until" and a moment such as 2.0s, found "${first}"`);
-    if (records === null)
-      return refuse(
-        'this "until" line needs a "run" line above it; for example, "run duel" shows the preset named duel',
-      );
+    if (records === null) return refuse('this "until" line needs a "run" line above it, such as "run duel"');
     const last = steps.at(-1);
     const event = findMoment(records, moment, last?.records === records ? last.event : 0);
     if (event === null || event > records.length) {
@@ -78,9 +75,7 @@ async function playLecture(text: string, file: string, installation: Installatio
   if (steps.length === 0)
     return {
       ok: false,
-      reason:
-        `${file}: the lecture has no steps; ` +
-        'begin each step with a line that says where to stop, such as "until 2.0s"',
+      reason: `${file}: the lecture has no steps; ` + 'a step begins with a line such as "until 2.0s"',
     };
   return { ok: true, lecture: { title, steps } };
 }

@@ -152,7 +152,7 @@ export async function openQuestion(
   };
   const next = !isBroken
     ? 'When the run ends, press ] to replay it with one Paxos rule broken.'
-    : `Then press ] ${isLast ? 'for the next question' : 'to break the next rule'}.`;
+    : `Then press ] ${isLast ? 'for the next question' : 'to see a different rule broken'}.`;
   const where =
     openingStepCount <= setUpStepCount
       ? 'An example run begins below.'
