@@ -119,8 +119,8 @@ async function attachToOnly(
   const { preset } = only;
   if (preset.trace !== undefined && preset.trace !== 'steps')
     throw new PaxosError(
-      `the cluster ${preset.name} was started with the setting "trace: ${preset.trace}", so this client cannot get ` +
-        'answers from it; start the cluster again with "--set trace=steps"',
+      `the cluster ${preset.name} was started with the setting "trace: ${preset.trace}", so its nodes do not report ` +
+        'their answers to this client; start the cluster again with "--set trace=steps"',
       false,
     );
   const attached = await attachSession(only.url);

@@ -92,14 +92,14 @@ export class RunPage {
         'show which safety property was violated, and the events that prove the violation',
         () => this.#goToViolation(),
       ],
-      ['X', 'try a what-if run: kill the selected node at this event', () => this.#change('kill')],
-      ['r', 'try a what-if run: restart the selected node at this event', () => this.#change('restart')],
+      ['X', 'branch the run at this event, and kill the selected node', () => this.#change('kill')],
+      ['r', 'branch the run at this event, and restart the selected node', () => this.#change('restart')],
       [
         'l',
-        'try a what-if run: cut the selected node off from the network at this event, or reconnect the node',
+        'branch the run at this event, and cut the selected node off from the network, or reconnect it',
         () => this.#cutOffOrHeal(),
       ],
-      ['V', 'switch between the recorded run and your what-if run', () => this.#switchBranch()],
+      ['V', 'switch between the recorded run and your branch', () => this.#switchBranch()],
     ];
   }
 
@@ -221,10 +221,12 @@ export class RunPage {
     const isRecorded = this.#story === this.#recorded;
     const change = (verb: ChangeVerb, key: string): HTMLElement => button(changeNames[verb], { change: verb }, key);
     elementById('actions').replaceChildren(
-      create('b', {}, `What if ${node.label} is now`),
+      create('b', {}, `Branch here, with ${node.label}:`),
       change(isAlive(node) ? 'kill' : 'restart', isAlive(node) ? 'X' : 'r'),
       change(node.lossRatio === 1 ? 'heal' : 'cut-off', 'l'),
-      this.#branch === null ? '' : button(isRecorded ? 'to your run' : 'back to the recorded run', { key: 'V' }, 'V'),
+      this.#branch === null
+        ? ''
+        : button(isRecorded ? 'to your branch' : 'back to the recorded run', { key: 'V' }, 'V'),
     );
   }
 

@@ -118,9 +118,7 @@ const symbolHelp: readonly HelpLine[] = [
   },
   {
     keys: 'START',
-    text:
-      'at startup, the nodes wait to be given their roles (proposer, acceptor or learner). This message tells ' +
-      'them that the wait is over, and that Paxos begins',
+    text: 'the message that tells all nodes to begin Paxos. The node marked "E" sends it after assigning the roles',
   },
   { keys: 'pid', text: "the process id: the operating system's number for the node's process" },
   {
@@ -149,8 +147,8 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'sent token 10',
     text:
-      'this node has told its neighbour that node 10 is a candidate in the election at startup. The winner of ' +
-      'that election tells the others whether they are proposers, acceptors or learners',
+      "at startup, the nodes elect one node to assign the roles, by passing candidates' ids around a ring. This " +
+      'node has passed on the id 10',
   },
   { keys: 'asks 55', text: 'the client wants the value 55 to be chosen' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
@@ -235,15 +233,12 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'known',
     text:
-      'in an atomic broadcast, "40" in this column means that the acceptor knows the decided values of slots 0 to ' +
-      '39. Many more slots may be decided already: acceptors learn of decisions after the leader does, and report ' +
-      'this number only now and then',
+      'in an atomic broadcast, "40" in this column means that the acceptor knows the decisions of the first 40 ' +
+      'slots. The column is updated only now and then, and the leader may know of many more decisions',
   },
   {
     keys: 'top',
-    text:
-      'in an atomic broadcast, this column shows where the acceptor\'s empty slots begin. "42" means that all its ' +
-      'votes are in slots before slot 42',
+    text: 'in an atomic broadcast, "42" in this column means that all the acceptor\'s votes are in slots below 42',
   },
   {
     keys: '1 check pending',
@@ -279,9 +274,9 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'burst',
     text:
-      'a link loses many messages in a row. Example: "burst 5% leave 25% lose 80%". Each message has a 5% chance ' +
-      'of starting a burst. During a burst, each message has a 25% chance of ending it ("leave"), and an 80% ' +
-      'chance of being lost (100% if you omit "lose")',
+      'a burst is a period in which a link loses messages.\n"burst 5%": a burst starts with a 5% chance per ' +
+      'message.\n"leave 25%": the burst ends with a 25% chance per message.\n"lose 80%": the burst loses 80% of ' +
+      'the messages (default: all)',
   },
   {
     keys: 'load 100 64b 20%',
@@ -329,7 +324,7 @@ const playWordHelp: readonly HelpLine[] = [
   {
     keys: '1.Amy',
     text:
-      'a ballot: round 1, proposed by Amy. The higher round wins, so 2.Amy beats 1.Ben. If the rounds are equal, ' +
+      "Amy's ballot in round 1. The higher round wins, so 2.Amy beats 1.Ben. If the rounds are equal, " +
       'the name that comes later in the Friends table wins',
   },
   {
@@ -349,7 +344,7 @@ const playWordHelp: readonly HelpLine[] = [
   {
     keys: 'x z !',
     text:
-      '"x" marks a crashed node, and "z" a paused node. "!" marks a node that has lost its disk, and no longer ' +
+      '"x" marks a crashed node, and "z" a paused node. "!" marks a node that has lost its disk and no longer ' +
       'votes or proposes',
   },
   ...diagramHelp,

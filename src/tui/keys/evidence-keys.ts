@@ -179,7 +179,7 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
   }
   if (isSlotPaneFocused(screen, facts)) return 'Nothing was proposed yet.';
   const node = nodeOf(facts, screen.selected);
-  if (node === null) return 'No node is selected. Press 4 to list the slots, select a slot, and press y.';
+  if (node === null) return 'Select a slot first: press 4 to list the slots, select one, and press y.';
   if (node.replica === null)
     return `${node.label} stores no decisions. To see how a slot was decided, press 4, select the slot, and press y.`;
   if (!protocolScreenOf(facts).slotPane.isExecutor(node)) return `No slot is decided ${yetText(facts)}.`;

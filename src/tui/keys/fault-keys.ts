@@ -81,8 +81,8 @@ export const faultKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'enter',
-        hint: 'deliver',
-        label: 'deliver the selected message',
+        hint: 'release',
+        label: 'release the selected message to its receiver',
         effect: releaseChosenMessage('deliver'),
         whyUnavailable: mayReleaseMessages,
       },
@@ -103,13 +103,13 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' The key for duplicating has changed from "d" to "2".'),
+        effect: releaseChosenMessage('duplicate', ' The key to duplicate a message is now "2", not "d".'),
         whyUnavailable: mayReleaseMessages,
       },
       {
         keys: 'a',
-        hint: 'deliver all',
-        label: 'deliver all held messages',
+        hint: 'release all',
+        label: 'release all held messages',
         effect: (state, facts) => transitionTo(state, deliverHeldMessages(facts)),
         whyUnavailable: mayReleaseMessages,
       },
@@ -168,7 +168,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = 'There is nothing to undo, so u opened the details of the run instead.';
+  const text = 'There is nothing to undo. In that case, the key "u" shows the details of the run.';
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 

@@ -301,7 +301,7 @@ export function parseFaultCommand(
     case 'release':
       if (words.join(' ') !== 'all')
         return requestRejected(
-          'To deliver all held messages, type "release all". To deliver them one at a time, press Esc and then h.',
+          'To release all held messages, type "release all". To release only one, leave this line (Esc) and press h.',
         );
       return facts.heldMessages.length === 0
         ? requestRejected('Nothing is held.')

@@ -70,8 +70,7 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
   if (scenarioProgress === null) {
     return title === 'play' || title === ''
       ? 'No scenario is loaded. Press Enter to deliver a message.'
-      : 'Your own moves have left the scenario. To return to it, undo them with u. To play on without it, press ' +
-          'Enter.';
+      : 'Your moves differ from the scenario. Press u to undo your moves, or Enter to play on without the scenario.';
   }
   return scenarioProgress.nextCommand === null
     ? 'The scenario has no more steps. You can go on with moves of your own.'
@@ -153,9 +152,9 @@ export const playKeys: readonly KeySection[] = [
         hint: 'continue',
         currentHint: enterKeyHint,
         label:
-          'play the next step of the scenario.\nIf you choose the moves yourself: deliver the selected message, ' +
-          'fire the selected timer, or let the selected node propose.\nIn the diagram: undo all moves after the ' +
-          'selected row',
+          'if you follow a scenario: play its next move.\nIf you choose the moves yourself: deliver the selected ' +
+          'message, fire the selected timer, or let the selected node propose.\nIn the diagram: undo all moves after ' +
+          'the selected row',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },
@@ -433,7 +432,7 @@ function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Trans
 function withNewKeyNotice(effect: KeyEffect, action: string, newKey: string): KeyEffect {
   return (before, facts) => {
     const { state, commands } = effect(before, facts);
-    const text = `Done. This key is outdated: the new key to ${action} is ${newKey}.`;
+    const text = `That key still works, but the new key to ${action} is ${newKey}.`;
     return transitionTo(withFooterNotice(state, text, 'info'), ...commands);
   };
 }

@@ -62,15 +62,13 @@ const mayBranch: Permission = (state, facts) => {
       'screen and press s.'
     );
   return state.atEvent === null
-    ? 'First go back to a past event, with the Left arrow or the "{" key. Then press A to start a second simulation ' +
-        'from there.'
+    ? 'First go back to a past event, with the Left arrow or the "{" key. Then press A to start a branch there.'
     : null;
 };
 
 const mayCompareBranches: Permission = (_state, facts) =>
   facts.branchComparison === null
-    ? 'There is nothing to compare yet. Go back with the Left arrow, and press A to start a second simulation ' +
-      'from there.'
+    ? 'This run has no branch to compare with. To start one, go back with the Left arrow, and press A.'
     : null;
 
 const mayReturnToPresent: Permission = (state, facts) => {
@@ -121,18 +119,17 @@ export const timeKeys: KeySection = {
       keys: 'A',
       hint: 'continue here',
       label:
-        'start a second simulation from the past event on the screen, so that you can try other faults. The first ' +
-        'simulation is kept',
+        'start a branch: continue from the past event on the screen, to try other faults. The original run is kept',
       effect: branch,
       whyUnavailable: mayBranch,
     },
     {
       keys: 'V',
       hint: 'compare',
-      currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'switch' : null),
+      currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other branch' : null),
       label:
-        'compare two simulations side by side (first press A to start the second one). Press V again to switch to ' +
-        'the other simulation',
+        'after you start a branch with A, press V to compare it with the original run. Press V again to switch ' +
+        'between the two',
       effect: compareBranches,
       whyUnavailable: mayCompareBranches,
     },
@@ -333,8 +330,8 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
     const event = findMomentOfLongRun(events, text, atEvent ?? 0, searchedEventsMax);
     if (event !== null) return parsedEffect((state, facts) => goToEvent(state, facts, event));
     return requestRejected(
-      `"${text}" was not found, but in this long run only the beginning was searched for text. You can jump ` +
-        'anywhere by time ("2.0s"), slot, ballot, leader, crash or fault.',
+      `"${text}" was not found. This run is too long to search in full. Try a time such as "2.0s", a slot such as ` +
+        '"slot 7", or a ballot.',
     );
   }
   const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);

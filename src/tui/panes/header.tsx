@@ -288,7 +288,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   if (endReason !== null && (facts.kind !== 'recorded' || !isReadWhole))
     return { text: `Stopped: ${endReason}`, look: looks.warn, isUrgent: true };
   if (verdict.stuck !== null && cluster.lossRatio < 1 && isElecting(facts)) {
-    const who = protocolScreenOf(facts).decisionUnit === 'decree' ? 'a node to set up the cluster' : 'a leader';
+    const who = protocolScreenOf(facts).decisionUnit === 'decree' ? 'the node that assigns the roles' : 'a leader';
     return { text: `${viewedEventText(facts)}Electing ${who} ...`, look: looks.dim, isUrgent: false };
   }
   // While a guide is open, the user cannot propose a value. So leave out the advice to propose one.

@@ -206,8 +206,8 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    'if one more acceptor loses its data, the acceptors without data form a quorum. That quorum could choose a ' +
-      'second value for a decided slot.',
+    'if one more acceptor loses its data, a whole quorum will have no record of earlier votes. That quorum could ' +
+      'choose a second value for a decided slot.',
   ),
 ];
 
@@ -226,7 +226,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
     pageRow(
       'voting',
       configuration === null
-        ? 'not yet: first a quorum of acceptors must store the list that says which acceptors may vote'
+        ? 'not yet: a proposer must first pick the members, and a quorum must store that list'
         : membershipText,
     ),
     ...(configuration === null
@@ -354,7 +354,7 @@ export function courseCheckRows(facts: RunFacts, width: number, rows: number, gl
 function courseChecksTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
   const { traffic, cluster, elapsedMs } = facts;
   const { operationsPerSecond } = traffic.currentTraffic(elapsedMs);
-  const parts = [{ text: 'on what learners print', paint: dim }];
+  const parts = [{ text: "of the learners' output", paint: dim }];
   if (operationsPerSecond > 0 && facts.endReason === null)
     parts.push({ text: `${rateText(operationsPerSecond)} values/s`, paint: accent });
   const { submittedCount = 0, unsubmittedCount = 0 } = cluster.learnedValues ?? {};

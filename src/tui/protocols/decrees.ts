@@ -139,7 +139,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
         'role',
         node.hasAssignedRole
           ? node.roles.join(', ')
-          : `none yet; this node is waiting to become ${node.roles.join(', ')}`,
+          : `none yet; after the election at startup: ${node.roles.join(', ')}`,
       ),
       pageRow(
         'election',
@@ -193,7 +193,7 @@ function inputHint(_text: string, _state: State, facts: RunFacts): string {
   const proposers = nodesOf(facts).filter((node) => node.roles.includes('proposer'));
   const labels = proposers.map((node) => node.label);
   return (
-    `Type a value, such as 99. You may add a proposer (${labels.join(', ')}) to send it to, as in "99 ` +
+    `Type a value, such as 99. You may also name a proposer (${labels.join(', ')}) to send it to, as in "99 ` +
     `${labels[0] ?? ''}".`
   );
 }

@@ -111,7 +111,7 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? 'It will forget its promises, so it will stop voting. To let it vote again as a new member, type ' +
+      ? 'It will forget its promises, so it must not vote. To add it back as a new member, type ' +
         `":members remove r${node.node} add r${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
@@ -182,7 +182,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
 }
 
 const membershipTexts = {
-  member: 'member: the votes of this replica count',
+  member: "member: this replica's votes are counted",
   joiner: 'joining: this replica copies the log, but its votes do not count yet',
   removed: 'removed from the cluster: the votes of this replica no longer count',
 } as const;

@@ -177,7 +177,7 @@ export const faultKinds: readonly FaultKindRow[] = [
   ),
   faultKindRow(
     'hold',
-    'Messages wait until you deliver them. Press h to see them.',
+    'Messages wait until you release them. Press h to see them.',
     ({ replyText }) => `hold ${replyText}`,
   ),
   ...crashKinds,
@@ -261,11 +261,11 @@ function HeldMessages({ page, state, facts, rows, glyphs }: ListProps & { readon
 }
 
 /**
- * The heading of the list of held messages. While a past event is shown, the heading omits "until you deliver them",
+ * The heading of the list of held messages. While a past event is shown, the heading omits "until you release them",
  * since messages can be released only in the present.
  */
 function heldMessagesHeading(columns: number, { viewedEvent }: RunFacts): string {
-  const what = viewedEvent?.isPast === true ? `Held at event ${viewedEvent.event}` : 'Held until you deliver them';
+  const what = viewedEvent?.isPast === true ? `Held at event ${viewedEvent.event}` : 'Held until you release them';
   if (columns >= sinceColumnsMin) return `${what}, the oldest first`;
   return viewedEvent?.isPast === true ? what : 'The oldest first';
 }
@@ -296,9 +296,9 @@ function noHeldMessagesLines({ columns, selected }: State, facts: RunFacts): rea
   return [
     'Nothing is held.',
     '',
-    'To make messages wait, press B and choose "hold", or type for example',
+    'To hold messages, press B and choose "hold", or type a command such as',
     `    :${hold === undefined ? 'hold' : faultCommandExample(hold, selected, facts)}`,
-    'Held messages wait here, in order, until you deliver, drop or duplicate them.',
+    'Held messages wait here, in order, until you release, drop or duplicate them.',
   ].map(plainLine);
 }
 
@@ -331,7 +331,7 @@ export function releaseHeldMessage(
     `${heldMessageText(copy, facts)} from ${nodeLabelIn(facts, copy.key.from)} ` +
     `to ${nodeLabelIn(facts, copy.node)}`;
   const done: { readonly [how in HeldMessageAction]: string } = {
-    deliver: `Delivered: ${what}.`,
+    deliver: `Released: ${what}.`,
     drop: `Dropped: ${what}.`,
     duplicate: `Duplicated: ${what}.`,
   };
@@ -340,7 +340,7 @@ export function releaseHeldMessage(
 
 export function deliverHeldMessages(facts: RunFacts): ScreenCommand {
   const requests = facts.heldMessages.map((copy) => heldMessageRequest(copy, 'deliver'));
-  return { type: 'requests', requests, doneText: `Delivered ${formatQuantity(requests.length, 'held message')}.` };
+  return { type: 'requests', requests, doneText: `Released ${formatQuantity(requests.length, 'held message')}.` };
 }
 
 /** The message in words, such as "promise 1.p0". If the message is unknown, the text is "a message". */

@@ -105,7 +105,7 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
       ? '. These checks need a record of every step of every node. To record that, start the run with --set ' +
         'trace=steps.'
       : notChecked.some((name) => name !== 'bank-total')
-        ? ". These checks must run the replicas' application, but this dashboard does not have its code."
+        ? '. These checks need the code of the application that the replicas run. The dashboard lacks that code.'
         : '';
   return [
     pageRow(
@@ -163,8 +163,8 @@ function violationPage(facts: RunFacts, index: number): Page {
 function evidenceSourceText(evidence: Evidence, facts: RunFacts): string {
   const who = evidence.node === null ? 'the supervisor' : nodeLabelIn(facts, evidence.node);
   const seconds = formatSeconds(evidence.atMs);
-  const start = formatOrdinal(evidence.incarnation);
-  return `reported by ${who} at ${seconds} s (report number ${evidence.sequence} since its ${start} start)`;
+  const restart = evidence.incarnation > 1 ? ` after ${who}'s ${formatOrdinal(evidence.incarnation - 1)} restart` : '';
+  return `reported by ${who} at ${seconds} s (record ${evidence.sequence}${restart})`;
 }
 
 /** The page as plain text, for the clipboard. */
@@ -334,8 +334,7 @@ function slotLines(view: SlotView, facts: RunFacts): readonly string[] {
       : [
           slotPageRow(
             'snapshot',
-            'a snapshot (a saved copy of the state) taken after this slot was executed is on ' +
-              `${nodeLabels(nodesWithSnapshot, facts)}`,
+            `on ${nodeLabels(nodesWithSnapshot, facts)}, a saved copy of the state includes the result of this slot`,
           ),
         ]),
     ...(decision === null || standing !== null ? [] : ['', slotPageRow('value', unknownValueText(decision.digest))]),
@@ -465,11 +464,11 @@ const branchMilestonesMax = 200;
 function branchesPage({ columns }: State, facts: RunFacts, offset: number): Page {
   const { branchComparison } = facts;
   if (branchComparison === null)
-    return { title: 'Comparison', rows: [], lines: ['There is no second simulation to compare with.'], offset };
+    return { title: 'Comparison', rows: [], lines: ['This run has no branch to compare with.'], offset };
   const { event, atMs, thisBranch, otherBranch } = branchComparison;
   const blocks = [
-    ['This simulation', ...branchLines(thisBranch, event, facts)],
-    ['Other simulation (V switches to it)', ...branchLines(otherBranch, event, facts)],
+    ['This branch', ...branchLines(thisBranch, event, facts)],
+    ['Other branch (V switches to it)', ...branchLines(otherBranch, event, facts)],
   ];
   return {
     title: `Branched at event ${event}, ${formatSeconds(atMs)} s`,
@@ -519,5 +518,5 @@ function branchOutcomeText(way: BranchOutcome, facts: RunFacts): string {
  */
 function limitText(limitMs: number, { cluster: { pace } }: RunFacts): string {
   const stretched = `${(limitMs * paces[pace].timeScale) / 1_000} s`;
-  return pace === 'full' ? stretched : `${stretched} (${limitMs / 1_000} s without slow motion)`;
+  return pace === 'full' ? stretched : `${stretched} (${limitMs / 1_000} s at normal speed)`;
 }

@@ -131,8 +131,8 @@ export const tourSteps: readonly TourStep[] = [
       'Select Cal in the Friends table (1, then Down). Let him propose (p, then Enter). Deliver messages until he ' +
       'has two promises. Which film must he propose?',
     explanation:
-      "Cal must propose Alien. Every majority includes a friend who accepted Alien, and that friend's promise tells " +
-      'Cal so. That is what phase 1 is for: a chosen film stays chosen.',
+      'Cal must propose Alien. Every majority includes a friend who accepted Alien, and that friend reports the ' +
+      'vote to Cal. That is what phase 1 is for: a chosen film stays chosen.',
     isDone: (seen) => ['Ben', 'Cal'].some((name) => proposedValue(seen, name) === seen.film),
     offTrackReason: noMessagesHintForCal,
   },
@@ -144,17 +144,17 @@ export const tourSteps: readonly TourStep[] = [
       'in the Friends table (1, then Down). Let him propose (p, then Enter). Deliver messages until he has the ' +
       'promises of Amy and Ben. Which film must he propose?',
     explanation:
-      "Cal must propose Barbie, the film accepted in the higher ballot: it may already be chosen. Amy's film " +
-      'cannot be. If a majority had accepted her film, one of them would have told Ben in phase 1, and Ben would ' +
-      'have proposed it too.',
+      "Cal must propose Barbie, from the higher ballot: for all he knows, it is chosen. Amy's film cannot be " +
+      'chosen. Ben asked a majority before he proposed, and none of them had voted for her film. They also ' +
+      'promised him to reject her ballot.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
     offTrackReason: (seen) =>
       proposedValue(seen, 'Cal') === ''
         ? noMessagesHintForCal(seen)
-        : "Cal's promises report only one film, but this step needs both. Press u to go back. Then deliver the " +
-          'promises from Amy and from Ben first. Leave the promise from Cal undelivered.',
+        : 'Cal has heard of only one film, but this step needs both. Press u to go back. Then deliver the ' +
+          'promises from Amy and from Ben, but not the one that Cal sent to himself.',
   },
   {
     name: 'without-phase-1',
@@ -427,9 +427,9 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Select it with Up ' +
       'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
     explanation:
-      'Another replica leads, and no command is lost. In phase 1, a majority sent it their votes for all slots, ' +
-      'which include every chosen command. To try another failure, rewind with the { key to before the kill. Then ' +
-      'press A to rerun from there.',
+      'Another replica leads, and no command is lost. In phase 1, a majority reported their votes to the new ' +
+      'leader. Every chosen command is among those votes. To try another failure, press { until the old leader is ' +
+      'back, then A to start a branch.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -455,12 +455,12 @@ export const logTourSteps: readonly TourStep[] = [
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
       'Select replica r2 and press X to kill it. Press R to restart it with an empty disk (y confirms). r2 forgot ' +
-      'its promises, so it does not vote. Replace the old r2 with the empty r2, as a new member: type ":members ' +
-      'remove r2 add r2" and press Enter.',
+      'its promises, so it must not vote. To vote again, r2 must leave the cluster and join as a new member: type ' +
+      '":members remove r2 add r2" and press Enter.',
     explanation:
-      'The change of members is a command in the log, so all replicas agree on the slot where it takes effect. ' +
-      'From that slot on, r2 votes as a new member. This is safe: the forgotten promises came from the old ' +
-      'member, which no longer counts.',
+      'Your command is in the log, so all replicas agree on the slot where it takes effect. From that slot on, r2 ' +
+      'votes as a new member. This is safe: the promises that r2 forgot count only in earlier slots, where r2 can ' +
+      'no longer vote.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {

@@ -7,23 +7,20 @@ import { createEventLog } from '../sentences/event-log.js';
 
 /** The ways in which the user can name an event to jump to. Shown in error messages and help. */
 export const momentExamples =
-  'a time such as "2.0s", "slot 7", a ballot such as "1.p2", "event 92", or words from the event log';
+  'a time ("2.0s"), a slot ("slot 7"), a ballot ("1.p2"), an event ("event 92") or words from the event log';
 
 /** Returns examples of how to name an event to jump to. Any slot and ballot are from the run's first proposal. */
 export function momentExamplesOf(records: Iterable<TraceRecord>): string {
-  const others = '"event 92", or words from the event log';
+  const others = 'an event ("event 92") or words from the event log';
   let configuration: ClusterLayout | null = null;
   for (const record of records) {
     if (record.kind === 'run') configuration = record.preset.configuration;
     const first = record.kind === 'step' ? record.effects.find((effect) => effect.type === 'propose') : undefined;
     if (first === undefined || configuration === null) continue;
-    const slot = decisionUnitOf(configuration) === 'slot' ? `"slot ${first.decree}", ` : '';
-    return (
-      `a time such as "2.0s", ${slot}a ballot such as ` +
-      `"${ballotFormatterOf(configuration)(first.proposal.ballot)}", ${others}`
-    );
+    const slot = decisionUnitOf(configuration) === 'slot' ? `a slot ("slot ${first.decree}"), ` : '';
+    return `a time ("2.0s"), ${slot}a ballot ("${ballotFormatterOf(configuration)(first.proposal.ballot)}"), ${others}`;
   }
-  return `a time such as "2.0s", ${others}`;
+  return `a time ("2.0s"), ${others}`;
 }
 
 /**

@@ -234,9 +234,9 @@ function messageAction(
     case 'pre-vote-reply':
       return `replies that it has ${message.hearsLeader ? 'a' : 'no'} leader`;
     case 'bootstrap-probe':
-      return 'asks if the cluster has formed yet';
+      return 'asks if a cluster exists already';
     case 'bootstrap-empty':
-      return 'replies: no cluster has formed yet';
+      return 'replies that it knows of no cluster';
     case 'json':
       return `sends ${shortHostedMessageWords(message.body)}`;
     default:

@@ -28,7 +28,7 @@ import {
   type ManuallyMovedMessage,
 } from './other-events.js';
 import { messageNoun, type Naming, nodeNames, type StepToExplain } from './explanation-words.js';
-import { ignoredReasonWords } from '../words/message-words.js';
+import { datagramRefusalWords, ignoredReasonWords } from '../words/message-words.js';
 import { quorumWords } from '../words/words.js';
 import { VotingStatus } from './voting-status.js';
 import { ballotFormatterOf, labelOf, protocolOf } from '../../paxos/configuration.js';
@@ -136,17 +136,17 @@ function explainStep(step: StepToExplain): string[] {
   }
 }
 
-function refusalText({ reason }: RefusedDatagramRecord, from: string, self: string): string {
-  if (reason === 'not the disk of that seat')
+function refusalText(record: RefusedDatagramRecord, from: string, self: string): string {
+  if (record.reason === 'not the disk of that seat')
     return `${from} lost its disk and may have forgotten promises, so ${from} must not vote or propose`;
-  if (reason !== 'not for this disk') return reason;
-  return `${self} lost its disk and counts as a new node, but the message is addressed to the old ${self}`;
+  if (record.reason !== 'not for this disk') return datagramRefusalWords(record);
+  return `the message was meant for another node, or for ${self} before ${self} lost its disk`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {
   const isPast = 'decree' in message && message.decree < step.statusBefore.decree;
   const self = step.label(step.record.node);
-  if (isPast) return [`${self} gets a late message about decree ${message.decree}, which is over.`];
+  if (isPast) return [`${self} gets a late message about an earlier instance of Paxos (decree ${message.decree}).`];
   const { record, statusBefore } = step;
   const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;
   if (isVote && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {

@@ -45,8 +45,8 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
   }
   if (statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
     return [
-      `${self} must not propose. Its lost disk recorded which ballots it had used, ` +
-        `so ${self} could now propose a second value in one of them.`,
+      `${self} lost its disk, and no longer knows which ballots it has used. ` +
+        `A ballot must never be used for two values, so ${self} must not propose.`,
     ];
   }
   if (!persistsRecord(step.record, 'round')) {
@@ -123,7 +123,7 @@ function retryText(step: StepToExplain): string {
   const tally = step.statusBefore.progressByProposer.get(step.record.node);
   if (tally === undefined || tally.phase === 'backing off') return 'tries again';
   const left = `gives up ballot ${step.ballotText(tally.ballot)}`;
-  return `${left}. Giving up is always safe, but the votes cast in that ballot may still choose a value`;
+  return `${left}. Giving up is always safe. Any votes already cast in that ballot still count`;
 }
 
 export function explainDecision(
@@ -156,7 +156,7 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
-      `${who} asks ${self} what was decided. ${self} does not know, and sends its own vote instead. ` +
+      `${who} asks ${self} what was decided. ${self} does not know, and reports its earlier vote instead. ` +
         'A vote is not yet a decision.',
       ...inquiry,
     ];

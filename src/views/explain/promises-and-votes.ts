@@ -32,7 +32,7 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     ];
   }
   if (tally.phase === 'backing off') {
-    return [`${sender}'s promise comes too late: ${self} has given up that ballot. ${bound}`];
+    return [`${sender}'s promise comes too late: ${self} has given up ballot ${step.ballotText(ballot)}. ${bound}`];
   }
   if (tally.phase !== 'preparing') {
     if (tally.phase === 'over')
@@ -41,7 +41,7 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     if (accepted === null) return [`${late} ${bound}`];
     const { value } = accepted;
     const ignored = `So ${self} ignores the vote for ${value} that this promise reports.`;
-    const safe = ' That is safe: quorums overlap, so the earlier promises reveal any value chosen in a lower ballot.';
+    const safe = ` That is safe: if a lower ballot had chosen ${value}, ${self}'s quorum would have reported it too.`;
     return [`${late} ${ignored}${statusBefore.isPaxosIntact ? safe : ''}`];
   }
   if (tally.promisedBy.includes(from)) {
@@ -66,7 +66,7 @@ function explainPromiseCount(
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
     const proof =
-      'These acceptors have not voted, and every quorum includes one of them. ' +
+      'No value can be chosen without a vote from one of these acceptors, and none of them reports a vote. ' +
       `So no ballot below ${step.ballotText(ballot)} has chosen a value`;
     const why = ` ${self} started this ballot only to learn whether a value is chosen. ${proof}.`;
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
@@ -95,9 +95,9 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none = `These acceptors have not voted, and promised to reject ballots below ${step.ballotText(ballot)}.`;
+      const none = `These acceptors report no vote, and now reject ballots below ${step.ballotText(ballot)}.`;
       const picks = own === null ? '' : `, and picks ${own}`;
-      const overlap = 'Every quorum includes one of them, so no lower ballot can choose a value.';
+      const overlap = 'The other acceptors are too few for a quorum, so those ballots can never choose a value.';
       return [quorum, `${none} ${overlap} ${self} may propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
@@ -168,12 +168,17 @@ export function explainAccepted(
  * Tells the user that a value is already chosen, although the node that counts the votes does not know this yet.
  * Returns an empty string if no value is chosen.
  */
-function explainUnlearnedChoice({ statusBefore, record, label }: StepToExplain, proposal: Proposal): string {
+function explainUnlearnedChoice(
+  { statusBefore, record, label, ballotText }: StepToExplain,
+  proposal: Proposal,
+): string {
   if (statusBefore.chosenProposals.length === 0) return '';
   const self = label(record.node);
   if (statusBefore.isChosen(proposal.value))
     return ` ${proposal.value} is already chosen, but ${self} has not received enough votes to know that.`;
-  const never = statusBefore.isPaxosIntact ? ' in a higher ballot. This ballot will never get a quorum of votes' : '';
+  const never = statusBefore.isPaxosIntact
+    ? ` in a higher ballot. Ballot ${ballotText(proposal.ballot)} will never get a quorum of votes`
+    : '';
   return ` ${self} does not know that ${chosenValuesText(statusBefore)} already chosen${never}.`;
 }
 
@@ -282,7 +287,8 @@ export function explainAccept(
     const why = `${self} has promised ballot ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
-      `Relying on that promise, ${rival} may propose another value. If ${self} voted now, both values could be chosen.`,
+      `In that higher ballot, ${rival} may propose a value other than ${proposal.value}. ` +
+        `If ${self} broke the promise, both values could be chosen.`,
     ];
   }
   const isVote = persistsRecord(step.record, 'accepted');

@@ -44,7 +44,7 @@ export const faultUsage: readonly string[] = [
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
   usage.startsWith('burst ')
-    ? 'at each message, a burst may start (5% chance) or end (25%); a burst drops 100% of messages'
+    ? 'a burst is a series of losses; per message, it starts with a 5% chance and ends with 25%'
     : '';
 
 /**

@@ -97,7 +97,7 @@ export function problemOfGroups(configuration: ClusterLayout, groups: FaultSetti
 export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash: Crash): string | null {
   const { point, on, nth } = crash;
   if (nth < 1)
-    return `the message count of a crash must be at least 1 (the next message of this type), but found ${nth}`;
+    return `cannot crash at message number ${nth}; use 1 for the next message of this type, 2 for the one after it`;
   const roles = rolesOf(configuration, node);
   const { from, to } = messageRolesByProtocol[protocolOf(configuration)][on] ?? { from: [], to: [] };
   const able = point === 'before-send' ? from : to;

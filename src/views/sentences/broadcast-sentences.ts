@@ -48,7 +48,7 @@ function inputSentence(
   const starts = incarnation === 1 ? 'starts' : restartText(incarnation);
   const role = label(record.node).charAt(0);
   if (role === 'c')
-    return info(`${starts} as a new client: if it submits a value again, the learners may print that value twice`);
+    return info(`${starts} as a new client: a value that it submits again counts as new, and may be printed twice`);
   if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
   if (role === 'a' && !canVote) {
     return warning(`${starts} without its original disk: it may have forgotten promises, so its votes do not count`);

@@ -115,7 +115,9 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
 }
 
 function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
-  return debug(`is told by the elected leader ${label(message.leader)} who the proposers, acceptors and learners are`);
+  return debug(
+    `receives the list of proposers, acceptors and learners from ${label(message.leader)}, the election's winner`,
+  );
 }
 
 function effectSentence(effect: Effect, record: StepRecord, context: SentenceContext): Sentence | null {
@@ -131,7 +133,7 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
       // line is at level info.
       return (record.node === effect.leader ? info : debug)(startMessageText(record, label));
     case 'suspect':
-      return warning(`gets no answer from ${label(effect.node)}, so it skips that node in the leader election`);
+      return warning(`gets no answer from ${label(effect.node)}, so it skips that node in the election`);
     case 'preempted':
       return info(
         `sees that its ballot ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}; ` +
@@ -265,10 +267,10 @@ function unansweredMessageSentence(
   switch (message.type) {
     case 'token':
       return debug(
-        `does not forward ${label(message.candidate)}'s bid to become leader, ` +
+        `does not forward ${tokenWords(message.candidate, label)}, ` +
           (message.candidate < self
             ? `since ${label(self)} has a higher id and the highest id wins`
-            : 'since it has seen this bid before'),
+            : `since ${label(self)} has seen this token before`),
       );
     case 'promise':
     case 'accepted':
@@ -330,7 +332,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
       return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
     case 'start-query':
       return debug(
-        `asks ${formatNodes(to, label)} whether a leader is elected yet; the leader will tell it to start Paxos`,
+        `waits for the signal to start Paxos, and asks ${formatNodes(to, label)} whether the election is over`,
       );
     case 'json':
       return null; // hosted-sentences.ts describes these messages.
@@ -341,14 +343,14 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
   }
 }
 
-const tokenWords = (candidate: NodeId, label: NodeLabel): string => `${label(candidate)}'s bid to become leader`;
+const tokenWords = (candidate: NodeId, label: NodeLabel): string => `the token that nominates ${label(candidate)}`;
 
 function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: string, label: NodeLabel): string {
   const token = tokenWords(candidate, label);
-  if (isRepeat) return `repeats ${token} to ${next}`;
+  if (isRepeat) return `sends ${next} ${token} again`;
   return candidate === self
-    ? `bids to become leader and sends the bid (a "token") to ${next}`
-    : `forwards ${token} to ${next}; the node with the highest id will win`;
+    ? `sends ${next} a message (a "token") that nominates ${label(self)} as the node that assigns the roles`
+    : `sends ${next} ${token}; the node with the highest id will win the election`;
 }
 
 const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>

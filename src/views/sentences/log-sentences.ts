@@ -93,7 +93,7 @@ const leadsText = (
   { label, ballotText }: Pick<LogSentenceContext, 'label' | 'ballotText'>,
 ): string => {
   const names = formatList([...nodesOfMemberIds(promises)].sort((a, b) => a - b).map(label));
-  return `becomes leader: ${names} promised ballot ${ballotText(ballot)} for slot ${from} and all later slots`;
+  return `leads with ballot ${ballotText(ballot)}: ${names} promised it for slot ${from} and all later slots`;
 };
 
 // Sentences about sent messages. New messages are at level info, and repeated messages are at level debug.
@@ -209,7 +209,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     const [values, they] = adopted.length === 1 ? ['the value', 'that value'] : ['the values', 'those values'];
     const earlier = `${from.size === 1 ? 'ballot' : 'ballots'} ${formatList([...from])}`;
     sentences.push(
-      info(`must keep ${values} that ${earlier} proposed for ${slots(adopted)}: ${they} may already be chosen`),
+      info(`must propose ${values} from ${earlier} again for ${slots(adopted)}: ${they} may already be chosen`),
     );
   }
   if (holes.length > 0) {
@@ -326,7 +326,7 @@ export function blockedSentence(
     const operation = shortOperation(change);
     return info(
       labels.length === 0
-        ? `can now reach a quorum of the new members, so the delayed command "${operation}" goes ahead`
+        ? `no longer delays the command "${operation}": a quorum will be reachable after this change`
         : memberChangeBlockedText(operation, labels),
     );
   }

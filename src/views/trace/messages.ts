@@ -281,7 +281,7 @@ function deliveryFaultOutcome(record: DeliveryFaultRecord): MessageOutcome {
 /** Short texts for the refusal reasons whose recorded names are unclear. The other names are shown unchanged. */
 const shortRefusalTexts: { readonly [Reason in RefusedDatagramRecord['reason']]?: string } = {
   'not the disk of that seat': 'the sender lost its disk',
-  'not for this disk': 'wrong receiver, or a lost disk',
+  'not for this disk': 'not meant for this receiver',
 };
 
 function refusedDatagramOutcome(record: RefusedDatagramRecord): MessageOutcome {

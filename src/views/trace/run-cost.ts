@@ -195,6 +195,6 @@ export function runCostLines(
 /** Describes the cost in one sentence, with the median and longest times. */
 export function runCostSentence({ messagesPerRequest, answers, shownByAll }: RunCost): string {
   const time = ({ medianMs, maxMs }: TimeDistribution): string => `${medianMs} ms (median), ${maxMs} ms at most`;
-  const spread = shownByAll === null ? '' : `; acknowledged writes reached all nodes within ${time(shownByAll)}`;
+  const spread = shownByAll === null ? '' : `; spreading a write to all nodes took another ${time(shownByAll)}`;
   return `answers took ${time(answers)}${spread}; nodes exchanged ${messagesPerRequest} messages per request`;
 }
