@@ -135,7 +135,7 @@ function undecidedExpectationState(
   if (elapsedMs < withinMs)
     return {
       state: 'open',
-      text: `nothing is decided so far; the preset expects no decision for ${secondsText(withinMs)}`,
+      text: `nothing is decided so far; the preset expects it to stay that way for ${secondsText(withinMs)}`,
     };
   return { state: 'held', text: `nothing was decided for ${secondsText(withinMs)}, as expected` };
 }
@@ -179,7 +179,7 @@ function allLearnedText(view: ClusterView): string {
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;
   if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
-  const excuse = 'The other values may be missing, because their clients exited and stopped resending them';
+  const excuse = 'The other values are not required, because their clients exited before getting an answer';
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 

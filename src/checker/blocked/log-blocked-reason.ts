@@ -409,8 +409,8 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
 
 /**
  * Returns the end of the "no quorum" sentence when some of the `silent` members have lost their disks. Only the other
- * silent members can restore the quorum, so the text names them: ", so r1 must come back". Returns '' if no disk is
- * lost.
+ * silent members can restore the quorum, so the text names them: ". To continue, bring back r1". Returns '' if no disk
+ * is lost.
  *
  * If too few disks are left for a quorum, the text says that the log cannot continue. Replacing members is no way out,
  * since a membership change also needs a quorum.
@@ -420,7 +420,7 @@ function neededNodesText(silent: readonly NodeStatus[], missing: number): string
   if (whole.length === silent.length) return '';
   if (whole.length < missing) return '. Too many disks are lost, so this log cannot continue: start a new cluster';
   const who = whole.length === missing ? formatList(whole) : `${missing} of ${formatList(whole)}`;
-  return `, so ${who} must be available again`;
+  return `. To continue, bring back ${who}`;
 }
 
 const hasEnded = ({ event }: ProcessRecord): boolean => event.type === 'exited' || event.type === 'not-reporting';

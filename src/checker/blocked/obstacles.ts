@@ -10,7 +10,7 @@ import { formatQuantity, formatList } from '../../views/words/words.js';
 export const obstacleWords = {
   noLeader: 'there is no leader yet',
   noWinner: 'the node that assigns the roles is not elected yet',
-  noValue: 'no client has a value',
+  noValue: 'no client has a value to submit',
   noQuorum: 'a quorum needs',
 } as const;
 
@@ -94,8 +94,7 @@ export function partitionedSentence(settings: FaultSettings, able: AvailableNode
     return `because of ${cause}, no learner (${labelsText(learners)}) can receive a quorum of votes`;
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
-  const those = capable.length === 1 ? 'the only proposer' : 'the only proposers';
-  return `because of ${cause}, no client can contact ${labelsText(capable)}, ${those} connected to a quorum`;
+  return `because of ${cause}, no client can reach ${labelsText(capable)}, and no other proposer can reach a quorum`;
 }
 
 const labelsText = (nodes: readonly LabelledNode[]): string =>

@@ -92,10 +92,10 @@ export class ConfigurationChecker {
       (isInForce && configuration.number === before.configuration.number);
     if (left.length === 0 && isLater) return;
     const label = this.violations.label(acceptor.node);
-    const why = left.length === 0 ? 'which is not newer' : `which leaves out ${this.#names(left)}`;
+    const why = left.length === 0 ? 'whose number is not higher' : `which leaves out ${this.#names(left)}`;
     const text =
-      `${label} replaces version ${before.configuration.number} of the member list ` +
-      `with version ${configuration.number}, ${why}`;
+      `${label} replaces its list of acceptors (configuration ${before.configuration.number}) ` +
+      `with configuration ${configuration.number}, ${why}`;
     const first = configurationEvidence(this.violations, before.origin, `${label} had stored`, before.configuration);
     this.violations.addViolation(
       'membership',
@@ -117,10 +117,10 @@ export class ConfigurationChecker {
   ): void {
     const told = evidence(
       origin,
-      `${this.violations.label(node)} has started to use version ${configuration.number} of the member list`,
+      `${this.violations.label(node)} has started to use configuration ${configuration.number}`,
     );
     const charge = (flaw: string): void => {
-      const what = `version ${configuration.number} of the member list is invalid: ${flaw}`;
+      const what = `the list of acceptors (configuration ${configuration.number}) is invalid: ${flaw}`;
       this.violations.addViolation(
         'membership',
         what,
@@ -150,9 +150,9 @@ export class ConfigurationChecker {
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
     const newer = Math.max(other.number, configuration.number);
-    const rule = `Version ${newer} drops ${this.#names(left)}, but in an atomic broadcast the list may only grow`;
-    const disks = 'An acceptor that is listed with a new disk counts as a different acceptor';
-    charge(`the list conflicts with version ${other.number}. ${rule}. ${disks}`);
+    const rule = `Configuration ${newer} removes ${this.#names(left)}, but an atomic broadcast may only add acceptors`;
+    const disks = "Replacing an acceptor's disk counts as removing the acceptor";
+    charge(`it conflicts with configuration ${other.number}. ${rule}. ${disks}`);
   }
 
   #flawOf(configuration: MemberConfiguration): string | null {
@@ -163,15 +163,15 @@ export class ConfigurationChecker {
     if (new Set(members.map(({ node }) => node)).size < members.length)
       return 'one acceptor appears twice, so its vote could count twice in a quorum';
     if (members.length > this.#acceptorsMax)
-      return `the list has ${members.length} acceptors, but the setting acceptors-max is only ${this.#acceptorsMax}`;
+      return `it has ${members.length} acceptors, but the setting acceptors-max is only ${this.#acceptorsMax}`;
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
-      const sizes = `with only ${quorumAnswersText(quorums)} per decision, two quorums might not overlap`;
+      const sizes = `its quorums are too small (${quorumAnswersText(quorums)})`;
       const rule = `Each quorum must contain more than half of the ${this.#acceptorsMax} acceptors`;
-      return `${sizes}. ${rule}`;
+      return `${sizes}. ${rule}, so that any two quorums overlap`;
     }
     if (from !== 0)
-      return `the list applies only from slot ${from} on, but in an atomic broadcast it must apply to all slots`;
+      return `it leaves out the slots below ${from}, but the acceptors of an atomic broadcast vote in all slots`;
     return null;
   }
 
@@ -183,8 +183,8 @@ export class ConfigurationChecker {
       return !writers.has(acceptor) && !acceptor.mayHaveLostReports;
     });
     if (members.length - missing.length >= quorums.phase1) return;
-    const who = `${this.#names(missing)} had not stored this version on disk`;
-    const text = `version ${number} of the member list is used before a quorum has stored it. ${who}`;
+    const who = `${this.#names(missing)} had not stored the list`;
+    const text = `a node uses a list of acceptors (configuration ${number}) before a quorum has stored it: ${who}`;
     this.violations.addMissingEvent(
       'membership',
       text,

@@ -95,7 +95,7 @@ export class SubmittedValues {
       const text = `${found}, which no client submitted`;
       const first = evidence(
         origin,
-        `no client sent the request that this value claims to come from (session ${session}, request ${sequence})`,
+        `the value is marked as request ${sequence} of client session ${session}, but no client sent that request`,
       );
       this.violations.addMissingEvent('validity', text, first, told);
       return;
@@ -103,7 +103,7 @@ export class SubmittedValues {
     if (submission.value !== value) {
       const label = this.violations.label(submission.client);
       const theirs = quoteBytes(submission.value);
-      const text = `slot ${slot} contains ${quoteBytes(value)}, but the original request contained ${theirs}`;
+      const text = `slot ${slot} contains ${quoteBytes(value)}, but the client had submitted ${theirs}`;
       const first = evidence(submission.origin, `${label} submitted ${theirs} as its request number ${sequence}`);
       this.violations.addViolation('validity', text, first, told);
     }

@@ -54,7 +54,7 @@ export function certificateParts(certificate: Certificate, configuration: Cluste
   return [
     { heading: '', sentences: [chosenSentence(certificate, certificateNames)] },
     {
-      heading: "The acceptors' votes and earlier promises",
+      heading: 'Who voted, and what each voter had promised',
       sentences: voteSentences(certificate, certificateNames),
     },
     {
@@ -118,7 +118,7 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
     const late = index >= quorum.phase2 ? ', when the value was already chosen' : '';
     if (vote.isRecovered === true) {
       const who = certificateNames.nodeLabel(vote.acceptor);
-      const proof = `The recording lacks this vote, but the vote was already on disk when ${who} restarted`;
+      const proof = `The vote itself was not recorded, but ${who} found it on its disk after a restart`;
       return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}. ${proof}.`;
     }
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
@@ -136,14 +136,14 @@ function earlierPromiseText(
 ): string {
   if (heardBy !== null)
     return (
-      `the recording shows ${certificateNames.nodeLabel(heardBy)} receiving this vote, ` +
-      'but not what the acceptor had promised'
+      `${certificateNames.nodeLabel(heardBy)} received this vote, ` +
+      `but the recording does not show what ${certificateNames.nodeLabel(acceptor)} had promised`
     );
   const who = certificateNames.nodeLabel(acceptor);
   if (promised === null) return `${who} had made no promise before, and so was free to accept`;
   const name = certificateNames.ballotText(promised);
   const order = compareBallots(promised, ballot);
-  if (order === 0) return `${who}'s highest promise was for the same ballot, ${name}`;
+  if (order === 0) return `${who} had promised ballot ${name} and nothing higher`;
   if (order > 0 && isPromiseForgotten === true)
     return `${who} had promised the higher ballot ${name}, but FORGOT that promise in a restart`;
   if (order > 0) return `${who} had promised the higher ballot ${name}, so this vote BROKE that promise`;
@@ -246,7 +246,7 @@ function proposalSentence(
   }
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
   const because = `because ${reports(forced)}`;
-  const over = lower.length === 0 ? '' : `; ${reports(lower)}, but the vote with the highest ballot wins`;
+  const over = lower.length === 0 ? '' : `; ${reports(lower)}, but only the vote with the highest ballot counts`;
   return `${opening} ${who} ${because}${over}. The promises came from ${heard}.`;
 }
 

@@ -353,11 +353,7 @@ function checkAllLearned({ learned, proposed, fileNames, tooFewAcceptorsText }: 
 
 function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAcceptorsText }: CheckedFiles): CourseCheck {
   if (tooFewAcceptorsText !== null)
-    return createSkippedCheck(
-      'as-often',
-      null,
-      `this check needs a quorum, but there were only ${tooFewAcceptorsText}`,
-    );
+    return createSkippedCheck('as-often', null, `no value can be learned with only ${tooFewAcceptorsText}`);
   const findings = new Findings();
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');

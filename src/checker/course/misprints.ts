@@ -54,8 +54,8 @@ const formatProblems: readonly FormatProblem[] = [
   {
     appliesTo: (values) => mostValuesMatch(values, /^b(?:'.*'|".*")\r?$/),
     describe: (names, isOne) =>
-      `${names} ${isOne ? 'has' : 'have'} Python bytes objects, such as b'1' instead of 1. ` +
-      'Print value.decode() to get the plain value',
+      `${names} ${isOne ? 'has' : 'have'} lines such as b'1' instead of 1. ` +
+      'In Python, print value.decode() to get the plain value',
   },
   {
     appliesTo: (values) => mostValuesMatch(values, /^(?:'.*'|".*")\r?$/),

@@ -69,7 +69,7 @@ export class KafkaChecker implements WorkloadChecker {
     const unread = logs.flatMap((log) => log.acknowledged.filter(({ offset }) => offset > log.lastPolled));
     const what = `${unread.length} of ${formatQuantity(acknowledged.length, 'confirmed message')}`;
     const occasions = formatQuantity(this.#rewindCount, 'occasion');
-    const rewound = `on ${occasions}, a node returned an older reading position than the client had saved or seen`;
+    const rewound = `on ${occasions}, a client's committed offset (how far it has read a log) moved backwards`;
     this.violations.limits = [
       ...(unread.length === 0
         ? []
@@ -104,9 +104,9 @@ export class KafkaChecker implements WorkloadChecker {
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
     const who =
       one === other
-        ? `${one} first reported the message ${before}, and later the message ${now}`
-        : `${one} reported the message ${before}, but ${other} reported the message ${now}`;
-    const text = `in log "${key}", two messages share position ${seen.offset}: ${who}`;
+        ? `${one} first reported ${before} there, and later ${now}`
+        : `${one} reported ${before} there, but ${other} reported ${now}`;
+    const text = `in log "${key}", two entries share position ${seen.offset}: ${who}`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }
 
@@ -179,14 +179,14 @@ export class KafkaChecker implements WorkloadChecker {
   #reportLost(key: string, { offset, message, operation }: SeenMessage, { before, poll }: Gap): void {
     const [who, where] = [this.#label(operation.node), this.#label(poll.node)];
     const text =
-      `log "${key}" has lost a message. ${who} confirmed storing the message ${shortenedText(message)} ` +
-      `at position ${offset}. But when a client read the log, ${where} skipped it and went on at position ${before}`;
+      `log "${key}" has lost an entry. ${who} confirmed storing ${shortenedText(message)} ` +
+      `at position ${offset}. But when a client read the log, ${where} skipped ahead to position ${before}`;
     this.#report('nothing-skipped', text, key, operation, poll);
   }
 
   #reportInvented(key: string, { offset, message, operation }: SeenMessage): void {
-    const what = `log "${key}" has the message ${shortenedText(message)} at position ${offset}`;
-    const unsent = `no client had sent that message to log "${key}" in this run`;
+    const what = `log "${key}" has the entry ${shortenedText(message)} at position ${offset}`;
+    const unsent = 'no client had added that entry in this run';
     const text = `${this.#label(operation.node)} says that ${what}. But ${unsent}`;
     this.#report('nothing-invented', text, key, operation, operation);
   }

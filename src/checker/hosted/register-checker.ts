@@ -142,7 +142,7 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     const old = valueText(culprit.observedValue);
     return (
       `two operations both found the same old value ${old} at key ${key} and replaced it: ${one}, and ${other}. ` +
-      'Both can succeed only if the old value is written again in between'
+      'One of them should have failed, unless a write in between restored the old value'
     );
   }
   const seen = valueSeenBy(culprit);
@@ -180,7 +180,7 @@ function describeAccess(access: Access, label: NodeLabel): string {
   if (outcomeOf(operation) === 'open') return `${who} ${describeAttempt(access)}, and never gets an answer ${since}`;
   if (writtenValue !== null) return `${who} ${describeAttempt(access)}, and succeeds ${since}`;
   if (failedCasExpected !== null)
-    return `${who}'s compare-and-set expects ${valueText(failedCasExpected)} and fails ${since}`;
+    return `${who}'s compare-and-set fails, saying that the value is not ${valueText(failedCasExpected)} ${since}`;
   return `${who} reads ${valueText(observedValue)} ${since}`;
 }
 

@@ -186,7 +186,7 @@ export class TransactionChecker implements WorkloadChecker {
         known.add(key);
       }
     }
-    const what = `the order of ${unordered} of ${formatQuantity(all, 'write')} could not be checked`;
+    const what = `for ${unordered} of ${formatQuantity(all, 'write')}, the order could not be checked`;
     const why =
       'If a transaction writes a key without reading it first, the checker cannot tell which value was overwritten';
     return unordered === 0 ? [] : [`${what}. ${why}`];
@@ -219,14 +219,14 @@ export class TransactionChecker implements WorkloadChecker {
       const step = { isWrite: false, key, value: values.at(-1) ?? null };
       if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each))) {
         const contradiction = this.hasLists
-          ? 'but the list has an element that T1 itself appended only after this read'
-          : 'but T1 itself wrote that value only after this read, or had overwritten it before this read';
+          ? 'but this list already contains an element that T1 appended later'
+          : "but that value comes from one of T1's own writes, and not from the last one before the read";
         return { ...step, contradiction };
       }
       if (isExpected) return step;
       const list = `${before.isWhole ? 'the list' : 'a list ending in'} ${listText(expected)}`;
       const known = this.hasLists ? list : (expected[0] ?? 'nothing');
-      return { ...step, contradiction: `but after its own earlier reads and writes, T1 should have got ${known}` };
+      return { ...step, contradiction: `but T1's earlier steps show that the key held ${known}` };
     });
   }
 
@@ -496,8 +496,8 @@ export class TransactionChecker implements WorkloadChecker {
     for (const { key, value, writers } of this.#replacements().values()) {
       const [one, other] = writers;
       const what =
-        `transactions T1 and T2 both read ${value ?? 'nothing'} from key ${key.name} and then wrote to that key, ` +
-        "so neither saw the other's write (lost update)";
+        `transactions T1 and T2 both read ${value ?? 'nothing'} from key ${key.name} and then wrote to that key. ` +
+        "Neither saw the other's write (a lost update)";
       if (one !== undefined && other !== undefined) report('snapshot-isolation', key, what, one, other);
     }
     return [...found.values()];
@@ -561,7 +561,7 @@ export class TransactionChecker implements WorkloadChecker {
     });
     if (isBackInTime) {
       const [one, other] = [name(cycle.at(-1)?.to ?? 0), name(cycle[0]?.from ?? 0)];
-      told.push(`In real time, however, ${one} finished before ${other} began`);
+      told.push(`But ${one} finished before ${other} began`);
     }
     const facts = `${told.join('. ')}${isBackInTime ? '' : ` ${anomalyName(cycle)}`}`;
     const sentence = `no order of these transactions explains their results. ${facts}`;

@@ -91,9 +91,7 @@ export class AppliedSlots {
     if (replica !== undefined && (installed ? slot < next : slot !== next)) {
       const label = this.violations.label(node);
       const applied = `${next < slot ? 'only' : 'already'} applied the slots below ${next}`;
-      const text =
-        `${label} ${verb} a snapshot that is ${next < slot ? 'ahead of' : 'behind'} its own state. ` +
-        `The snapshot covers the slots below ${slot}, but ${label} has ${applied}`;
+      const text = `${label} ${verb} a snapshot of the slots below ${slot}, although ${label} has ${applied}`;
       const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
       const second = evidence(origin, `the snapshot covers the slots below ${slot}`);
       this.violations.addMissingEvent(installed ? 'total-order' : 'snapshot-keeps-slots', text, first, second);

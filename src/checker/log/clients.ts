@@ -361,7 +361,7 @@ export class ClientChecker {
     }
     const text = `slot ${slot} contains "${command.operation}", which no client sent`;
     const request = requestText(command.session, command.sequence);
-    const first = evidence(executed.origin, `the command claims to come from ${request}, which was never sent`);
+    const first = evidence(executed.origin, `the command is marked as ${request}, but no client sent that request`);
     this.violations.addMissingEvent('validity', text, first, this.#appliedEvidence(executed));
   }
 
@@ -534,7 +534,7 @@ export class ReadsOfKilledReplicas {
     const first = evidence(
       origin,
       `${label} sent the request "${operation}". ` +
-        `The slots below ${from} had taken effect before it was sent, so the answer must include their changes`,
+        `By then, the commands in the slots below ${from} had taken effect, so the answer must reflect them`,
     );
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);

@@ -96,7 +96,7 @@ export class LogProperties {
         `covering the slots below ${held.snapshotBelow}. ${known}`;
       const first = evidence(
         origin,
-        `no recorded step of ${label} takes or receives a snapshot of the slots below ${held.snapshotBelow}`,
+        `the recording never shows ${label} taking or receiving a snapshot of the slots below ${held.snapshotBelow}`,
       );
       this.violations.addMissingEvent(
         'total-order',
@@ -280,11 +280,11 @@ export class LogProperties {
     const label = this.violations.label(acceptor.node);
     const text =
       `${label} accepts ${words}, but is not a member of the cluster, so it must not vote. ` +
-      `Either ${label} was never added, or it got a new disk and was not added again`;
+      `Either ${label} was never added, or it lost its disk and was not added again`;
     const first = evidence(
       origin,
-      'a member may vote only with the disk that it had when it was added, since that disk holds its promises. ' +
-        `${label} was never added with its current disk (disk ${acceptor.disk})`,
+      `${label} was never added to the cluster after it got its current disk (disk ${acceptor.disk}). ` +
+        'A new disk lacks all earlier promises, so the node must be added before it votes',
       { slot, nodes: [acceptor.node] },
     );
     this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${words}`));
@@ -312,7 +312,7 @@ export class LogProperties {
     const text = `${label} accepts ${what}, but ${label} is not among the members that may vote on this slot`;
     const first = evidence(
       origin,
-      `slot ${history.slot} uses version ${configuration.number} of the member list, which does not include ${label}`,
+      `slot ${history.slot} uses configuration ${configuration.number}, which does not include ${label}`,
       { slot: history.slot, nodes: [acceptor.node] },
     );
     this.violations.addViolation('membership', text, first, evidence(origin, `${label} accepted ${what}`));

@@ -305,12 +305,11 @@ export class PendingQuorums {
     }
     const strangers = outside.voters.filter((voter) => !isMemberOf(configuration, voter));
     const who = formatList(strangers.map((voter) => this.violations.label(voter.node)));
-    const notMembers = strangers.length === 1 ? 'is not' : 'are not';
-    const which = `the member list for that slot (version ${configuration.number})`;
-    const seats = `${who} voted, but ${notMembers} on ${which}`;
+    const notMembers = strangers.length === 1 ? 'is not a member' : 'are not members';
+    const seats = `${who} voted, but ${notMembers} in that slot (configuration ${configuration.number})`;
     this.violations.addNeverReportedEvent(
       'membership',
-      `the value of slot ${slot} was applied without a quorum of members: ${seats}`,
+      `slot ${slot} was applied, although too few members had voted for its value. ${seats}`,
       first,
       second,
     );

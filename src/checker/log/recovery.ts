@@ -153,8 +153,8 @@ function judgeDurableState(
   if (configurations === null || held.latestSnapshot !== null) return;
   if (held.configurations.has(JSON.stringify(configurations))) return;
   const text = `${label} restarts, and the latest member list is missing from its disk`;
-  const first = evidence(origin, `${label} had stored version ${configurations.at(-1)?.number} of the member list`);
-  const second = evidence(origin, 'at the restart, the disk did not contain that version of the member list');
+  const first = evidence(origin, `${label} had stored a member list (configuration ${configurations.at(-1)?.number})`);
+  const second = evidence(origin, 'at the restart, the disk did not contain this member list');
   violations.addViolation('membership', text, first, second);
 }
 
@@ -179,7 +179,10 @@ export function judgeCheckpoint(
       'promise-monotone',
       text,
       first,
-      evidence(origin, `${label} compacted its data on disk, and kept no promise for ballot ${ballot} or higher`),
+      evidence(
+        origin,
+        `${label} compacted its data on disk; the result contains no promise for ballot ${ballot} or higher`,
+      ),
     );
   }
   acceptor.durableState = held.durableState;

@@ -215,7 +215,7 @@ export class SlotRunChecker {
     if (incarnation === 1) return;
     const label = this.violations.label(node);
     const text =
-      `the dashboard connected only after ${label} had restarted (start number ${incarnation}), ` +
+      `the dashboard connected only after ${label} had restarted (incarnation ${incarnation}), ` +
       'so the steps before that restart were not recorded';
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }

@@ -262,7 +262,7 @@ export function judgeVoteFromOtherDisk(
   origin: EvidenceRecord,
   boot: EvidenceRecord,
 ): void {
-  const text = `${violations.label(node)} votes although it has lost its disk, and so has forgotten its promises`;
+  const text = `${violations.label(node)} votes, although it forgot its promises when it lost its disk`;
   const first = evidence(boot, `${violations.label(node)} restarted without its old disk`);
   violations.addViolation('promise-monotone', text, first, evidence(origin, `${violations.label(node)} sent ${what}`));
 }

@@ -174,7 +174,7 @@ function judgeHigherBallot(
   const what = violations.proposalText(other.proposal);
   const lowerBallot = violations.ballotText(chosen.proposal.ballot);
   const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
-  const text = `in one Paxos instance (decree ${decree}), a proposer proposes ${what}, although ${lower}`;
+  const text = `in decree ${decree}, a proposer proposes ${what}, although ${lower}`;
   const second = evidence(other.origin, `ballot ${violations.ballotText(ballot)} was used for the value ${value}`);
   violations.addViolation('safe-at', text, quorumEvidence(violations, decree, chosen), second);
 }
@@ -215,7 +215,7 @@ export function judgeQuorum(
     `${violations.label(node)} treats ${proposal.value} as chosen in ballot ` +
     `${violations.ballotText(proposal.ballot)}`;
   const few = `${votes === 0 ? '' : 'only '}${formatQuantity(votes, 'acceptor')}`;
-  const count = `${few} accepted it in that ballot, fewer than the quorum of ${violations.quorum.phase2}`;
+  const count = `${few} accepted it in that ballot. A quorum needs ${violations.quorum.phase2}`;
   const nodes = isSame ? [...ballot.voters] : [];
   const voters = nodes.map((voter) => violations.label(voter)).join(', ');
   const accepted = voters === '' ? `nobody had accepted ${what}` : `${voters} had accepted ${what}`;

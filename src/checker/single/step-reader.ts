@@ -183,8 +183,7 @@ export class DecreeStepReader {
       if (decided !== null) judgeRetiredDecree(this.violations, { decree, decided }, node, proposal.value, record);
       else
         this.violations.addUnknownReason(
-          `the decision of an old Paxos instance (decree ${decree}) cannot be checked: ` +
-            'paxos-tui had already discarded its record of the votes',
+          `a late decision for decree ${decree} cannot be checked: the checker no longer has the votes of that decree`,
         );
       return;
     }

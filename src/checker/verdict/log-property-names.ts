@@ -39,7 +39,7 @@ const properties = {
     sentence: 'each replica applied all slots in order, without a gap',
     paperLabel: 'R2, R4',
     needsOnlyDecisions: true,
-    broadcastSentence: 'each learner learned the slots in order, without a gap; a restart begins again at slot 0',
+    broadcastSentence: 'each learner learned the slots in order, without a gap; a restarted learner starts over',
   },
   'applied-is-prefix': {
     sentence: 'each replica applied a prefix of the decided log',
@@ -51,7 +51,7 @@ const properties = {
     sentence: 'each slot was decided by a quorum of the nodes that were allowed to vote on that slot',
     paperLabel: 'R5',
     needsOnlyDecisions: true,
-    broadcastSentence: 'every vote in a quorum came from a member of this cluster that still had its original disk',
+    broadcastSentence: 'only members of this cluster counted toward a quorum, and none of them had lost its disk',
   },
   'promise-monotone': {
     sentence: 'no acceptor lowered or forgot its promised ballot, even after a restart',
@@ -76,8 +76,8 @@ const properties = {
   },
   'safe-at': {
     sentence:
-      'each proposer waited for a quorum of promises, ' +
-      'then proposed the previously accepted value with the highest ballot, if they reported one',
+      'each proposer waited for a quorum of promises; ' +
+      'if the promises reported votes, it proposed the value of the vote with the highest ballot',
     paperLabel: 'C2, A5',
     needsOnlyDecisions: true,
   },
@@ -88,7 +88,7 @@ const properties = {
     broadcastSentence: 'every learned value was chosen',
   },
   'snapshot-keeps-slots': {
-    sentence: 'each snapshot held the state that the decided log produces; only slots in a snapshot were deleted',
+    sentence: 'each snapshot matched the decided log, and no replica deleted a slot before it had a snapshot of it',
     paperLabel: null,
     needsOnlyDecisions: true,
     broadcastSentence: null,
@@ -145,7 +145,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'each learner learned every value, given enough time without faults, and skipped none',
+    sentence: 'no learner skipped a value; given enough time without faults, each learner learned every value',
     paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,

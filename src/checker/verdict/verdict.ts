@@ -112,11 +112,11 @@ const decreePropertySentences = {
   'accept-respects-promise': 'no acceptor accepted a value in a lower ballot than it had promised',
   'one-value-per-ballot': 'no ballot was used for two different values',
   'safe-at':
-    'each proposer waited for a quorum of promises, ' +
-    'then proposed the previously accepted value with the highest ballot, if they reported one',
+    'each proposer waited for a quorum of promises; ' +
+    'if the promises reported votes, it proposed the value of the vote with the highest ballot',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
-  progress: 'the decision was learned within the time limit once there were no faults',
+  progress: 'given enough time without faults, the decision was learned',
 } as const satisfies Partial<Record<PropertyName, string>>;
 
 export const decreePropertyNames = Object.keys(
@@ -161,7 +161,7 @@ const coursePropertySentences = {
   'one-order': 'no two learners printed different values at the same line number',
   'only-submitted': 'learners printed only what a client had submitted',
   'once-each': 'no learner printed a value more often than it was submitted',
-  'needs-quorum': 'a value was learned only if a quorum of acceptors had been running to vote on it',
+  'needs-quorum': 'no value was learned without a quorum of running acceptors',
 } as const;
 
 export type CoursePropertyName = keyof typeof coursePropertySentences;
@@ -177,15 +177,15 @@ const hostedPropertySentences = {
   'same-payload': 'each answer echoed what the client had sent',
   'unique-ids': 'no id was handed out twice',
   'nothing-invented': 'each read returned only data that came from a client',
-  'nothing-lost': 'once a client was told that a value was stored, all nodes had it at the end of the run',
+  'nothing-lost': 'at the end of the run, every node had every value that was confirmed to a client',
   'right-sum': 'at the end of the run, the counter at each node was the sum of the amounts that clients had added',
   linearizability:
     'the operations behaved as if they ran one at a time, each at some moment between its request and its answer',
   'unique-offsets': 'no two entries of a Kafka-style log got the same position (offset)',
   'nothing-skipped': 'no node skipped a confirmed entry when a client read a Kafka-style log',
-  'growing-offsets': 'clients got the entries of a Kafka-style log in order, and none before the requested position',
-  'committed-offsets': 'clients save how far they have read a log, and no node reported a position beyond that',
-  'read-uncommitted': 'transactions overwrote each other in the same order on every key',
+  'growing-offsets': 'each read of a Kafka-style log began at the requested position or later, and was in order',
+  'committed-offsets': 'no node claimed that clients had read further in a Kafka-style log than they had reported',
+  'read-uncommitted': 'the writes to all keys followed one common order of the transactions',
   'read-committed': 'no transaction saw the writes of an aborted or half-finished transaction',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
   serializable: 'the transactions behaved as if they ran one at a time',

@@ -181,8 +181,8 @@ export function missingReportsText(
 
 /** Returns a sentence telling the user that the node's first steps were not recorded and had to be inferred. */
 export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
-  `the recording does not show what ${violations.label(node)} did at first, ` +
-  'so the checker relies on the messages that other nodes received from it';
+  `the first steps of ${violations.label(node)} were not recorded, ` +
+  'so the checker infers them from the messages that other nodes received';
 
 /**
  * Returns a sentence saying that the causes of some events are missing from the recording. `waiting` is the number of
@@ -190,8 +190,8 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
  */
 export const missingCauseText = (waiting: number): string =>
   waiting === 1
-    ? 'a recorded event was caused by an event that is missing from the recording'
-    : `the recording has gaps: it does not show what caused ${waiting} of its events`;
+    ? 'the recording has a gap: one event is recorded, but the step that led to it is missing'
+    : `the recording has gaps: ${waiting} events are recorded, but the steps that led to them are missing`;
 
 /** Operations and results are cut to this many characters when a sentence for the user quotes them. */
 const shownLengthMax = 60;
@@ -226,7 +226,7 @@ function configurationWords(violations: Violations, configuration: MemberConfigu
     ({ node, seat, disk }) => `${violations.label(node)} (disk ${disk}${seat === node ? '' : `, member id ${seat}`})`,
   );
   return (
-    `version ${number} of the member list: ${formatList(each)}. ` +
+    `configuration ${number}, with the members ${formatList(each)}. ` +
     `From slot ${from} on, a decision needs ${quorumAnswersText(quorums)}`
   );
 }

@@ -35,7 +35,7 @@ export function describeBroadcastMessage(message: Message, ballotText: BallotFor
   if (!isBroadcastMessage(message)) return null;
   if (message.type === 'acceptor-probe' && message.configuration !== null) {
     const world = describeConfiguration(message.configuration);
-    return message.isActive ? `acceptor-probe ${world} is in force` : `acceptor-probe write down ${world}`;
+    return message.isActive ? `acceptor-probe announcing ${world}` : `acceptor-probe write down ${world}`;
   }
   if (message.type !== 'acceptor-status') return messageWords(message, ballotText);
   const { hearsLeader, promised, decidedBelow, endSlot, configuration, isActive } = message;

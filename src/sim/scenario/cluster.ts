@@ -250,7 +250,7 @@ const isLogCluster = (words: readonly string[]): boolean => words.some((word) =>
 
 const logClusterUsage =
   'expected replicas=N, joiners=N (replicas that join later), clients=N, window=N, batch=N, snapshot-every=N, ' +
-  `app=${appNames.join('|')}, skip-slot=SLOT or quorums=A+B (A replicas in phase 1, B in phase 2)`;
+  `app=${appNames.join('|')}, skip-slot=SLOT or quorums=N+N (the sizes for phases 1 and 2)`;
 
 type LogClusterOptions = {
   replicas: number;

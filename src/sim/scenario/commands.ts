@@ -90,8 +90,8 @@ const refusalsByProtocol: { readonly [Name in PaxosProtocol]: CommandRefusals } 
     propose: 'the command "propose" does not exist in an atomic broadcast; use "submit CLIENT value=VALUE"',
     submit: null,
     open:
-      'the command "open-decree" does not exist in an atomic broadcast, which starts each instance of Paxos by ' +
-      'itself',
+      'the command "open-decree" does not exist in an atomic broadcast, which starts each instance of Paxos ' +
+      'automatically',
     applied: 'this cluster keeps no log',
   },
 };
@@ -147,7 +147,7 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
     runWithNode(cluster, name, (node) =>
       completeHeldSync(cluster.world, node)
         ? describeNewRecords(scenario, cluster)
-        : requestRejected(`there is nothing to sync: ${name} has no pending disk write`),
+        : requestRejected(`${name} is not waiting for its disk, so there is nothing to sync`),
     ),
   state: (_stage, cluster, [name]) =>
     runWithNode(cluster, name, (node) => commandSucceeded([describeDiskState(cluster, node)])),

@@ -146,12 +146,12 @@ function holdCommand(cluster: ScenarioCluster, words: readonly string[]): Comman
   const others = world.settings.rules.filter(({ isHeld }) => !isHeld);
   if (words.length === 1 && words[0] === 'nothing') {
     changeFaultSettings(world, { rules: others });
-    return commandSucceeded(['nothing more is held']);
+    return commandSucceeded(['new messages are no longer held']);
   }
   const fault = parseScenarioFault(cluster, ['hold', ...words].join(' '));
   if (!fault.ok) return fault;
   if (fault.value.type === 'links') changeFaultSettings(world, { rules: withFault(others, fault.value) });
-  return commandSucceeded([`held from now on: ${words.length === 0 ? 'everything' : words.join(' ')}`]);
+  return commandSucceeded([`messages held from now on: ${words.length === 0 ? 'everything' : words.join(' ')}`]);
 }
 
 function releaseCommand(
@@ -168,7 +168,7 @@ function releaseCommand(
   }
   const [datagram] = selection.datagrams;
   if (datagram === undefined || !releaseMessage(world, datagram, how))
-    return requestRejected('cannot release this message, because its receiver is paused or down');
+    return requestRejected('cannot release this held message, because its receiver is paused or down');
   const lines = takeRecordLines(scenario, cluster);
   if (how === 'deliver') return commandSucceeded(lines);
   return commandSucceeded([`${describeDatagram(cluster, datagram)} is ${how === 'drop' ? 'lost' : 'held twice'}`]);

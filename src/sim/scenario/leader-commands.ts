@@ -127,13 +127,13 @@ function campaign(election: ScenarioElection): string | null {
   if (!expireElectionTimer(cluster, candidate, isAsking))
     return (
       `${cluster.label(candidate)} did not start an election; ` +
-      'it must be a running member of the cluster, and not yet a leader or candidate'
+      'choose a running member that is not already a leader or candidate'
     );
   deliverElectionMessages(election, ['pre-vote', 'pre-vote-reply']);
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} could not start phase 1. A replica first asks the others whether they have ` +
-        'lost the leader too (a pre-vote), and too few said yes';
+    : `${cluster.label(candidate)} could not start phase 1: in the pre-vote, ` +
+        'too few replicas confirmed that they hear from no leader';
 }
 
 function becomeLeader(election: ScenarioElection): string | null {

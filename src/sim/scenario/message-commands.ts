@@ -118,14 +118,14 @@ const messageParsers: { readonly [Name in PaxosProtocol]: MessageParser } = {
   decrees: { parse: parseMessage, expected: oneOf(messageSyntaxes), parseSender: () => null },
   log: {
     parse: (words, nodes) => parseLogMessage(withNodeNumbers(words, nodes)),
-    expected: oneOf(logMessageSyntaxes),
+    expected: `${oneOf(logMessageSyntaxes)} ("decided to N" means that the slots below N are decided)`,
     parseSender: parseSenderWithDisk,
   },
   broadcast: {
     parse: parseBroadcastMessage,
     expected:
-      'a message such as "accept 1.p1 slot 0: no-op", which proposes a no-op for slot 0 in ballot 1.p1. All ' +
-      'messages are listed in docs/scenarios.md in the repository',
+      'a message such as "accept 1.p1 slot 0: no-op", which proposes a no-op for slot 0 in ballot 1.p1. ' +
+      'For the other types of message, see docs/scenarios.md',
     parseSender: parseSenderWithDisk,
   },
 };

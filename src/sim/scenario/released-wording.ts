@@ -7,12 +7,14 @@
  * refusing a message.
  */
 import { obstacleWords } from '../../checker/blocked/obstacles.js';
+import { missingCauseText } from '../../checker/verdict/violations.js';
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { datagramRefusalWords } from '../../views/words/message-words.js';
 import { plainIgnoredReason, plainResult } from '../../views/words/recorded-words.js';
 import {
   withCurrentConfigurationWords,
+  withCurrentMessageDetails,
   withCurrentNames,
   withCurrentPromiseWords,
   withNodeNumbers,
@@ -22,7 +24,8 @@ type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: 
 
 /**
  * Maps the wording of earlier releases to the current wording. The replacements also run on current output and must
- * leave it unchanged, so a pattern must not match its own replacement.
+ * leave it unchanged, so a pattern must not match its own replacement. They run in order, so a later entry may reword
+ * the result of an earlier one.
  *
  * A verdict, refusal or explanation of a stuck cluster needs no entry if it names a node or a number, since `factsOf`
  * then discards its wording.
@@ -47,14 +50,36 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [' wakes for ', ' handles timer '],
   ['passes over ', 'skips '],
   ['says something', 'prints or sends something'],
+  [/^held from now on: /, 'messages held from now on: '],
+  [/^nothing more is held$/, 'new messages are no longer held'],
+
+  // Refusals that name no node or number:
+  [
+    'the message is meant for another node, or for this node before it lost its disk',
+    datagramRefusalWords({ reason: 'not for this disk' }),
+  ],
+  ['this acceptor has lost the disk with its promises,', 'this acceptor lost its disk and forgot its promises,'],
+  [
+    'this type of message is for programs that the host command runs, but this cluster runs basic Paxos',
+    plainIgnoredReason('this cluster hosts no programs'),
+  ],
+  [
+    'the cluster was restarted from scratch, and one of the two replicas still has the old replicated log',
+    plainIgnoredReason('the log of another run of this cluster'),
+  ],
 
   // Leaders, slots and clients:
   [/(?:scouts|campaigns) at (\S+) from slot (\d+)/, 'prepares ballot $1 for all slots from $2 on'],
   [
     /leads at (\S+) from slot (\d+) by the promises of (.+)$/,
-    'leads with ballot $1: $3 promised it for all slots from $2 on',
+    'leads with ballot $1: $3 promised that ballot for all slots from $2 on',
   ],
-  [/starts under (\S+) of election /, 'starts its work, now that $1 has won election '],
+  [' promised it for all slots ', ' promised that ballot for all slots '],
+  [/starts under (\S+) of election /, 'starts Paxos, now that $1 has won election '],
+  ['starts its work, now that ', 'starts Paxos, now that '],
+  ['is elected in election ', 'wins election '],
+  [/counts a quorum(?=:| for )/, 'counts a quorum of votes'],
+  [/ forgets the slots below (\d+)$/, ' deletes the slots below $1 from its log'],
   [/moves on from (\S+) to /, 'gives up on $1 and tries '],
   [/is told that (\S+) = (.*) in slot (\d+) is decided$/, 'is told the decision for slot $3: $2 (ballot $1)'],
   [' a snapshot to slot ', ' a snapshot of the slots below '],
@@ -79,7 +104,9 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/(knows that configuration .+) is in force$/, '$1 is active'],
   [/ holds back (.+) no more$/, ' no longer delays $1'],
   [' holds back ', ' delays '],
-  [' know the first members', ' know which replicas the cluster starts with'],
+  [/ no longer delays ([^"].*)$/, ' no longer delays "$1"'],
+  [/ delays (.+): no answer from /, ' delays "$1", because it gets no answer from '],
+  [/ know (?:the first members|which replicas the cluster starts with)/, ' know the initial members'],
   ['answers the change of the members', 'completes the membership change'],
   [
     /does not answer the change until the log is at (.+)$/,
@@ -89,6 +116,16 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     /keeps (.+) until the log is at (.+)$/,
     'waits for $2 to catch up with the log; the change removes $1, which must run until then',
   ],
+  [/; the change removes (.+), which must run until then$/, '; until then, $1 must keep running despite being removed'],
+  [
+    /Start node (\d+), which then asks automatically, and repeat/,
+    'A node asks when it starts, so start node $1 and repeat',
+  ],
+  [
+    'is still listed as a member with its old disk; to replace that entry, send',
+    'has a new disk, so it must be removed and added again: use',
+  ],
+  ['. You may also say which disk the node must have, as in', ', or a node number and a disk id, such as'],
 
   // Verdicts, and explanations of why nothing is decided:
   [/ \([RAC]\d(?:, [RAC]\d)?\)$/, ''],
@@ -96,6 +133,8 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['nobody leads yet: ', 'there is no leader yet: '],
   ['nobody leads yet, and START was not heard: the ring election goes on', obstacleWords.noWinner],
   [': propose one with p', ': press p to propose one'],
+  [/^no client has a value(?=:)/, obstacleWords.noValue],
+  [/^nothing stands in the way of decisions$/, 'nothing prevents the cluster from deciding'],
   [/^there is no client$/, 'there is no client to submit a value'],
   [' has reported here yet', ' has reported to this dashboard yet'],
   ['; programs of other people never do', ' (nodes that do not run paxos-tui never report)'],
@@ -104,10 +143,8 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     'the log was founded by others than it should',
     'the cluster did not start with the members and quorum sizes that the preset asks for',
   ],
-  [
-    'a report is missing that another one depends on',
-    'a recorded event was caused by an event that is missing from the recording',
-  ],
+  ['a report is missing that another one depends on', missingCauseText(1)],
+  ['a recorded event was caused by an event that is missing from the recording', missingCauseText(1)],
   [
     'the order of operations of some clients is not known: their clocks cannot be compared',
     'the order of some operations is unknown: the clocks of their clients cannot be compared',
@@ -128,7 +165,7 @@ const newQuotePatterns: readonly RegExp[] = [
 /** Normalizes a line of output of `command`. The old and the current wording of a line give the same result. */
 export function comparableAnswerLine(line: string, command: string, { protocol, nodesByName }: NamesOfCluster): string {
   const named = withNodeNumbers(
-    withCurrentPromiseWords(withCurrentNames(withCurrentConfigurationWords(line), protocol)),
+    withCurrentMessageDetails(withCurrentPromiseWords(withCurrentNames(withCurrentConfigurationWords(line), protocol))),
     nodesByName,
   );
   const reworded = replacedTexts.reduce((before, [released, current]) => before.replace(released, current), named);

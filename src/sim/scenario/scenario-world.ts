@@ -156,7 +156,7 @@ function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids:
     ]);
   }
   bootstrapCluster(cluster.world);
-  return reportClusterStarted(scenario, cluster, ids, 'know which replicas the cluster starts with');
+  return reportClusterStarted(scenario, cluster, ids, 'know the initial members');
 }
 
 /**

@@ -156,8 +156,16 @@ export function withCurrentMessageName(words: string, protocol: PaxosProtocol): 
   if (type === null) return words;
   const rest = words.slice(name.length);
   if (type === 'slot-promise') return withCurrentPromiseWords(messageName(type) + rest);
-  return messageName(type) + (typesWithConfiguration.has(type) ? withCurrentConfigurationWords(rest) : rest);
+  const details = typesWithConfiguration.has(type) ? withCurrentConfigurationWords(rest) : rest;
+  return withCurrentMessageDetails(messageName(type) + details);
 }
+
+/** Updates the old wording of a probe that announces a configuration, and of an empty range of slots. */
+export const withCurrentMessageDetails = (text: string): string =>
+  text
+    .replace(/(?<=acceptor-probe )configuration\b/, 'announcing $&')
+    .replace(/(?<=acceptor-probe announcing .+) is in force\b/, '')
+    .replace(/\bno slot from (\d+) on\b/, 'no slots (starting at $1)');
 
 const typesWithConfiguration: ReadonlySet<MessageType> = new Set(['acceptor-status', 'acceptor-probe', 'slot-prepare']);
 

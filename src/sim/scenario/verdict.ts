@@ -22,7 +22,7 @@ export function verdictLines(trace: readonly TraceRecord[]): readonly string[] {
 export function blockedReasonIn(trace: readonly TraceRecord[]): string {
   const obstacles = new BlockedReason();
   for (const record of trace) obstacles.fold(record);
-  return obstacles.reasonText() ?? 'nothing stands in the way of decisions';
+  return obstacles.reasonText() ?? 'nothing prevents the cluster from deciding';
 }
 
 /** Checks the trace as a finished run. Without the end record, the checker might wait for more records. */

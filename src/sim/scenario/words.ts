@@ -231,9 +231,9 @@ export function describeEffect(
     case 'set-timer':
       return `sets ${formatTimer(effect.timer, ballotText)} to ${effect.minMs}-${effect.maxMs} ms`;
     case 'elected':
-      return `is elected in election ${effect.election}`;
+      return `wins election ${effect.election}`;
     case 'started':
-      return `starts its work, now that ${label(effect.leader)} has won election ${effect.election}`;
+      return `starts Paxos, now that ${label(effect.leader)} has won election ${effect.election}`;
     case 'suspect':
       return `skips ${label(effect.node)}`;
     case 'preempted': {
@@ -245,10 +245,10 @@ export function describeEffect(
       return `proposes ${formatProposal(effect.proposal, ballotText)}, ${source}${decree}`;
     }
     case 'chosen':
-      return `counts a quorum: ${formatProposal(effect.proposal, ballotText)} is chosen${decree}`;
+      return `counts a quorum of votes: ${formatProposal(effect.proposal, ballotText)} is chosen${decree}`;
     case 'decide':
       return effect.counted
-        ? `counts a quorum: ${formatProposal(effect.proposal, ballotText)} is decided${decree}`
+        ? `counts a quorum of votes: ${formatProposal(effect.proposal, ballotText)} is decided${decree}`
         : `is told that ${formatProposal(effect.proposal, ballotText)} is decided${decree}`;
     case 'submit':
       return `submits ${effect.value} to ${label(effect.proposer)}${decree}`;
@@ -271,7 +271,7 @@ function describeSlotEffect(effect: Effect, ballotText: BallotFormatter): string
   if (effect.type !== 'propose' && effect.type !== 'decide') return null;
   const value = slotValueWords(effect.decree, effect.proposal, ballotText);
   if (effect.type === 'decide') {
-    if (effect.counted) return `counts a quorum for ${value}`;
+    if (effect.counted) return `counts a quorum of votes for ${value}`;
     const { ballot, value: batch } = effect.proposal;
     return `is told the decision for slot ${effect.decree}: ${batchWords(batch)} (ballot ${ballotText(ballot)})`;
   }

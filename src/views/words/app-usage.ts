@@ -10,7 +10,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
     { syntax: 'put KEY VALUE', description: 'sets the value of KEY' },
     { syntax: 'get KEY', description: 'reads the value of KEY' },
     { syntax: 'delete KEY', description: 'removes KEY' },
-    { syntax: 'cas KEY OLD NEW', description: 'sets KEY to NEW if it holds OLD; for a new key, use (none) as OLD' },
+    { syntax: 'cas KEY OLD NEW', description: 'sets KEY to NEW if it holds OLD; for a new key, type (none) as OLD' },
     { syntax: 'append KEY TEXT', description: 'adds TEXT to the end of the value' },
   ],
   chat: [

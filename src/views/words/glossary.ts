@@ -41,7 +41,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'One instance of Paxos, in which the nodes agree on one value. A cluster can run many, one after the ' +
       'other: decree 0, decree 1 and so on.',
-    screenLocation: 'the header shows the current decree, and the key d starts the next one',
+    screenLocation: 'the header shows the current decree, and pressing d starts the next one',
   },
   {
     word: 'ballot',
@@ -81,7 +81,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'promise',
     text:
       "An acceptor's answer to a prepare (phase 1): the acceptor will reject every lower ballot, even after a crash. " +
-      'The promise also reports the last proposal that the acceptor accepted, because its value may already be chosen.',
+      'The promise also reports the last proposal that the acceptor accepted, which may already be chosen.',
     screenLocation: 'the "promised" column of the node table',
   },
   {
@@ -126,8 +126,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'vote',
     text:
-      'An acceptor votes for a value when it accepts it in a ballot. A promise is not a vote: it backs no value, and ' +
-      'only rules out lower ballots.',
+      'An acceptor votes for a value by accepting it in a ballot. A promise is not a vote: ' +
+      'it only rules out lower ballots.',
     screenLocation: 'the "accepted" column of the node table',
     searchWords: 'difference between a promise and a vote',
   },
@@ -145,7 +145,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'p0 a3 l7 r0 c5',
     text:
       'Names of nodes. The letter is the role: p for proposer, a for acceptor, l for learner, r for replica, c for ' +
-      'client. Nodes are numbered p0, p1, a2, a3 (in an atomic broadcast: p1, p2, a1, a2).',
+      'client. The numbers run on across the roles (p0, p1, a2, a3), but an atomic broadcast starts each role at 1.',
     screenLocation: 'node table',
     searchWords: 'what does p0 mean, what is r0',
     runWords: 'how does Paxos work, step by step',
@@ -155,29 +155,29 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that starts a ballot, collects promises, and asks the acceptors to accept one value. Several ' +
       'may try at once, and a higher ballot stops a lower one.',
-    screenLocation: 'the nodes whose name starts with p in the node table',
+    screenLocation: 'the node table, under a name such as p0',
     runWords: 'what do proposers, acceptors and learners do',
   },
   {
     word: 'acceptor',
     text:
-      'A node that promises ballots and votes for values, and saves each promise and vote to disk before it ' +
+      'A node that makes promises and casts votes. It saves each promise and vote to disk before it ' +
       'answers. If it loses its disk, it must not vote again.',
-    screenLocation: 'the nodes whose name starts with a in the node table',
+    screenLocation: 'the node table, under a name such as a3',
   },
   {
     word: 'learner',
     text:
       'A node that counts the votes of acceptors to find out which value is chosen. It needs a quorum of votes for ' +
       'the same ballot, since votes from different ballots do not add up.',
-    screenLocation: 'the nodes whose name starts with the letter l in the node table',
+    screenLocation: 'the node table, under a name such as l7',
   },
   {
     word: 'client',
     text:
       'The program that wants something done: it sends a value or a command, and waits for the answer. A client does ' +
       'not vote.',
-    screenLocation: 'the nodes whose name starts with c in the node table',
+    screenLocation: 'the node table, under a name such as c9',
   },
   {
     word: 'leader',
@@ -203,7 +203,7 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'replica, follower',
     text: 'A replica is a node that executes the commands of a log. A follower is a replica that does not lead.',
-    screenLocation: 'the nodes whose name starts with r in the node table of a replicated log',
+    screenLocation: 'the node table of a replicated log, under a name such as r0',
     runWords: 'do all servers have the same data',
   },
   {
@@ -248,8 +248,8 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'no-op',
     text:
       'A command that does nothing. A new leader proposes it for slots that the old leader left empty, since ' +
-      'replicas cannot execute any slot after a gap.',
-    screenLocation: 'list of slots (press 4), when you run the preset "skip-slot"',
+      'replicas cannot skip an empty slot.',
+    screenLocation: 'run the preset "skip-slot", and press 4 for the list of slots',
   },
   {
     word: 'safe',
@@ -291,7 +291,7 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'p1a p1b p2a p2b',
     text:
-      'Short names of messages, not of proposers. Phase 1 has p1a (prepare) and p1b (promise). ' +
+      'Short names of the messages of Paxos. Phase 1 has p1a (prepare) and p1b (promise). ' +
       'Phase 2 has p2a (accept) and p2b (accepted).',
     screenLocation: 'recordings of replicated logs',
   },

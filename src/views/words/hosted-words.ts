@@ -130,7 +130,7 @@ export function parseRequest(workload: HostedSettings['workload'], text: string)
   const forms =
     requestSyntax(workload)
       .map((form) => `"${form}"`)
-      .join(' or ') || 'JSON with a "type"';
+      .join(' or ') || 'JSON with a "type" field';
   const [type = '', ...words] = text.trim().split(/\s+/);
   const names = fieldsByRequest[workload][type];
   if (type === '') return requestRejected(`The request is empty. Write ${forms}.`);

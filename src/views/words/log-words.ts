@@ -48,9 +48,9 @@ export const resultWords = (result: string): string =>
 export const slotValueWords = (slot: Slot, { ballot, value }: Proposal, ballotText: BallotFormatter): string =>
   `${ballotText(ballot)} = ${batchWords(value)} in slot ${slot}`;
 
-/** Returns "slot 3", "slots 3-7" or "no slot from 3 on". */
+/** Returns "slot 3", "slots 3-7" or "no slots (starting at 3)". */
 export function slotWords(first: Slot, count: number): string {
-  if (count === 0) return `no slot from ${first} on`;
+  if (count === 0) return `no slots (starting at ${first})`;
   return count === 1 ? `slot ${first}` : `slots ${first}-${first + count - 1}`;
 }
 
@@ -61,14 +61,15 @@ function blockedReasonWords(
   const names = nodes.map(label).join(', ');
   if (change !== undefined) {
     const operation = shortOperation(change);
-    return nodes.length === 0 ? `no longer delays ${operation}` : `delays ${operation}: no answer from ${names}`;
+    if (nodes.length === 0) return `no longer delays "${operation}"`;
+    return `delays "${operation}", because it gets no answer from ${names}`;
   }
   if (leaving === undefined) return `waits for ${names}`;
   if (nodes.length === 0) return 'completes the membership change';
   if (leaving.length === 0)
     return `waits for ${names} to catch up: a membership change is done only when enough members have the whole log`;
   const removed = leaving.map(label).join(', ');
-  return `waits for ${names} to catch up with the log; the change removes ${removed}, which must run until then`;
+  return `waits for ${names} to catch up with the log; until then, ${removed} must keep running despite being removed`;
 }
 
 export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): string {
@@ -103,13 +104,13 @@ export function firedTimerText(timer: Timer['type'], effects: readonly Effect[])
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
-  'token-resend': 'got no answer from the next node in the leader election, and sends its message again',
+  'token-resend': 'got no answer from the next node and resends its election message',
   'election-silence': 'has received no election message for a while and restarts the election',
   'announce-resend': 'resends the election result to the nodes that have not confirmed the result',
-  'start-query': 'asks whether a leader is elected yet; the leader will tell it to start Paxos',
+  'start-query': 'has not received the election result yet and asks for it',
   'request-due': 'sends its request',
   'request-retry': 'got no answer and sends its request again',
-  'phase-resend': 'is still missing answers and sends its message again',
+  'phase-resend': 'has too few answers so far and resends its message',
   'back-off': 'tries again with a higher ballot',
   'decision-resend': 'sends the decision again to the nodes that have not confirmed it',
   'learn-query': 'does not know the decision and asks for it',
@@ -169,7 +170,7 @@ export function logEffectWords(
     case 'adopted': {
       const promises = formatList(nodesOfMemberIds(effect.promises).map(label));
       const leads = `leads with ballot ${ballotText(effect.ballot)}`;
-      return `${leads}: ${promises} promised it for all slots from ${effect.from} on`;
+      return `${leads}: ${promises} promised that ballot for all slots from ${effect.from} on`;
     }
     case 'leader-changed':
       return effect.ballot === null ? 'hears no leader' : `follows ${ballotText(effect.ballot)}`;
@@ -178,7 +179,7 @@ export function logEffectWords(
     case 'snapshot':
       return `${effect.installed ? 'installs' : 'takes'} a snapshot of the slots below ${effect.decree}`;
     case 'compacted':
-      return `forgets the slots below ${effect.decree}`;
+      return `deletes the slots below ${effect.decree} from its log`;
     case 'configured': {
       const { number, from, members } = effect.configuration;
       const names = members.map(({ node }) => label(node)).join(', ');

@@ -23,7 +23,7 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^node (\d+) is a member with another disk; remove it in the same command$/,
-    'node $1 is still listed as a member with its old disk; to replace that entry, send "members remove $1 add $1"',
+    'node $1 has a new disk, so it must be removed and added again: use "members remove $1 add $1"',
   ],
   [
     /^quorums (\d+)\+(\d+) are more than (\d+) members can form$/,
@@ -41,8 +41,7 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^(".*") is no node to add: expected a number below (\d+), or with its disk, as (\S+)$/,
-    'cannot add $1: expected a node number below $2, such as 3. ' +
-      'You may also say which disk the node must have, as in $3',
+    'cannot add $1: expected a node number below $2, such as 3, or a node number and a disk id, such as $3',
   ],
   [
     /^(".*") is no node to remove: expected a number below (\d+)$/,
@@ -83,7 +82,7 @@ export const plainResult = (result: string): string =>
 
 // Reasons for ignoring a message.
 
-const stopped = 'so this replica stops. Its log may be wrong, so restart it only with an empty disk';
+const stopped = 'so this replica stops. Its log may be wrong: empty its disk before you restart the replica';
 
 /**
  * When you edit a text in this table, do not add, remove or change node names, numbers or quoted text. Users' scenario
@@ -123,7 +122,7 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^asked to vote, but this node has lost the disk with its promises$/,
-    'this acceptor has lost the disk with its promises, so it must not promise or vote',
+    'this acceptor lost its disk and forgot its promises, so it must not promise or vote',
   ],
   [
     /^acceptor (\d+) does not vote, as the configuration lists a different disk$/,
@@ -139,7 +138,7 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^this cluster hosts no programs$/,
-    'this type of message is for programs that the host command runs, but this cluster runs basic Paxos',
+    'the message is meant for a cluster started with "paxos-tui host", but this cluster runs basic Paxos',
   ],
   [
     /^(\S+): this cluster has no log$/,
@@ -150,7 +149,7 @@ const ignoredReasons: readonly Rewording[] = [
   [/^(\S+): not a valid batch of (\w+)$/, 'the list of $2 in this $1 message is not valid'],
   [
     /^the log of another run of this cluster$/,
-    'the cluster was restarted from scratch, and one of the two replicas still has the old replicated log',
+    'the sender and this replica have different logs; one log is left over from an earlier run of the cluster',
   ],
   [
     /^the snapshot of the slots below (\d+) does not match its digest$/,
@@ -168,17 +167,21 @@ const ignoredReasons: readonly Rewording[] = [
     /^a snapshot that cannot be read: saved session (\S+) has not mark and results$/,
     'the received snapshot cannot be read: its data about client session $1 is incomplete',
   ],
+  [
+    /^a snapshot that cannot be read: a saved state ends after (\d+) pairs' first half$/,
+    'the received snapshot cannot be read: after $1 fields, it has a key without a value',
+  ],
   [/^read (\d+): (".*") is not a read$/, 'request $1 is marked as read-only, but its command $2 is not a read'],
   [/^a snapshot that cannot be read: (.*)$/, 'the received snapshot cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'replica $1 is not a member of the cluster, so it cannot let this replica join. Start one of the members. ' +
+    'only a member can let this replica join, and replica $1 is not a member. Start one of the members. ' +
       'If all members have lost their disks, stop every replica and start again with a new log',
   ],
   [
     /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,
-    'this replica stops: in the slots below $2, its log differs from that of other replicas (node ids $1). ' +
-      'Restart it only with an empty disk',
+    'this replica stops, because its log differs from that of other replicas (node ids $1) somewhere before slot $2. ' +
+      'Empty its disk before you restart the replica',
   ],
   [/^this replica stops, and its disk must not be used again: (.*)$/, `$1, ${stopped}`],
   [
