@@ -21,8 +21,8 @@ const promiseTypes: readonly Message['type'][] = ['promise', 'slot-promise'];
 const voteTypes: readonly Message['type'][] = ['accepted', 'slot-accepted', 'broadcast-accepted'];
 
 /**
- * Whether this step proposes a value in response to a client's request. The request itself is then not shown as
- * evidence of a violation, since it has no bearing on whether the proposal is safe.
+ * Whether this step proposes a value in response to a client's request. The evidence for a violation omits that
+ * request, since the request has no bearing on whether the proposal is safe.
  */
 export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   input.type === 'message' &&
@@ -30,9 +30,9 @@ export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   effects.some(({ type }) => type === 'propose');
 
 /**
- * Returns a predicate that finds the replies of the quorum that is relevant to `step`:
- * - If `step` sends a vote, the predicate matches the records that send a vote in the same ballot.
- * - If `step` proposes a value, the predicate matches the records that send a promise for the proposal's ballot.
+ * Returns a predicate for the steps of the quorum behind `step`:
+ * - If `step` sends a vote, it matches the steps that send a vote in the same ballot.
+ * - If `step` proposes a value, it matches the steps that send a promise for the proposal's ballot.
  *
  * Returns null for any other step.
  */

@@ -41,9 +41,8 @@ const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpoint
 
 export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOptions } = {
   /**
-   * A live cluster keeps only its newest records in memory. To let the user jump back in time, we also save copies of
-   * the state ("checkpoints"). Together they take about 400 MB. They are far apart, since copying slows a busy
-   * dashboard.
+   * For a live cluster, memory holds the newest records, plus checkpoints (copies of the state) for jumping back in
+   * time: about 400 MB in total. Checkpoints are far apart, since copying slows a busy dashboard.
    */
   live: { isTimeOrdered: false, isCompleteWhenQuiet: true, recordsMax: 200_000, checkpointSpacing: 8_000 },
   recorded: { ...keepAllRecordsOptions, isTimeOrdered: false, isCompleteWhenQuiet: false },
@@ -61,12 +60,9 @@ export const storedRecordsOptions = (recordStore: StoredRecords): FeedOptions =>
 });
 
 export class RecordFeed {
-  /** This view processes records as they arrive, so that the present is shown without delay. */
+  /** Gets each record as soon as it arrives, without waiting for sorting. */
   readonly cluster: UpdatableClusterView = createClusterView();
-  /**
-   * These views get the records after a short delay, sorted by time. Late records then need no insertion above rows
-   * that are already shown.
-   */
+  /** These views get the records after a short delay, sorted by time, so that new rows appear at the bottom. */
   readonly messages: MessagesView;
   readonly eventLog: EventLog;
   readonly turns: TurningPoints;
@@ -223,7 +219,7 @@ export class RecordFeed {
       this.cluster.fold(record);
       if (isShelved) this.#places.set(record, this.#folded++);
       this.#reorder.add(record);
-      // Release sorted records after each record, not each batch, so that their order does not depend on batch sizes.
+      // Do this inside the loop, so that the order in which the views get records does not depend on batch sizes.
       this.#foldInOrder(isFirstOrLastRecord(record));
     }
     this.pendingRecordCount = Math.max(0, this.pendingRecordCount - recordsPerClockCheck);
@@ -243,7 +239,7 @@ export class RecordFeed {
  */
 const windowMinMs = 150;
 /**
- * Maximum time that the reorder buffer holds a record. The time grows when records arrive late, as on a busy machine,
+ * Upper limit of the reorder buffer's hold time. The hold time grows when records arrive late, as on a busy machine,
  * and shrinks a little at each scan of the buffer.
  */
 const windowMaxMs = 1_500;

@@ -14,13 +14,13 @@ import type { UpdatableTrafficView } from '../views/trace/traffic.js';
 
 /** The records of a run, looked up by event number. Events are numbered from 1, after sorting the records by time. */
 export type PastRecords = {
-  /** Adds the record of the next event. `place` is its index before sorting, from 0. */
+  /** Adds the record of the next event. `place` is the record's index in the order of arrival, from 0. */
   add(record: TraceRecord, place: number): void;
-  /** Returns a record. The result is null if the record was dropped, or does not exist yet. */
+  /** Returns the record of `event`; null if it was dropped or does not exist yet. */
   recordAt(event: number): TraceRecord | null;
-  /** Like `recordAt`, but reads only a small part of the file. Also finds the `lasting` events of `discardUpTo`. */
+  /** Like `recordAt`, but cheaper for one lookup in a file. Also finds the old records that `discardUpTo` kept. */
   singleRecordAt(event: number): TraceRecord | null;
-  /** Returns the first event after this time, or null if there is none. */
+  /** Returns the first event later than `atMs`, or null if there is none. */
   firstEventAfter(atMs: number): number | null;
   /** Drops events up to this one, except the events in `lasting`. */
   discardUpTo(event: number, lasting: readonly number[]): void;
@@ -137,8 +137,8 @@ export class DiskRecords implements PastRecords {
   }
 
   /**
-   * Reads the records of one page. Events are sorted by time, but the file is only roughly in that order. So we read
-   * the file from the page's lowest position to its highest, and pick out the page's records.
+   * Reads page `index`, a block of consecutive events. The file is only roughly in event order, so we read the whole
+   * range that contains the page's records and pick them out.
    */
   #read(index: number, length: number): readonly TraceRecord[] {
     const places = this.#places[index]?.subarray(0, length) ?? new Uint32Array();
@@ -153,9 +153,8 @@ export class DiskRecords implements PastRecords {
   }
 }
 
-// Stores the checker's verdict for each event. To save memory, a verdict is stored only when it changes. Its count of
-// records that still wait to be checked (`pending`) changes with almost every event on a live cluster, so that count is
-// stored separately.
+// Stores the checker's verdict for each event. To save memory, a verdict is stored only when it changes.
+// `verdict.pending`, the number of unchecked records, changes with almost every live event, so it is stored separately.
 
 /** A verdict, and the first event to which it applies. */
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
@@ -163,7 +162,7 @@ type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 export class PastVerdicts {
   /** One entry for each change of the verdict, ignoring the verdict's fields `pending` and `pendingSinceMs`. */
   #changes: VerdictChange[] = [];
-  /** Three parallel arrays with one entry per call of `add`: the event, and its `pending` and `pendingSinceMs`. */
+  /** Parallel arrays. Each call of `add` appends `event`, `verdict.pending` and `verdict.pendingSinceMs`. */
   #events: number[] = [];
   #pending: number[] = [];
   #sinceMs: number[] = [];
@@ -234,10 +233,7 @@ export type Checkpoint = {
   messages(): MessagesView;
 };
 
-/**
- * Creates a checkpoint in memory. It shares unchanged parts with later checkpoints. If `hasLists` is false, the
- * checkpoint omits log lines and messages.
- */
+/** Creates a checkpoint in memory. If `hasLists` is false, the checkpoint omits log lines and messages. */
 export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = true): Checkpoint {
   const kept = hasLists
     ? forkViews(folds)
@@ -251,8 +247,8 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 }
 
 /**
- * Creates a checkpoint that stores its lists (event log lines, messages, slots) on disk. In memory, the lists would
- * take too much room: each has thousands of rows, and only checkpoints that are close together can share rows.
+ * Creates a checkpoint (a copy of the views at `event`) that stores its lists on disk. The event log lines, messages
+ * and slots have thousands of rows each, and would take too much memory.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

@@ -173,8 +173,7 @@ export class Timeline {
     const event = Math.max(this.discarded, Math.min(this.total, wanted));
     // Starts from a checkpoint before `event`, so that `event` itself is replayed and its changes can be highlighted.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
-    // `#nearCheckpoints` take much memory, and help only near the event viewed last. Drop them when the user jumps
-    // elsewhere.
+    // The extra checkpoints around the last viewed event take much memory. Drop them when the user jumps elsewhere.
     if (!this.#nearCheckpoints.includes(start)) this.#nearCheckpoints = [];
     const folds = start.restoreViews();
     let firstLineId = nextLineId(folds.eventLog);
@@ -213,10 +212,7 @@ export class Timeline {
     return this.#milestoneEvents[before] ?? null;
   }
 
-  /**
-   * Returns the last event up to which no timestamp is later than `atMs`. Timestamps can be out of order: for the times
-   * 10, 30, 20 and an `atMs` of 25, the result is the event at time 10.
-   */
+  /** Returns the event just before the first one that is later than `atMs`, or else the newest event. */
   eventAtTime(atMs: number): number {
     const later = this.#records.firstEventAfter(atMs);
     return later === null ? this.total : later - 1;
@@ -361,11 +357,11 @@ export class Timeline {
   }
 
   /**
-   * Returns the records that show how a decree was decided, up to `event`. A null `decree` means the latest decrees.
-   * The result begins with any older records that are needed as background, such as node starts.
+   * Returns the records that show how `decree` was decided, up to `event`. Null stands for the last `latestDecreesMax`
+   * decrees. The result begins with older records that are needed as background, such as node starts.
    *
-   * `marks` is the margin to read before the decree began, in entries of `DecreeIndex`. At most 2 * `eventsMax` events
-   * are read; `isComplete` is false if more were needed.
+   * Reading starts at least `marks` * `DecreeIndex.spacing` events before the decree began. At most 2 * `eventsMax`
+   * events are read; `isComplete` is false if more were needed.
    */
   recordsOfDecree(
     decree: Decree | null,
@@ -374,7 +370,7 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // For the latest decrees, the newest events matter most. So start only about `eventsMax` events before `event`.
+    // If no decree is named, prefer the newest events: read only about the last `eventsMax` before `event`.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);

@@ -7,10 +7,7 @@ import type { Timeline } from './timeline.js';
 
 export type DecisionReasons = {
   readonly decree: Decree;
-  /**
-   * One certificate for each value that a node has learned as decided. If there is no such value, one certificate for
-   * each value that a quorum has accepted.
-   */
+  /** One certificate for each value that a node has learned. If no node has learned one, chosen values are used. */
   readonly certificates: readonly Certificate[];
   /**
    * The reason why records are missing: 'gone' if the first records were dropped, and 'unread' if there were too many
@@ -22,8 +19,8 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * To explain a decision, we also need events from before the decree began, such as the client's request. We look back
- * by 1 entry of `DecreeIndex`, and by 12 if an event is still missing. By default, entries are 8,000 events apart.
+ * How far before a decree's first event we look for related events, such as the client's request. The unit is
+ * `DecreeIndex.spacing`, by default 8,000 events. The second distance is tried if an event is still missing.
  */
 const lookBackIndexEntries = [1, 12] as const;
 

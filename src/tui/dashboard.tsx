@@ -1,7 +1,4 @@
-/**
- * Assembles the dashboard from screen, store, runner and Ink. It handles signals and errors, and restores the terminal
- * in every case.
- */
+/** Assembles the dashboard, handles signals and errors, and restores the terminal in every case. */
 import { render } from 'ink';
 import { asciiGlyphs, unicodeGlyphs } from './terminal/look.js';
 import type { HomeTarget, HomeEntry } from './state/menu.js';

@@ -51,16 +51,16 @@ function FooterContent({ state, facts }: Props) {
 }
 
 /**
- * Selects the key hints that fit into the footer, in order of priority. "help" is always shown. In a guide or the
- * playground, so are a few hints that beginners need, such as "home".
+ * Selects the key hints that fit into the footer, in order of priority. "help" is always shown. A guide and the
+ * playground also keep a few hints for beginners, such as "home".
  */
 function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   const bindings = availableBindings(state, facts);
-  // The keys that step through events come first if the user views a past event or a simulation. They do not if a page
-  // such as the faults panel is open, since its own hints need the room.
+  // In a simulation or at a past event, put the hints for stepping through events early in the footer.
+  // Exception: a page such as the faults panel needs the room for its own hints.
   const goesOver = currentListPage(state) === null && (facts.viewedEvent !== null || facts.kind === 'simulated');
   const ofTime = !goesOver ? [] : bindings.filter(({ heading }) => heading === timeKeys.heading);
-  // After a decision, the hints for "why" and for moving on come early in the footer.
+  // After a decision, put the hints marked `comesFirstAfterDecision`, such as "why", early in the footer.
   const isDecided =
     currentListPage(state) === null &&
     facts.viewedEvent === null &&

@@ -411,7 +411,7 @@ const typingHelp: HelpSection = {
   ],
 };
 
-/** Some keys have a different meaning in these scopes. The help puts the scope's label before that meaning. */
+/** A key can have its own meaning in each of these scopes. The help prints the label in front of that meaning. */
 const viewNames: { readonly [Scope in KeyScope]?: string } = {
   faults: 'In the faults panel',
   held: 'In the list of held messages',
@@ -454,7 +454,7 @@ function keySections(screen: State['screen'], first: readonly KeyScope[]): reado
   }));
 }
 
-/** The sections of the help. The glossary comes first on the home screen; elsewhere the keys come first. */
+/** The sections of the help. If the help is opened from the home screen, the glossary comes before the keys. */
 function helpSections(screen: State['screen'], first: readonly KeyScope[]): readonly HelpSection[] {
   const keys = keySections(screen, first);
   const terms = {

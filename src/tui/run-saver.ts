@@ -36,10 +36,7 @@ export type RunSaver = (
   run: {
     /** Passes all records of the run to `take`, in order. If `take` returns a promise, the next records wait for it. */
     readonly readAllRecords: (take: (records: readonly TraceRecord[]) => unknown) => Promise<void>;
-    /**
-     * The in-memory records to write to the file (see `recordsToSave`). To save the whole run, use `readAllRecords`
-     * instead.
-     */
+    /** The records that are still in memory (see `recordsToSave`). For the whole run, use `readAllRecords`. */
     readonly records: readonly TraceRecord[];
     readonly userRequests: readonly UserRequest[];
     readonly openedTarget: HomeTarget | null;

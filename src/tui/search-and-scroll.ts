@@ -33,7 +33,7 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
-  // When the user scrolls back in the diagram, the diagram needs rows for all events, not only for the newest ones.
+  // Pass `follow: false`, so that the diagram also builds its older rows before we scroll.
   const isDiagram = pane === 'diagram';
   updatePanes(panes, isDiagram ? { ...state, diagram: { ...state.diagram, follow: false } } : state, facts);
   const rows = scrollPageRows(store, pane);
@@ -100,7 +100,7 @@ export async function searchWholeRun(
   else await runSearch(store, timeline, pane, direction, planLineSearch(store, timeline, pane, direction));
 }
 
-/** Searches the run in the background. `search` is null if nothing is left to search. */
+/** Runs the plan `search` in the background. If the plan is null, reports "not found" at once. */
 async function runSearch<Item>(
   store: Store,
   timeline: Timeline,
@@ -170,8 +170,8 @@ function planLineSearch(
 }
 
 /**
- * Returns where to search the rest of the run after the pane had no match, or null if nothing is left to search. A pane
- * holds only some of the run's events.
+ * A pane holds only some of the run's events. Returns where a search continues outside the pane, or null if nothing is
+ * left to search.
  */
 function lineSearchStart(
   { state, panes }: Store,
@@ -187,15 +187,15 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // Start at `first.event` itself, not before it: the pane may have dropped the earlier lines of that event.
+  // The backward search includes `first.event`, since the pane may have dropped that event's first lines.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 
 /**
  * Plans a search through the messages in the order in which they were sent.
  *
- * The search deliberately uses each message's final state. So "lost" also finds a message that is still in flight at
- * the event on the screen and is lost later.
+ * The search deliberately uses each message's final state: a search for "lost" also finds a message that is shown as in
+ * flight and is lost later.
  */
 function planMessageSearch(store: Store, timeline: Timeline, direction: Direction): RunSearchPlan<MessageView> | null {
   const { state, facts, panes } = store;
@@ -205,8 +205,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   updateLogAndMessages(panes, state, facts);
   const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
-  // Whether a message comes after `from` in the direction of the search. If an earlier event is shown and no message is
-  // selected, `from` is the last visible message, and a backward search includes `from` itself.
+  // Whether message `id` lies beyond the starting message `from`, in the direction of the search.
+  // If `from` is merely the last visible message, not a selected one, a backward search includes it.
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;

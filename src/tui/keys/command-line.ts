@@ -65,7 +65,7 @@ function parseSaveCommand(verb: string, words: readonly string[]): ParsedCommand
   return verb === 'save' && (what === 'scenario' || what === 'preset') ? keep(what, rest) : null;
 }
 
-// `:` commands that open another run. They are named after the program's shell commands.
+// `:` commands that open another run. They are named after the subcommands of `paxos-tui`.
 
 export const openRunUsage: readonly string[] = [
   'start PRESET [--sim] [--seed 6] [--set loss=20%]',
@@ -247,8 +247,8 @@ export const commandUsage: readonly string[] = [
 export const commandVerbs: readonly string[] = [...new Set(commandUsage.map((form) => form.split(' ')[0] ?? ''))];
 
 /**
- * Returns the syntax of the command that the user is typing. If the text matches more than three forms of commands,
- * returns only their verbs. If it matches no form, returns all verbs.
+ * Returns the usage lines that match the command being typed. If more than three match, returns only their command
+ * names. If none matches, returns all command names.
  */
 export function commandUsageFor(text: string): string {
   const typed = text.trimStart();
@@ -259,10 +259,7 @@ export function commandUsageFor(text: string): string {
   return (forms.length === 0 ? commandVerbs : forms.map((form) => form.split(' ')[0])).join(', ');
 }
 
-/**
- * The `:` commands that do the same as a key. Each entry has the key's effect and a check. The check returns the reason
- * why the command cannot run now, or null if it can.
- */
+/** The `:` commands that also have a key. Each `Permission` returns why the command cannot run now, or null. */
 const commandEffects: ReadonlyMap<string, readonly [KeyEffect, Permission]> = new Map([
   ['faults', [openList('faults'), requiresOpenRun]],
   ['held', [openList('held'), requiresOpenRun]],

@@ -106,8 +106,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (ofRow !== null) return null;
   const node = nodeOf(facts, state.selected);
   if (node === null) return 'No node is selected.';
-  // Allow the key as soon as any node has learned the decision or a quorum has accepted a value. The selected node need
-  // not know the decision.
+  // It is enough that any node has learned the decision, or that a quorum has accepted a value.
   if (node.decidedProposal !== null || facts.cluster.chosenProposal !== null || facts.chosenProposal !== null)
     return null;
   return `${node.label} has not decided ${yetText(facts)}.`;
@@ -162,8 +161,7 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
     const decrees = decreeRangeOf(message);
     if (decrees !== null) return decreeNumber(decrees.first);
   }
-  // A row may have no message, for example if a node only learns a decision. Then the slot's number is taken from the
-  // row's text.
+  // If no message of the row names a slot, look for "slot N" in the row's text.
   const [, told] = /\bslots? (\d+)/.exec(selectedRow?.row.lines.map(({ text }) => text).join(' ') ?? '') ?? [];
   if (told !== undefined) return decreeNumber(Number(told));
   return selectedRow === null ? null : protocolScreenOf(facts).openDecree(facts);

@@ -173,8 +173,8 @@ function undoOrShowRun(state: State, facts: RunFacts): Transition {
 }
 
 /**
- * Delivers, drops or duplicates the selected held message. After a delivery or a drop, the next message is selected, so
- * that the user can press the key again.
+ * Delivers, drops or duplicates the held message at the cursor. A delivery or a drop moves the cursor to the next
+ * message.
  */
 function releaseChosenMessage(how: 'deliver' | 'drop' | 'duplicate', hint = ''): KeyEffect {
   return (state, facts) => {

@@ -111,7 +111,7 @@ export function setLossRatio(state: State, facts: RunFacts, node: NodeId | null,
   };
 }
 
-/** Adds a fault. If both `fault` and `replaced` are network faults, the same request also removes `replaced`. */
+/** Adds `fault`. If both `fault` and `replaced` are network faults, the returned command also removes `replaced`. */
 function addFault(state: State, facts: RunFacts, fault: Fault, replaced: Fault | null): ScreenCommand {
   if (isNodeFault(fault)) return setNodeFault(facts, fault);
   const sentence = faultSentence(fault, nodesOf(facts), facts.cluster.pace);
@@ -214,8 +214,8 @@ function withoutNetworkFault(network: NetworkFaults, fault: Fault): NetworkFault
 }
 
 /**
- * If the fault is one that the loss keys (`l` and `L`) can set, returns its node and loss ratio; otherwise null. These
- * keys set a loss for all message types, either on one node's links or on all links (`node: null`).
+ * Returns `node` and `ratio` if the fault is a plain loss, as set with the keys `l` and `L`; otherwise null. A plain
+ * loss affects all message types, either on one node's links or on all links (`node: null`).
  */
 function lossSettingOf({
   effect,
@@ -362,7 +362,7 @@ function parseNewFault(text: string, state: State, facts: RunFacts, replaced: Fa
     : parsedCommands(removeFault(state, facts, replaced), command);
 }
 
-/** Whether a single request removes the old fault and adds the new one. */
+/** Whether setting `fresh` also removes `old`, so that no separate removal is needed. */
 function isReplacedInPlace(old: Fault, fresh: Fault): boolean {
   const areOfNetwork = 'node' in old === false && 'node' in fresh === false;
   return areOfNetwork || ('node' in old && 'node' in fresh && old.type === fresh.type && old.node === fresh.node);

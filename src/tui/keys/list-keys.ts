@@ -81,10 +81,7 @@ export const detailsKey: KeySection = {
   ],
 };
 
-/**
- * Whether a step-by-step guide is open and no diagram row is selected. Enter then goes to the guide's next step, since
- * a user who opened the guide with Enter is likely to press Enter again to continue.
- */
+/** Whether a step-by-step guide is open and no diagram row is selected. The Enter key then opens the next step. */
 const isAtGuideStep = (state: State): boolean =>
   state.guide !== null && isDiagramFocused(state) && state.diagram.follow;
 

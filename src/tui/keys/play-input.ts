@@ -71,8 +71,8 @@ const dashboardVerbs = [
 ];
 
 /**
- * Whether a typed command is meant for the dashboard rather than for the scenario. `start` can be either: followed by
- * the name of a node, it starts that node; otherwise the dashboard starts a preset.
+ * Whether a typed command is meant for the dashboard rather than for the scenario. Both have a `start` command: "start
+ * NODE" goes to the scenario, and "start PRESET" to the dashboard.
  */
 function isDashboardCommand(text: string, { commandVerbs, friends }: PlayState): boolean {
   const [verb = '', name = ''] = text.split(' ');

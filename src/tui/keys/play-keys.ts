@@ -551,7 +551,7 @@ function focusNextList(direction: Direction): KeyEffect {
   });
 }
 
-/** Moves the cursor in the focused list. PgUp and PgDn leave the cursor, and scroll the move history or diagram. */
+/** Moves the cursor in the focused list. PgUp and PgDn scroll the move history or the diagram instead. */
 export function movePlayCursor(by: MoveUnit, direction: Direction): KeyEffect {
   return plays((state, { playView, playState }) => {
     const { focus } = playView;

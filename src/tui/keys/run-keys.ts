@@ -136,8 +136,8 @@ const controlKeys: KeySection = {
 };
 
 /**
- * The keys that open the next or previous run. They also work while a page, such as a node's details, is open. Some
- * tutorial tasks leave the user on such a page.
+ * The keys that open the next or previous run. They also work on pages such as a node's details, because some tutorial
+ * tasks end there.
  */
 const adjacentTargetKeys: KeySection = {
   heading: 'Run',
@@ -194,7 +194,7 @@ export const runKeys: readonly KeySection[] = [controlKeys, adjacentTargetKeys, 
 /** Limits for the playback speed, as factors. */
 const [slowest, quickest] = [1 / 16, 64];
 
-/** Changes the pace of the run. While past events are played, changes their speed instead. */
+/** Changes the pace of the run or, during playback of past events, the playback speed. */
 function changePace(state: State, facts: RunFacts, direction: Direction): Transition {
   if (state.playbackSpeed !== null) {
     const playbackSpeed = Math.max(slowest, Math.min(quickest, state.playbackSpeed * 2 ** direction));
@@ -261,8 +261,8 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 }
 
 /**
- * Returns the footer hint for the `]` key. The hint says what comes next: another question about Paxos, or the current
- * question's run again, with one rule of Paxos left out.
+ * Returns the footer hint for the `]` key in the "Questions" section, where example runs answer questions about Paxos.
+ * The key opens either the next question, or an example for the same question in which nodes break a rule.
  */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
@@ -281,7 +281,7 @@ export function openAdjacentTarget(state: State, facts: RunFacts, direction: Dir
   if (next === null) return transitionTo(state);
   if (next.type === 'step' && direction === 1 && continuesGame(state, next.name))
     return transitionTo(withTourStep({ ...state, openedTarget: next, overlay: null }, next.name, next.film));
-  // Leave a tour step or a challenge without asking for confirmation, since it is easy to start again.
+  // Tour steps and challenges are easy to restart, so leave them without asking for confirmation.
   return openedTarget.type === 'step'
     ? transitionTo(state, { type: 'open', to: next })
     : switchToTarget(state, facts, next);
@@ -311,10 +311,7 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
   return { state: askQuestion(state, `End ${whose} and ${what}?`, [command], true), commands: [] };
 }
 
-/**
- * Returns the next or previous item of the same kind on the home screen. For example, if `running` is a preset, so is
- * the result.
- */
+/** Returns the next or previous home screen item of the same type as `running`, such as the next preset. */
 export function adjacentTarget(home: Home, running: HomeTarget, direction: Direction): HomeTarget | null {
   const isIt = ({ target }: HomeEntry): boolean =>
     target.type === running.type && targetName(target) === targetName(running);

@@ -162,17 +162,14 @@ const currentEvent = (state: State, facts: RunFacts): number => selectedEvent(st
 const selectedEvent = (state: State, { selectedRow }: RunFacts): number | null =>
   isDiagramFocused(state) && selectedRow !== null ? selectedRow.row.event : null;
 
-/**
- * Returns the command that stops a simulation's clock, if the clock is running. Otherwise the user would miss new
- * events while viewing an old one.
- */
+/** Returns the command that stops a simulation's running clock, so that no new events pass unseen. */
 const stopIfRunning = ({ clockState }: RunFacts): readonly ScreenCommand[] =>
   clockState === 'running' ? [{ type: 'clock', change: 'stop' }] : [];
 
 export function goToEvent(state: State, facts: RunFacts, wanted: number): Transition {
   const { events, clockState } = facts;
   const event = Math.max(events.first, Math.min(events.total, wanted));
-  // In a simulation, going to the newest event means returning to the present (`atEvent` is null).
+  // In a simulation, the newest event is the present, which `null` stands for.
   const at = clockState !== null && event === events.total ? null : event;
   return transitionTo(withShownEvent(state, at), ...stopIfRunning(facts));
 }
@@ -216,7 +213,7 @@ function toggleClock(state: State, facts: RunFacts): Transition {
   return transitionTo(withShownEvent(state, state.atEvent === null ? facts.events.total : null));
 }
 
-/** Starts or pauses playback. If the user views a past event, playback starts there, else at the first event. */
+/** Pauses playback, or starts it at the past event being viewed. From the present, starts at the first event. */
 function togglePlayback(state: State, facts: RunFacts): Transition {
   if (state.playbackSpeed !== null) return transitionTo({ ...state, playbackSpeed: null });
   const { state: there, commands } = goToEvent(state, facts, state.atEvent ?? facts.events.first);
@@ -286,7 +283,7 @@ export function parseClockCommand(
       if (rest !== '') return requestRejected(`"${rest}" is not understood.`);
       if (verb === 'now') return unless(mayReturnToPresent, returnToPresent);
       if (facts.clockState === 'running') return requestRejected('The clock is running already.');
-      // `:run` starts a simulation's clock. Other sessions have no clock, so there it jumps back to the newest event.
+      // In a simulation, `:run` starts the clock. In any other session, `:run` jumps to the newest event.
       return unless(mayToggleClock, facts.clockState === null ? returnToPresent : toggleClock);
     case 'branch':
     case 'compare':

@@ -78,10 +78,7 @@ export class DiagramView {
   #skippedPaints = 0;
   #isFlood = false;
   #calmPaints = 0;
-  /**
-   * The time of the last clock tick, and a counter that grows with each log line or message. If the counter is the same
-   * at the next tick, nothing has happened.
-   */
+  /** For `#isQuiet`: the time of the last clock tick, and the sum of the newest line id and message id at that tick. */
   #tick = { atMs: 0, newest: 0 };
   #state: State | null = null;
   /** The rows that were painted last. */
@@ -169,8 +166,7 @@ export class DiagramView {
   }
 
   /**
-   * Whether no event log line and no message arrived in the last second. Only the first call after each clock tick
-   * checks this. Further calls in the same tick return false.
+   * Whether no event log line and no message arrived since the previous clock tick. Returns true at most once per tick.
    */
   #isQuiet({ nowMs }: State): boolean {
     if (nowMs === this.#tick.atMs) return false;
@@ -286,8 +282,7 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // Hide messages to nodes that are not involved in the violation. A row without an event log line keeps these
-  // messages, since it has nothing else to show.
+  // Hide messages to nodes that are not involved in the violation, unless the row has no event log line to show.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';

@@ -1,7 +1,4 @@
-/**
- * The header: the name of the run, its decisions, the verdict about safety, and the sentence that matters most at the
- * moment.
- */
+/** The header: the name of the run, its decisions, the verdict about safety, and a status sentence. */
 import { isObstacle } from '../../checker/blocked/obstacles.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import { Box } from 'ink';
@@ -21,7 +18,7 @@ import { printable } from '../../views/words/printable.js';
 type Props = {
   readonly state: State;
   readonly facts: RunFacts;
-  /** Number of rows: three on a screen with at least 18 rows, else one. A long sentence may need one more row. */
+  /** Number of rows: three on a screen with at least 18 rows, else one. A long status text may add a row. */
   readonly rows: number;
 };
 

@@ -85,7 +85,7 @@ export function screenLayoutOf(options: {
     cellsPerRow,
     rowsMax: between - 1 - livePaneRowsWanted(rows),
   });
-  // In the 'cells' shape, only voters get a whole row. The cells of the other nodes need a second line of titles.
+  // In the 'cells' shape, voters get whole rows and other nodes get small cells. The cells need their own title row.
   const cellTitleRows = table.shape === 'cells' && nodeCount > voterCount && voterCount > 0 ? 1 : 0;
   const tableRows = Math.max(1, Math.min(table.rows + cellTitleRows, between - 1 - livePaneRowsMin(rows)));
   if (options.isDiagramShown && between - 1 - tableRows < diagramRowsWanted) {
@@ -117,7 +117,7 @@ function headerRowsFor(rows: number): number {
   return rows >= 14 ? 2 : 1;
 }
 
-/** Preferred height of the panes below the node table. At 24 screen rows, it fits a title and at least 5 lines. */
+/** Preferred height of the panes below the node table. */
 const livePaneRowsWanted = (rows: number): number => Math.max(livePaneRowsMin(rows), Math.floor(rows / 3));
 const livePaneRowsMin = (rows: number): number => (rows >= 20 ? 6 : Math.max(3, Math.floor(rows / 3)));
 
@@ -138,7 +138,7 @@ function nodeTableLayout(options: {
   return { shape: cells <= rowsMax + 2 ? 'cells' : 'all-cells', rows: cells <= rowsMax + 2 ? cells : allCells };
 }
 
-/** Returns how many cells to put in each row. Balanced rows give wider cells, so 6 cells become 3 + 3, not 5 + 1. */
+/** Returns how many cells to put in each row. Spreads them evenly to make them wider: 3 + 3, not 5 + 1. */
 const evenCellsPerRow = (cellCount: number, cellsPerRowMax: number): number =>
   Math.ceil(cellCount / Math.max(1, Math.ceil(cellCount / cellsPerRowMax))) || cellsPerRowMax;
 

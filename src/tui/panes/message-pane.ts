@@ -135,8 +135,7 @@ function paintMessage(
   const ownTypeColumns = shown.type === '' ? 0 : typeColumnWidth;
   const fixed = (withTime ? 9 : 0) + 2 * labelColumns + 2 + ownTypeColumns + ballotColumns;
   const rest = Math.max(0, width - fixed);
-  // The column with the message's fate, such as "delivered" or "lost", matters most and is sized first. The value gets
-  // the remaining width.
+  // Size the fate column ("delivered", "lost") first, since it matters most. The message's content gets the rest.
   const noteRoom = Math.min(detailWidth + 3, rest - stateColumnWidth - 14);
   const noteColumns = noteRoom > 6 ? noteRoom : 0;
   const fateColumns = Math.min(rest, stateColumnWidth + noteColumns);

@@ -95,8 +95,8 @@ const nodesTitle: Column = { title: 'nodes', width: 6, text: () => '', look: () 
 const cellWidthOf = ({ columns, nodeTable }: Layout): number => Math.floor(columns / nodeTable.cellsPerRow);
 
 /**
- * A node without a row of its own gets a cell with three columns: its name, its state or worst fault, and its progress
- * (such as the last applied slot). At the larger width, a state such as "retries in 6 s" fits.
+ * The compact form of a node that has no row of its own: name, state or worst fault, and progress (such as the last
+ * applied slot). The wide variant has room for a state such as "retries in 6 s".
  */
 const cellColumns = columnsByScreen(
   [0, 36],
@@ -177,7 +177,7 @@ function stateCharacterLook(character: string): Look {
   return character === 'z' || character === '?' ? looks.warn : looks.bold;
 }
 
-// Scrolling of the node table: the visible nodes, and the line of each.
+// Scrolling of the node table.
 
 type TableLines = {
   /**

@@ -33,15 +33,15 @@ export class PastView {
   readonly #live: LivePanes;
   panes: LivePanes;
   /**
-   * The state at the past event being viewed; null while the screen shows the present. If `requestedEvent` is outside
-   * the timeline's range, this is the state at the nearest event in that range.
+   * The state at the past event being viewed; null while the screen shows the present. `requestedEvent` is the event
+   * that the user asked for. If the timeline lacks it, the state is that of the nearest event.
    */
   #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
   #row: SelectedRow | null = null;
   #line: ExpandedLine | null = null;
   #why: { readonly key: string; readonly why: DecisionReasons } | null = null;
 
-  /** The parameter `told` supplies the log lines that describe the diagram's rows. */
+  /** `told` is the event log whose lines describe the diagram's rows. */
   constructor(feed: RecordFeed, told: RowSources['log'] = feed.eventLog) {
     this.#feed = feed;
     this.#live = createLivePanes(feed.eventLog, feed.messages, feed.turns, told);
@@ -83,8 +83,8 @@ export class PastView {
     const viewedEvent = describeMoment(moment, moment.cluster, true);
     return {
       ...moment,
-      // While a violation is on the screen, list the violations of the whole run, not just those up to this event. That
-      // keeps their numbering stable when the user jumps back in time.
+      // While a violation is on the screen, list the violations of the whole run, including later ones. That keeps
+      // their numbering stable when the user jumps back in time.
       ...(state.evidence !== null || state.overlay?.type === 'violation'
         ? { verdict: { ...judge.verdict(), stuck: moment.verdict.stuck } }
         : {}),

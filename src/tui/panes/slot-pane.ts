@@ -203,8 +203,8 @@ export const slotHasWords = (slot: number, words: string, facts: RunFacts): bool
 export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSlot ?? facts.slots.lastSlot;
 
 /**
- * Returns the slot that the `y` key explains: the open slot page's slot, or the slot at the cursor. Without either,
- * uses the selected node: its last executed slot if it executes slots, and otherwise the cluster's last decided slot.
+ * Returns the slot that the `y` key explains. A slot selected on a page or in the slot pane comes first. The default is
+ * the selected node's last applied slot or, if that node applies no slots, the cluster's last decided slot.
  */
 export function slotToExplain(state: State, facts: RunFacts): number | null {
   if (state.overlay?.type === 'slot') return state.overlay.slot;

@@ -51,14 +51,11 @@ export type ListView = {
   readonly matchCount: number;
   /** Number of older items that the list has dropped. */
   readonly droppedCount: number;
-  /** Older items that the list has dropped but that match the filter, reread from the timeline. Null if no filter. */
+  /** Filter matches that are too old to be in the list, reread from the timeline. Null if there is no filter. */
   readonly olderItems: OlderItems<unknown> | null;
 };
 
-/**
- * Returns the filters of a list. Each list has its own filter text and search. All lists share the log level and the
- * node filter, which are stored in `eventLog`.
- */
+/** Combines a list's own `filter` and `search` with `level` and `onlyNode`, which all lists share. */
 export function listSettingsOf(
   { eventLog, selected }: State,
   { filter, search }: ListSettings,

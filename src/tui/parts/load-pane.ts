@@ -18,10 +18,7 @@ export const loadUsage: readonly string[] = ['load [100] [64b] [20%] [CLIENT]', 
 
 type LoadWorkload = Extract<Workload, { type: 'load' }>;
 
-/**
- * The load that runs if the user gives no options. It is large enough to fill a batch, but small enough that the
- * description of each slot stays readable.
- */
+/** The load generator's default workload. It fills a batch of commands, yet keeps each slot's text readable. */
 const defaultLoad: LoadWorkload = { type: 'load', operations: null, outstanding: 16, bytes: 64, readsPercent: 20 };
 
 const outstandingRequestsMax = 10_000;
@@ -117,7 +114,7 @@ export function throughputRows(
     facts.cluster.preset.trace === 'steps';
   const rate = isTold ? `${rateText(now.operationsPerSecond)} operations/s` : `${rateText(now.slotsPerSecond)} slots/s`;
   const rates = seconds.map(({ answered, decidedSlots }) => (isTold ? answered : decidedSlots));
-  // `rates` has only complete seconds. Include the current rate too, or the row could show a rate above its peak.
+  // `rates` omits the second in progress. Include the current rate, so that it never exceeds the peak shown.
   const peak = Math.max(0, Math.round(isTold ? now.operationsPerSecond : now.slotsPerSecond), ...rates);
   const most = peak === 0 ? '' : `peak ${formatThousands(peak)}/s`;
   const throughput = sparklineRow('throughput', rate, sparkline(rates, columns, glyphs), most, width);

@@ -256,8 +256,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
 }
 
 /**
- * Returns an example of a partition, such as "p0 a3 | p1 p2 a4 a5". The first side contains `node`, and has one
- * proposer and one acceptor. The second side has the remaining proposers and acceptors.
+ * Returns an example of a partition, such as "p0 a3 | p1 p2 a4 a5". The first side has one proposer and one acceptor.
+ * `node` is one of the two, or is added if it has neither role.
  */
 export function partitionAround(node: NodeView, nodes: readonly NodeView[]): string {
   const proposers = nodes.filter(({ roles }) => roles.includes('proposer'));

@@ -148,8 +148,8 @@ export const logScreen: ProtocolScreen = {
 /**
  * Returns the text of the state column, such as "up" or "catching up".
  *
- * The table shows the countdown to an election only in place of "up". So while that countdown runs, we return "up" even
- * for a replica that is catching up.
+ * An election countdown takes priority over "catching up". To show it we return "up", which the table replaces with the
+ * countdown.
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;
@@ -388,7 +388,7 @@ function nextWordCompletions(words: readonly string[], facts: RunFacts): readonl
   }
 }
 
-/** Completes an operation with the names, such as key-value keys or bank accounts, used in the latest slots. */
+/** Tab completion for an operation: offers the names (keys, bank accounts) that the latest slots used. */
 function recentNameCompletions(words: readonly string[], app: AppName, facts: RunFacts): readonly string[] {
   const { firstSlot, lastSlot } = facts.slots;
   const names = new Set<string>();

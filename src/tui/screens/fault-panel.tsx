@@ -224,7 +224,7 @@ export function listClipboardText(state: State, facts: RunFacts): string {
     .join('\n');
 }
 
-// The list of held messages, with requests to deliver, drop or duplicate them.
+// The list of held messages.
 
 /** On screens at least this wide, a held message's line shows the arrival time as well as the waiting time. */
 const sinceColumnsMin = 60;
@@ -430,7 +430,7 @@ const itemColumns = (columns: number): number => Math.min(itemColumnsMax, column
 type ItemCell = { readonly text: string; readonly look: Look; readonly width?: number; readonly grows?: true };
 type ItemRowProps = { readonly cells: readonly ItemCell[]; readonly columns: number; readonly pointer: string | null };
 
-/** A row of an item. The chosen item has a pointer in its first row, and all of its rows are inverted. */
+/** One screen row of a list item. The chosen item is inverted, and has a pointer in its first row. */
 function ItemRow({ cells, columns, pointer }: ItemRowProps) {
   const isChosen = pointer !== null;
   return (

@@ -171,7 +171,7 @@ type HomeLine = {
   | { readonly type: 'closed'; readonly text: string }
 );
 
-/** The one-line summary of each collapsed section. A section with '' here shows its first entry instead. */
+/** The one-line summary of each collapsed section. An empty string means: show the section's first entry. */
 const sectionSummaries: { readonly [name in SectionName]: string } = {
   Learn: '',
   Questions: 'Paxos questions and terms: press / to search',

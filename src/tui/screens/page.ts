@@ -279,7 +279,7 @@ function slotPage(state: State, facts: RunFacts, { slot }: { readonly slot: Slot
   return { title: `Slot ${slot}`, lines: lines.flatMap((line) => wrapIndented(line, state.columns - 2)) };
 }
 
-/** Wraps a line. Continuation rows are indented to the beginning of the text. */
+/** Wraps a line, and indents the continuation rows by the width of the name column. */
 function wrapIndented(line: string, width: number): readonly string[] {
   const margin = Math.min(nameColumnWidth, width - 10);
   const [first = '', ...rest] = wrapText(line, width);
@@ -491,7 +491,7 @@ function branchLines(way: BranchOutcome, since: number, facts: RunFacts): readon
   ];
 }
 
-/** Describes the outcome of one branch of a forked simulation, worded as in the dashboard's header. */
+/** Describes the outcome of one branch of a simulation, in the same words as the dashboard's header. */
 function branchOutcomeText(way: BranchOutcome, facts: RunFacts): string {
   const { cluster, slots, traffic, timeline, judge, turns } = way;
   const verdict = judge.verdict();

@@ -344,7 +344,7 @@ function sentenceLines(sentence: string, isLast: boolean, width: number): readon
   return wrapText(sentence, width - 2).map((text) => ({ text: `  ${text}`, paint }));
 }
 
-/** The next step of the scenario. Without a scenario, returns a hint. */
+/** Returns the lines that describe the scenario's next step, or an opening hint if there is no scenario. */
 export function scenarioStepLines(
   state: PlayState,
   playView: PlayView,

@@ -1,7 +1,4 @@
-/**
- * Cursor movement and scrolling in lists. `ListWindow` is a scrollable, filtered view of a list that keeps only its
- * newest items.
- */
+/** Cursor movement, scrolling and filtering in lists. */
 
 /** -1 goes up or backwards, 1 goes down or forwards. */
 export type Direction = -1 | 1;
@@ -23,7 +20,7 @@ export function indexAfterMove(
   return Math.max(0, Math.min(length - 1, index + direction * step));
 }
 
-/** Returns the scroll offset that keeps the selected lines visible, plus the line after them if there is room. */
+/** Returns the scroll offset at which the selected lines and, if there is room, the following line are visible. */
 export const firstVisibleLine = (
   lineCount: number,
   rows: number,
@@ -54,20 +51,17 @@ const pausedItemsMax = 50_000;
 export class ListWindow<Item extends { readonly id: number }> {
   /** The matching items of the list. */
   #matching: Item[] = [];
-  /** All items that match the filter, oldest first. Includes the items in `#older` and `#aged`. */
+  /** All items that match the filter, oldest first. */
   #all: readonly Item[] = this.#matching;
   /** Matching items that are too old to be in the list. A background search of the whole run finds them. */
   #older: readonly Item[] | null = null;
-  /**
-   * The matching items that the list dropped after the search for `#older` began. That search covers only items that
-   * were dropped earlier.
-   */
+  /** Matching items that the list dropped after the background search began. They fill the gap after `#older`. */
   #aged: Item[] = [];
   #key = '';
   #lastId = -1;
   /**
-   * The scroll position; null while the window follows the newest item. `items` is a copy of the matching items, and
-   * `pageEnd` is the index after the last visible one.
+   * The scroll position while paused; null while the window follows the newest item. `items` is a copy of the filtered
+   * items, and `pageEnd` is the index after the last visible one.
    */
   #paused: { items: readonly Item[]; pageEnd: number; cursorIndex: number | null } | null = null;
 
@@ -84,10 +78,10 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Reads the items that were appended since the last call. `key` identifies the filter `matches`.
+   * Reads the items that were appended since the last call. Pass a new `key` whenever the filter `matches` changes.
    *
-   * `older` has the matching items that the list has dropped and a background search has found again; null if there is
-   * no search. `older` is compared by reference, so pass a new array when its content changes.
+   * `older` holds a background search's matches among the dropped items; null if there is no search. It is compared by
+   * reference, so pass a new array when its content changes.
    */
   update(
     items: readonly Item[],
@@ -97,7 +91,7 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // Clear `#aged` if the filter changes, or if the search for `older` ends (null) or restarts (a new empty array).
+    // `#aged` belongs to one filter and one background search. A new, empty `older` means that a new search began.
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {
@@ -183,13 +177,13 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Scrolls to the next item that satisfies the predicate `hits`, and returns false if there is none. The search goes
-   * up (-1) or down (1) from the page's last item, which is also where a found item is placed.
+   * Selects the next item above (-1) or below (1) that satisfies `hits`, and scrolls it to the bottom of the page. The
+   * search starts from the bottom of the page. Returns false if there is no such item.
    */
   findNext(hits: (item: Item) => boolean, direction: Direction): boolean {
     const items = this.#paused?.items ?? this.#all;
     const start = (this.#paused?.pageEnd ?? items.length) - 1;
-    // If no line is selected yet, a search upwards begins with the last line of the page.
+    // If the window is not paused, an upward search includes the newest item.
     let index = this.#paused === null && direction === -1 ? start : start + direction;
     while (index >= 0 && index < items.length) {
       const item = items[index];
@@ -279,8 +273,8 @@ export class ListWindow<Item extends { readonly id: number }> {
 type VisibleLine<Item> = { readonly item: Item; readonly line: string };
 
 /**
- * Returns at most `room` lines; an item may take several. If there are too many lines, the oldest are cut, but `chosen`
- * stays visible. If there are too few, lines of the next newer items (`itemsBelow`) are added.
+ * Returns at most `room` lines for `items`. Excess lines are cut from the top, or from the bottom if that keeps
+ * `chosen` visible. Spare room is filled from `itemsBelow`.
  */
 export function visibleLines<Item>(
   { items, itemsBelow }: Pick<WindowPage<Item>, 'items' | 'itemsBelow'>,

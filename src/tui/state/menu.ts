@@ -52,7 +52,7 @@ export const createHome = (entries: readonly HomeEntry[]): Home => ({
 
 export type ShownEntries = {
   readonly entries: readonly HomeEntry[];
-  /** How well the entries match the typed words; 'near' is a partial match. Null if no match was rated. */
+  /** Quality of the best match: 'close' is good, 'near' is weak. Null while loading, or if no word search ran. */
   readonly match: 'close' | 'near' | 'none' | null;
 };
 
@@ -64,8 +64,8 @@ export type ShownEntries = {
  * - Any other text gives the entries that match its words, the best first. If no entry matches, the result is the
  *   entries under the first subheading of "Questions".
  *
- * Until all entries are loaded, a filter of several words is matched only against names and titles. The user may have
- * typed a question, and we would otherwise show a poor answer while the best one is still loading.
+ * While entries are still loading, a filter of several words must occur literally in a name or title. A search by words
+ * would show weak matches, since the best entry may not be loaded yet.
  */
 export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const ordered = sectionNames.flatMap((name) => entries.filter(({ section }) => section === name));
@@ -178,8 +178,8 @@ export type HomeTarget =
    */
   | { readonly type: 'step'; readonly name: string; readonly film?: string }
   /**
-   * An entry of the "Questions" section. Each question has a list of Paxos rules. `withoutRule` is the position (from
-   * 1) of the rule that the nodes break in the example run, or 0 if they break none.
+   * An entry of the "Questions" section, which opens an example run. `withoutRule` selects the Paxos rule that the
+   * nodes break in that run, by its position in the question's list of rules (from 1). 0 means none.
    */
   | { readonly type: 'question'; readonly number: number; readonly withoutRule: number }
   /** A lecture. `file` is a path, or the name of a shipped lecture. Steps count from 0. */

@@ -42,7 +42,7 @@ export type InputLine = {
   /** Position of the cursor in characters, from 0. */
   readonly cursor: number;
   readonly problem: string | null;
-  /** The list page that this input line covers. The page reappears when the input line closes. */
+  /** The list page hidden behind this input line. The page reappears when the input line closes. */
   readonly pageBehind: ListPage | null;
   /** When the user edits an active fault: the old fault, which the typed one will replace. */
   readonly replacedFault: Fault | null;
@@ -70,7 +70,7 @@ type PageContent = (state: State, facts: RunFacts) => Page;
 /** A page or prompt that covers the panes. Esc closes it. */
 type Overlay =
   | { readonly type: 'help'; readonly query: string; readonly offset: number }
-  /** A yes/no prompt that defaults to No. With `interruptMeansYes`, pressing Ctrl-C at the prompt quits at once. */
+  /** A yes/no prompt that defaults to No. If `interruptMeansYes` is set, Ctrl-C quits the dashboard at once. */
   | {
       readonly type: 'question';
       readonly text: string;
@@ -186,14 +186,11 @@ export type Guide = {
   /** The steps. There is at least one. */
   readonly steps: readonly GuideStep[];
   readonly index: number;
-  /**
-   * Whether this walkthrough is a lecture. A lecture ends only when the dashboard quits, so that a teacher cannot leave
-   * the lecture by accident.
-   */
+  /** Whether this guide is a lecture. To prevent accidents, a teacher can leave a lecture only by quitting. */
   readonly isLecture: boolean;
   /**
-   * The last event of the run's preparatory moves, which the walkthrough does not explain. Up to and including this
-   * event, the diagram shows only turning points, such as a new leader.
+   * The event at which the run's setup ends and the guide begins. Up to and including this event, the diagram shows
+   * only turning points, such as a new leader.
    */
   readonly firstEvent?: number;
   /** What the keys ] (next) and [ (previous) open. By default, they open the adjacent entries of the home screen. */
@@ -202,7 +199,7 @@ export type Guide = {
 
 export type GuideStep = {
   readonly text: string;
-  /** The event of the run to show together with this text. Null leaves the screen as it is. */
+  /** The event that the dashboard jumps to at this step. Null leaves the screen as it is. */
   readonly event: number | null;
   /** The events that prove a violation, if the step shows one. */
   readonly evidence?: EvidenceEvents;
@@ -234,8 +231,8 @@ export type State = {
   readonly tour: Tour | null;
   readonly guide: Guide | null;
   /**
-   * The evidence for the violations, with one step for each violation. While set, it hides `guide`, and the diagram
-   * contains only the events that prove the current violation.
+   * A guide with one step per violation, shown in place of `guide`. The diagram then contains only the events that
+   * prove the current violation.
    */
   readonly evidence: Guide | null;
   /** Number of rows at the top of the terminal that are reserved for the text of `tour`, `guide` or `evidence`. */
@@ -282,9 +279,9 @@ export type State = {
 export type Scroll =
   | { readonly by: 'line' | 'page' | 'end'; readonly direction: Direction }
   | { readonly by: 'match'; readonly direction: Direction }
-  /** Puts the cursor on the last line of the page, unless the pane already has a cursor. */
+  /** Puts the cursor on the last visible line, unless a line is already selected. */
   | { readonly by: 'here' }
-  /** Scrolls the page without moving a cursor, as the mouse wheel does. */
+  /** Scrolls without moving the cursor. The mouse wheel uses this. */
   | { readonly by: 'rows'; readonly rows: number }
   /** Puts the cursor on the item in that row of the pane. Row 0 is the row below the title. */
   | { readonly by: 'row'; readonly row: number }
@@ -463,7 +460,7 @@ export const parsedEffect = (effect: KeyEffect): ParsedCommand => ({ ok: true, c
 
 type PaneSettings = Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
 
-/** Returns the list that keys act on. The diagram counts as the event log, since the two share their settings. */
+/** Returns the list that has the keyboard focus. The diagram uses the event log's settings, so it gives 'eventLog'. */
 export const focusedList = ({ focus, diagram }: State): 'eventLog' | 'messages' =>
   focus === 'messages' && !diagram.isShown ? 'messages' : 'eventLog';
 
@@ -514,7 +511,7 @@ export function currentListPage({ overlay }: State): ListPage | null {
   return overlay?.type === 'faults' || overlay?.type === 'held' ? overlay : null;
 }
 
-/** Opens an input line, prefilled with `proposed`. The 'home-filter' line gets the current filter instead. */
+/** Opens an input line with the initial text `proposed`. The home screen's filter starts with its current text. */
 export function openInput(
   state: State,
   purpose: InputPurpose,

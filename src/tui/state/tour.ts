@@ -16,8 +16,8 @@ import {
 import { challenges, defaultFilm, logTourSteps, type TourScreenState, type TourStep, tourSteps } from './tour-steps.js';
 
 /**
- * The three sequences of guided steps. If `hasOneLine` is set, the home screen has a single entry for the whole
- * sequence, which resumes where the student stopped.
+ * The three sequences of guided steps. With `hasOneLine`, the home screen lists a sequence as a single entry. That
+ * entry opens the step where the student stopped.
  */
 const tourTracks = [
   { title: 'Tour', steps: tourSteps, hasOneLine: true },
@@ -40,10 +40,7 @@ export function adjacentStep(name: string, direction: Direction): string {
   return stepNames[(at + direction + stepNames.length) % stepNames.length] ?? name;
 }
 
-/**
- * Updates the step at which the student resumes each of the `tourTracks`: the step that was opened last or, if that
- * step is done, the next one.
- */
+/** Records where the student will resume the current track: at the open step, or at the next one if it is done. */
 function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
   if (now === null) return reached;
   const track = tourTrackOf(now.step);
@@ -79,7 +76,7 @@ export function updateTour(now: Tour, seen: Omit<TourScreenState, 'answer' | 'fi
   return offTrackReason === now.offTrackReason ? now : { ...now, offTrackReason };
 }
 
-/** Starts the tour step `name`. If `name` is null, ends the tour and gives the tour's rows back to the panes. */
+/** Starts the tour step `name`. If `name` is null, ends the tour and frees its space on the screen. */
 export function withTourStep(state: State, name: string | null, film = defaultFilm): State {
   const step = name === null ? null : findStep(name);
   if (step === null) {
@@ -87,8 +84,7 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
     return withScreenSize({ ...state, tour: null, reachedTourSteps }, state.columns, state.rows + state.tourRows);
   }
   const tour = { step: step.name, isDone: false, offTrackReason: null, answer: '', film };
-  // The task text names keys that work only in the default layout. So reset the focus, and close the slot view and the
-  // diagram.
+  // The tour's instructions assume the default layout, so restore it.
   const fresh: State = {
     ...state,
     tour,
@@ -100,8 +96,8 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
 }
 
 /**
- * Returns the next or previous step of the tour. The film title that the student proposed in the first step carries
- * over, unless the tour already uses that title for another node's proposal.
+ * Returns the next or previous step of the tour. In the tour, the nodes agree on a film. Later steps reuse the film
+ * that the student proposed in the first step, unless it is one of the competing proposals (`otherFilms`).
  */
 export function nextStepTarget(
   running: Extract<HomeTarget, { type: 'step' }>,
@@ -181,8 +177,7 @@ export function stepGuide(state: State, direction: Direction): Transition {
     const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
     return transitionTo(withFooterNotice(state, text, 'info'));
   }
-  // Opening another run takes time. Store the new index now, so that pressing "next" during the wait goes to the
-  // following step.
+  // Opening another run takes time. Update `guide.index` now, so that another key press advances from the new step.
   if (step.target !== undefined)
     return transitionTo({ ...state, guide: { ...guide, index } }, { type: 'open', to: step.target });
   const { eventLog, messages, diagram } = state;
@@ -235,10 +230,7 @@ export function leaveEvidence(before: State): State {
 
 const guideRowsMax = 6;
 
-/**
- * Number of rows for a walkthrough's text. The height is based on the longest step, so that the panes below do not move
- * from step to step.
- */
+/** Number of rows for a guide's text. It is based on the longest step, so that the panes below never move. */
 function guideHeight(guide: Guide, columns: number, rows: number): number {
   const longest = Math.max(
     ...guide.steps.map(({ text }, index) => wrapBesideLabel(guideLabel({ ...guide, index }), text, columns).length),
@@ -251,7 +243,7 @@ const guideLabel = ({ title, steps, index }: Guide): string =>
     ? ` ${title} `
     : ` ${title}${/^Step$|\?$/.test(title) ? '' : ','} ${index + 1} of ${steps.length} `;
 
-/** Returns the guide's label, such as "Step 2 of 5", and the current step's text, wrapped to follow the label. */
+/** Returns the guide's label, such as "Step 2 of 5", and the current step's text, wrapped to fit beside the label. */
 export function formatGuide(guide: Guide, columns: number, rows: number): LabelledRows {
   const label = guideLabel(guide);
   return { label, texts: rowsBesideLabel(label, guide.steps[guide.index]?.text ?? '', columns, rows) };

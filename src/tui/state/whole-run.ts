@@ -72,7 +72,7 @@ async function* searchBackwards<Item>(
   }
 }
 
-/** Passes each batch from `tell` to `take`, until `take` returns false. Resolves to true if all were passed. */
+/** Reads batches with `tell`, and passes each to `take`. Stops and resolves to false if `take` returns false. */
 export async function readForwards<Item>(
   look: RunSearch,
   tell: ReadItems<Item>,
@@ -82,7 +82,7 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // `tell` normally yields once per event. It can yield more often for messages, so cap the progress at 1.
+    // Progress assumes one batch per event. Reading messages can yield more batches, so cap it at 1.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });
@@ -93,7 +93,7 @@ async function processInSlices<Item>(
   items: Iterable<Item>,
   take: (item: Item) => boolean,
 ): Promise<boolean> {
-  // The end of the time slice. 0 lets the event loop run right after the first item, which may be slow to produce.
+  // The end of the time slice. The first slice ends after one item, since that item alone may take long to produce.
   let until = 0;
   for (const item of items) {
     if (!take(item)) return false;

@@ -158,8 +158,8 @@ export function createKeyReader(): KeyReader {
 const keyPress = (name: string): readonly KeyPress[] => [{ type: 'key', name, text: null }];
 
 /**
- * Parses an escape sequence. Modifiers are ignored, so Ctrl-Up counts as Up. Alt with a character is dropped, so Alt-x
- * does not count as x.
+ * Parses an escape sequence. Special keys lose their modifiers: Ctrl-Up counts as Up. Alt with a character, such as
+ * Alt-x, yields no key press.
  */
 function parseEscapeSequence(whole: string): readonly KeyPress[] {
   if (whole.startsWith('\u001b[<')) return parseMouse(whole);

@@ -309,7 +309,7 @@ const canLearnDecision = (node: NodeView): boolean =>
 
 // Updates a node's row when its process starts, exits or otherwise changes state.
 
-/** Applies a process event. `announced` says if the supervisor is stopping or killing the process; null if neither. */
+/** Applies a process event. `announced` is the action that the supervisor has begun on the process, if any. */
 function applyProcessEvent(
   node: MutableNode,
   { event, subjectIncarnation }: ProcessRecord,

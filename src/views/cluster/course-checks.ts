@@ -31,7 +31,7 @@ export function learnerOutputChecks(view: ClusterView): readonly LearnerOutputCh
 
 type LearnedValues = NonNullable<ClusterView['learnedValues']>;
 
-/** Returns the live learners. After the end of the run, returns all learners that printed something. */
+/** Returns the running learners. If the run has ended and none is left, returns those that printed something. */
 export function liveLearners(view: ClusterView): readonly NodeView[] {
   const learners = [...view.nodes.values()].filter(({ roles }) => roles.includes('learner'));
   const live = learners.filter(isAlive);

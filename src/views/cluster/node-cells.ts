@@ -113,7 +113,7 @@ export function learnedViewOf({ cluster: { learnedValues } }: ShownRun): Learned
   return learnedValues;
 }
 
-/** Whether the node keeps a full row of the node table for as long as possible when space is short. */
+/** Whether the node has priority for a full row when the node table is short of space. */
 export const prefersWholeRow = (node: NodeView): boolean =>
   node.roles.some((role) => role === 'proposer' || role === 'acceptor' || role === 'replica' || role === 'guest');
 
@@ -164,7 +164,7 @@ function lagText(node: NodeView, facts: ShownRun): string {
   return lag === 0 ? '' : formatThousands(lag);
 }
 
-/** Avoids formatting huge answers. Wider than any row, so that the table does the visible truncation itself. */
+/** Answers are cut to this length to keep formatting cheap. The cut is never visible, since table rows are shorter. */
 const answerLengthMax = 400;
 
 /** Returns a text such as "16 pending, 1,204 answered, last answer ok". */
@@ -200,7 +200,7 @@ function logCellText(node: NodeView, facts: ShownRun): string {
   const lagging = lagText(node, facts);
   const slot = replica?.lastAppliedSlot ?? null;
   const role = logRoleText(node, facts);
-  // Show the last applied slot, except for joining or removed replicas. The table marks the leader separately.
+  // Joining and removed replicas show their role instead of the last applied slot.
   if (slot === null || role === 'joiner' || role === 'removed') return role;
   return lagging === '' ? `${slot}` : `${slot} lag ${lagging}`;
 }
@@ -242,8 +242,8 @@ function answeredCountText({ hostedNode, client }: NodeView): string {
 }
 
 /**
- * Returns the cell text for a node that runs a user's program, or for its client: the number of answered requests, or
- * else the number of received messages. The cell has only five characters.
+ * Returns the cell text for a user's program or its client: the number of answered requests or, before the first
+ * request, the number of received messages. The cell has only five characters.
  */
 function hostedCellText(node: NodeView): string {
   return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;
@@ -257,7 +257,7 @@ export function valueCountText({ node }: NodeView, { cluster }: ShownRun): strin
   return learned === 0 ? '' : `${formatThousands(learned)} learned`;
 }
 
-/** Returns the cell text for a student's program: the number of values given or learned, or of messages received. */
+/** Returns the cell text for a student's program. Clients and learners count values; others count messages. */
 function courseCellText(node: NodeView, { cluster }: ShownRun): string {
   if (node.client !== null) return formatThousands(node.client.invokedOperations);
   return node.roles.includes('learner')

@@ -65,7 +65,7 @@ export function applyInput(node: MutableNode, { input, effects }: StepRecord, de
   // After a restart, the node knows only what its disk contains.
   resetDecreeState(node);
   for (const record of input.recovered) applyPersist(node, record, decree);
-  node.ballot = null; // `applyPersist` may have restored an old ballot, but ballots are never reused after a restart.
+  node.ballot = null; // Discard any ballot that `applyPersist` restored: a restarted node never reuses one.
   node.ballotPhase = '';
 }
 
@@ -94,9 +94,9 @@ export function applyPersist(node: MutableNode, record: PersistRecord, decree: D
 
 /**
  * Updates the node's promised ballot and accepted proposal from a `promise` or `accepted` message that it sends. This
- * matters only for deliberately broken nodes: a correct node persists first, and that has already updated these fields.
+ * matters only for deliberately broken nodes. For a correct node, `applyPersist` has already set both fields.
  *
- * A broken node may send `accepted` below its promised ballot without storing the proposal. We ignore that message.
+ * A broken node may acknowledge a ballot lower than its promise without storing the proposal. We ignore that message.
  */
 export function applySentAnswer(node: MutableNode, message: Message, decree: Decree): void {
   if ((message.type !== 'promise' && message.type !== 'accepted') || message.decree !== decree) return;

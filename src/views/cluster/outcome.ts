@@ -49,7 +49,7 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
     ({ decidedProposal }) => decidedProposal !== null && decidedProposal.value !== chosenProposal.value,
   );
   if (rival !== undefined) {
-    // After a restart, no node may remember deciding `chosenProposal`. We then say "a node".
+    // The node that decided `chosenProposal` may have restarted and forgotten it. We then say "a node".
     const first =
       nodes.find(({ decidedProposal }) => decidedProposal?.value === chosenProposal.value)?.label ?? 'a node';
     const text = `${first} decided ${chosenProposal.value}, but ${rival.label} decided ${rival.decidedProposal?.value}`;
@@ -61,8 +61,8 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
 }
 
 /**
- * Counts the live learners and clients, and how many of them know the decision. If none is alive, as at the end of a
- * recording, counts the dead ones instead.
+ * Counts the learners and clients, and how many of them know the decision. Both counts cover only live nodes, unless
+ * all are dead, as at the end of a recording.
  */
 function countDecidedNodes(cluster: ClusterView): { readonly decidedCount: number; readonly totalCount: number } {
   if (cluster.decisionReceiversCount > 0)
@@ -107,8 +107,7 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  // The warning for when no further acceptor may lose its data (see `couldStartSecondBroadcast`). The header has room
-  // only for this short text; each acceptor's page explains the danger.
+  // Shown when losing one more acceptor's data would risk a split brain (see `couldStartSecondBroadcast`).
   const noSpare = cluster.preset?.storage === 'disk' ? "don't erase acceptor disks" : "don't restart any acceptor";
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),

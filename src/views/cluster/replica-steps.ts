@@ -154,7 +154,7 @@ export class LogClusterFold implements LogClusterView {
         this.#decide(replica, effect.decree);
         break;
       case 'blocked':
-        // If `leaving` or `change` is set, the node is waiting to change the membership, not waiting to start.
+        // Only a wait at startup counts. With `leaving` or `change`, the node waits for a membership change instead.
         if (effect.leaving === undefined && effect.change === undefined) replica.nodesBlockingStart = effect.nodes;
         break;
       case 'send':
@@ -193,7 +193,7 @@ export class LogClusterFold implements LogClusterView {
         replica.lastAcceptedSlot = higherSlot(replica.lastAcceptedSlot, lastSlotOf(fact.first, fact.digests.length));
         break;
       case 'proposed':
-        break; // Nothing to do: the leader also reports 'accepted' for its own proposal.
+        break; // The case 'accepted' updates the row, since a leader accepts its own proposal.
       case 'applied':
         this.#apply(replica, fact.slot, fact.history);
         break;
@@ -254,7 +254,7 @@ export class LogClusterFold implements LogClusterView {
   }
 
   #preempt(node: MutableNode, replica: MutableReplica, ballot: Ballot): void {
-    // The node's current ballot is higher than `ballot`, so this pre-emption is out of date.
+    // Ignore a stale rejection: the node has since moved to a higher ballot.
     if (node.ballot !== null && compareBallots(ballot, node.ballot) < 0) return;
     this.#stepDown(node, replica);
   }

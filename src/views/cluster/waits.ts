@@ -50,8 +50,8 @@ const isSameTimer = (one: Timer, other: Timer): boolean =>
   one === other || (one.type === other.type && JSON.stringify(one) === JSON.stringify(other));
 
 /**
- * Whether this is a periodic resend timer. When it fires, it resends only messages that were already outstanding when
- * it last fired. So the first resend can take up to two periods.
+ * Whether this is a periodic resend timer. Each tick resends only the messages that were already outstanding at the
+ * previous tick, so the first resend can take up to two periods.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
@@ -69,7 +69,7 @@ export const preVoteWords = 'pre-vote';
 
 /**
  * Returns the label of a timer's countdown, such as "retries in", or null to hide the timer. Some resend timers are
- * hidden on the first attempt, when they rarely fire because the answer arrives first.
+ * hidden during the first attempt, since the answer usually arrives in time.
  */
 function timerWords(timer: Timer, effects: readonly Effect[], configuration: ClusterLayout): string | null {
   switch (timer.type) {
@@ -156,10 +156,7 @@ function isRelevant(timer: Timer, { node, replica }: NodeView, { leader, logView
 export const formatWaitTime = (leftMs: number): string =>
   `${leftMs > 1_000 ? Math.ceil(leftMs / 1_000) : Math.ceil(leftMs / 100) / 10} s`;
 
-/**
- * Formats a countdown, such as "retries in 6 s". If that exceeds `lengthMax`, tries "retry 6s" for a retry timer. The
- * last resort is "wait 6s", or "in 6 s" for "asks in 6 s", since the client's row already contains "asks".
- */
+/** Formats a countdown, such as "retries in 6 s". Uses a short form, such as "wait 6s", if it exceeds `lengthMax`. */
 export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: number): string {
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];
   const retry = /retry|resend/.test(timer.type) ? [`retry ${seconds}`] : [];

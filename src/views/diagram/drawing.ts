@@ -27,8 +27,8 @@ export function lifelineOrder(configuration: ClusterLayout): readonly NodeId[] {
 }
 
 /**
- * Returns the nodes that need a column. `listedNodes` are in `configuration`; a node with the role 'service' is
- * included only if `rows` involve it. `otherNodes` are not in `configuration`, such as clients started by hand.
+ * Returns the nodes that need a column, in two groups: those listed in `configuration`, and others, such as clients
+ * started by hand. A 'service' node needs a column only if `rows` involve it.
  */
 export function nodesInDiagram(
   rows: readonly DiagramRow[],
@@ -49,8 +49,7 @@ const separateColumnsMax = 3;
  */
 const foldableRoles: readonly Role[] = ['client', 'learner'];
 /**
- * The layouts to try, in order, when the user asks for one column per node. Each entry lists the roles whose nodes may
- * share a column. We use the first layout that fits the width.
+ * The roles to fold into shared columns if the unfolded diagram is too wide. We use the first set that makes it fit.
  */
 const foldableRoleSets: readonly (readonly Role[])[] = [[], ['client'], ['learner'], foldableRoles];
 const columnWidthMin = 4;
@@ -94,8 +93,8 @@ const columnWidthFor = (columns: number, room: number): number =>
   Math.max(columnWidthMin, Math.min(columnWidthMax, Math.floor(room / Math.max(1, columns))));
 
 /**
- * Returns one column per node, except that a role with more than `most` nodes gets one shared column. Only the roles in
- * `roles` are merged in this way; null means all roles.
+ * Returns one column per node, except that a role whose node count exceeds `most` gets one shared column. Only the
+ * roles in `roles` are merged in this way; null means all roles.
  */
 function groupByRole(
   nodes: readonly NodeId[],
@@ -205,7 +204,7 @@ function drawArrowLine(cells: string[], from: number, places: readonly number[],
 }
 
 /**
- * Draws up to three arrowheads at the receiver, for arrived, in-flight and lost messages. If an arrowhead stands for
+ * Draws the arrowheads at the receiver: one each for arrived, in-flight and lost messages. If an arrowhead stands for
  * several messages, their number is drawn beside it.
  */
 function drawArrowHead(cells: string[], place: number, from: number, counts: CountByArrowEnd, step: number): void {
@@ -221,8 +220,5 @@ function drawArrowHead(cells: string[], place: number, from: number, counts: Cou
   for (const [index, character] of text.entries()) cells[toRight ? place - index : place + index] = character;
 }
 
-/**
- * Returns a number as one character. A number above nine becomes "+". The row's text and its details show the exact
- * number.
- */
+/** Returns a count as one character: a digit, or "+" above nine. */
 const countCharacter = (count: number): string => (count > 9 ? '+' : String(count));

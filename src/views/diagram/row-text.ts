@@ -20,7 +20,7 @@ import { formatFirstValues, formatList, formatQuantity } from '../words/words.js
 import type { DiagramRow } from './rows.js';
 import type { ChosenValue, ClusterChange } from '../trace/turning-points.js';
 
-/** The names of nodes, ballots and values in a run, and the words that differ by protocol. */
+/** Formats a run's nodes, ballots and values for the diagram. */
 export type DiagramNames = ProtocolWords & {
   readonly label: (node: NodeId) => string;
   readonly ballotText: BallotFormatter;
@@ -37,9 +37,7 @@ type ProtocolWords = {
   readonly leadershipPhrase: string;
   /** Describes a value that a quorum has accepted. */
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
-  /**
-   * Extends the description of a step (`told`) with phrases about the messages that were sent, such as "promises 1.r0".
-   */
+  /** Appends a phrase for each kind of sent message, such as "promises 1.r0", to the step's description `told`. */
   addSentMessages(
     messages: readonly MessageView[],
     told: readonly string[],
@@ -170,8 +168,8 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Takes `told`, the phrases that describe a diagram row, and adds phrases for the messages sent, such as "promises
- * 1.r0". If `told` already has important news (`isNews`), only replies to clients are added.
+ * Appends phrases for the sent messages, such as "promises 1.r0", to a diagram row's description `told`.
+ * If the row already reports something important (`isNews`), appends only the replies to clients.
  */
 function addSentMessages(
   messages: readonly MessageView[],
@@ -189,10 +187,7 @@ function addSentMessages(
   return isNews ? [...told, ...sent] : [...sent, ...told];
 }
 
-/**
- * Describes a sent message as an action of the sender, in the terms of the Paxos papers: "promises 1.r0". (The message
- * pane shows the message type instead.)
- */
+/** Describes a sent message as an action of the sender, such as "promises 1.r0". */
 function messageAction(
   message: Message,
   from: NodeId,

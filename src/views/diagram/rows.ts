@@ -48,8 +48,8 @@ type MutableDiagramRow = DiagramRow & {
 type NumberedItem = { readonly id: number; readonly event: number };
 
 /**
- * When two nodes do the same thing within `mergeWindowMs`, they share a diagram row. Only the last `searchedRowsMax`
- * rows are candidates.
+ * When two nodes do the same thing within `mergeWindowMs`, they share a diagram row. We look at most `searchedRowsMax`
+ * rows back for a row to share.
  */
 const mergeWindowMs = 100;
 const searchedRowsMax = 24;
@@ -173,9 +173,9 @@ export class DiagramRows {
   }
 
   /**
-   * Finds an earlier row in which other nodes did the same thing, so that `row` can be merged into that row. Merging
-   * moves the event upwards, which must not put an effect above its cause. So the search stops at a row in which the
-   * node of `row` acted or received a message.
+   * Finds an earlier row to merge `row` into: one in which other nodes did the same thing. Merging moves an event
+   * upwards, which must not put an effect above its cause. So the search stops where this event's node last acted or
+   * received a message.
    */
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;
@@ -206,8 +206,8 @@ const textWithoutDebugLines = ({ lines }: DiagramRow): string =>
   lines.map(({ level, text }) => (level === 'debug' ? '' : text)).join(' ');
 
 /**
- * Returns the first event whose items are certainly all still in `items`. One event can have several items, and old
- * items are dropped one by one, so the oldest remaining event may be incomplete.
+ * Returns the first event that has certainly lost none of its items. Old items are dropped one by one, so the oldest
+ * event in `items` may be incomplete.
  */
 const firstCompleteEvent = (items: readonly NumberedItem[], { dropped }: { readonly dropped: number }): number =>
   dropped === 0 ? 0 : (items[0]?.event ?? 0) + 1;

@@ -194,8 +194,7 @@ export function explainLastRecord(recordsSoFar: Iterable<TraceRecord>): readonly
   if (run?.kind !== 'run' || last === undefined) return [];
   const { configuration } = run.preset;
   const ballotStatus = new VotingStatus();
-  // Replays the records to rebuild the state. Steps from earlier decrees do not affect the current decree and are
-  // skipped, except for node boots.
+  // Replay the records to rebuild the state. Before the current decree, the only steps that matter are node boots.
   const opened = records.findLastIndex(({ kind }) => kind === 'decree');
   for (const [index, record] of records.slice(0, -1).entries()) {
     if (index >= opened || record.kind !== 'step' || record.input.type === 'boot') ballotStatus.fold(record);

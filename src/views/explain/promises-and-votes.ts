@@ -211,7 +211,7 @@ function higherBallotText(step: StepToExplain, higher: Ballot, lower: Ballot): s
   return `${text}${sameRoundText(step, higher, lower)}`;
 }
 
-/** Says in brackets why a ballot is higher than another one of the same round. */
+/** Explains the tie-break between two ballots of the same round, in parentheses. Empty if there is no tie. */
 function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
   if (higher.round !== lower.round || higher.node === lower.node) return '';
   return ` (in the same round, node numbers break the tie: ${step.label(higher.node)} beats ${step.label(lower.node)})`;

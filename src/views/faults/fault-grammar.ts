@@ -122,7 +122,7 @@ export function noSuchNodeText(word: string, names: NamedNodes): string {
   return `There is no node ${word}${hint === '' ? `. Choose from ${nodeRangesText(known)}.` : hint}`;
 }
 
-/** Shortens labels with the same letter to a range, as in "p0 to p2, a3 to a5, acceptors, ...". */
+/** Shortens consecutive labels with the same letter to a range: p0, p1, p2 becomes "p0 to p2". */
 function nodeRangesText(names: readonly string[]): string {
   const ranges: { readonly first: string; last: string }[] = [];
   for (const name of names) {

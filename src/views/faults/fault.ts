@@ -152,7 +152,7 @@ const neutralFieldsByEffect: { readonly [kind in FaultEffect['kind']]: Partial<F
   hold: { isHeld: false },
 };
 
-/** Removes effects, such as loss, from the rules. Rules without any remaining effect are left out. */
+/** Removes fault effects, such as message loss, from the rules. A rule with no effect left is dropped. */
 function removeEffects(
   rules: readonly FaultRule[],
   goes: (rule: FaultRule, harm: FaultEffect) => boolean,

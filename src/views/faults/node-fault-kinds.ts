@@ -83,16 +83,13 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   readonly breaksPaxos: boolean;
   /** Returns the reason why the fault is impossible now, as one sentence, or null. */
   problem(fault: NodeFault<Name>, target: FaultTarget): string | null;
-  /**
-   * The node's state in a few words, such as "has a lying disk". `stateText`, `eventText` and `scenarioText` are all
-   * printed after the node's label.
-   */
+  /** The node's state, such as "has a lying disk". This text and the next two are printed after the node's label. */
   stateText(fault: NodeFault<Name>): string;
-  /** The change and what it means, for the event log and the faults panel. */
+  /** Reports that the fault was set or cleared, and the consequence. For the event log and the faults panel. */
   eventText(fault: NodeFault<Name>): string;
   /** The result that a scenario prints for the fault's command. */
   scenarioText(fault: NodeFault<Name>): string;
-  /** Describes the fault when a preset schedules it, such as "a lying disk for a3". */
+  /** Describes the fault in a preset's schedule, such as "a lying disk for a3". */
   planText(fault: NodeFault<Name>, label: string): string;
   readonly nodeTableText: string;
   readonly panelLines: readonly PanelLine[];
@@ -197,8 +194,7 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
       ],
     ],
   },
-  // The fault belongs to the disk, not to the process, so the user can also turn the fault on or off while the node is
-  // down.
+  // Lying is a property of the disk, not of the process, so it can be turned on or off while the node is down.
   'disk-lies': onOffFault({
     on: {
       fault: { type: 'disk-lies', lies: true },

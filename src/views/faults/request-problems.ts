@@ -228,8 +228,8 @@ export type ProcessPhase = 'down' | 'starting' | 'up' | 'paused' | 'stopping' | 
 type ProcessRequest = 'start' | 'stop' | 'kill' | 'pause' | 'resume' | 'release' | 'plan-crash';
 
 /**
- * The reasons for refusing a request, by request and process phase. A request is allowed in any phase not listed. The
- * user sees the reason after the node's label: "a3 is not running".
+ * For each request, the process states that refuse it, and the reason. All other states allow the request. The user
+ * sees the reason after the node's label: "a3 is not running".
  */
 const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life in ProcessPhase]?: string } } = {
   start: {

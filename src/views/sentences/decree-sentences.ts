@@ -60,8 +60,8 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
     case 'boot':
       return bootSentence(input, context.canVoteOrPropose?.(node) ?? true, context);
     case 'timer':
-      // Usually the `election-silence` timer only sets itself again, which needs no sentence. If the step has an effect
-      // that is not silent, the node has restarted the election.
+      // Usually the `election-silence` timer only sets itself again, which needs no sentence. If the step does more,
+      // the node has restarted the election.
       return input.timer.type === 'election-silence' && !effects.every(isSilentEffect)
         ? info('has received no election message for a while, so it restarts the election')
         : null;
@@ -372,9 +372,8 @@ function promiseSentence(
 }
 
 /**
- * Whether the node is resending this promise or vote. A correct node persists before the first send, so a send without
- * a write suggests a resend. But a broken node may never persist, so we also ask `voteTracker` whether the message was
- * sent before.
+ * Whether the node is resending this `promise` or `accepted`. A correct node persists only in the step that first sends
+ * the message. A broken node may never persist, so we also ask `voteTracker` whether it was sent before.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

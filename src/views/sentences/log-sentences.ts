@@ -38,8 +38,8 @@ export const isPrepareInput = (input: Input): boolean =>
   input.type === 'message' && input.message.type === 'slot-prepare';
 
 /**
- * Logs news at level info and repetitions at level debug. A sentence is news if its `key` is new, or if `detail` has
- * changed since the last sentence with this `key`.
+ * Returns `text` at level info, or at level debug if it is a repeat: the last sentence with this `key` had the same
+ * `detail`.
  */
 export const infoOnce = (logTracker: LogTracker, text: string, key: string, detail?: string): Sentence =>
   logTracker.isFirstMention(key, detail) ? info(text) : debug(text);
@@ -184,8 +184,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
   }
 }
 
-// Sentences about proposals. If a leader proposes a new value, the sentence is at level debug, since a later sentence
-// reports the decision.
+// Sentences about proposals. An ordinary proposal gets level debug, since its decision is reported anyway.
 
 type ProposeEffect = Extract<Effect, { type: 'propose' }>;
 

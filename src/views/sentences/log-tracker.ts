@@ -110,7 +110,7 @@ export class LogTracker {
     return known !== undefined && known < slot ? known : null;
   }
 
-  /** Whether any slot above `slot` has a proposal. If so, `slot` is a hole in the log, not the log's end. */
+  /** Whether any slot above `slot` has a proposal. If so, an empty `slot` is a hole in the log, not the log's end. */
   hasProposalAbove(slot: Slot): boolean {
     return slot < this.highestProposedSlot;
   }

@@ -150,7 +150,7 @@ export function stateAfterExit(exit: ExitEvent, announced: 'stop' | 'kill' | nul
   return exit.signal === 'SIGKILL' ? 'killed' : 'stopped';
 }
 
-/** Returns a text such as "SIGKILL", "exit 70: last words" or "crashed as planned just before sending a message". */
+/** Returns a text such as "SIGKILL", "exit 70: <stderr>" or "crashed as planned just before sending a message". */
 export function formatExit(exit: ExitEvent): string {
   if (exit.crashPoint !== null) return crashedText(exit.crashPoint);
   const end = exit.signal ?? `exit ${exit.code ?? 'unknown'}`;

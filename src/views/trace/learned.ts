@@ -31,8 +31,8 @@ export type LearnedValuesView = {
   linesLearnedBy(node: NodeId): number;
   readonly orderViolation: OrderViolation | null;
   /**
-   * Values that learners printed more often than clients submitted them. This may be temporary, since the trace can
-   * report a submission after the printed line.
+   * Values that a learner printed without a matching submission. This may be temporary, since the submission's record
+   * can come later in the trace.
    */
   readonly unproposedValues: ValueCount;
   /** Values that were submitted and that no learner has printed yet. */
@@ -41,10 +41,7 @@ export type LearnedValuesView = {
   readonly hasLearnedLines: boolean;
   /** Number of values that were acknowledged to live clients. */
   readonly acknowledgedCount: number;
-  /**
-   * Whether the trace begins in the middle of a learner's output. If so, lines are counted from the first line in the
-   * trace.
-   */
+  /** Whether the trace begins in the middle of a learner's output. If so, we count only the output in the trace. */
   readonly isHistoryPartial: boolean;
   /** Number of values that were not acknowledged when their client ended. These values may be lost. */
   readonly abandonedSubmissions: number;
@@ -194,8 +191,8 @@ export class LearnedValuesFold implements LearnedValuesView {
     this.first ??= this.isHistoryPartial ? from : 0;
     for (const [index, value] of lines.entries()) {
       const line = from + index - this.first;
-      if (line < 0) continue; // A restarted learner reprints lines from before `first`, where the trace begins.
-      // Stops if the trace lacks earlier lines of this learner. Lines after a gap have no known position.
+      if (line < 0) continue; // A restarted learner reprints output from before the trace began.
+      // `order` cannot have gaps, so stop if the trace lacks the output before this line.
       if (line > this.order.length) return;
       if (line === this.order.length) {
         this.order.add(value);

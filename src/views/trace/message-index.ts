@@ -14,7 +14,7 @@ import { getOrAdd } from '../../paxos/update.js';
 /** The messages of one incarnation of a node. */
 type IncarnationIndex = {
   readonly firstIdByStep: Map<number, number>;
-  /** The newest step whose messages were removed from the list because of their age. */
+  /** The newest step whose messages were dropped from the list. */
   lastDroppedStep: number;
 };
 
@@ -34,8 +34,8 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // The messages of one step have consecutive ids. A larger gap between `first` and `id` means that the trace
-    // contains this step a second time. The index then points to the second occurrence.
+    // A step's messages have consecutive ids, so normally `id` is at most `first + key.part`. A higher id means that
+    // the trace contains this step twice. Index the second occurrence.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 
@@ -43,8 +43,8 @@ export class MessageIndex<Message extends IndexedMessage> {
     const first = this.#incarnationOf(key).firstIdByStep.get(key.step);
     if (first === undefined) return undefined;
     const start = first - (this.messages[0]?.id ?? 0);
-    // `key.part` is the message's position among those that its step sent. It also counts the node's messages to
-    // itself, which the list omits. So the message is at `start + key.part` or earlier.
+    // The step's messages begin at index `start`, and `key.part` is this message's position among them. But the list
+    // omits messages that a node sends to itself, so ours may come earlier: search backwards.
     for (let at = Math.min(start + key.part, this.messages.length - 1); at >= Math.max(0, start); at--) {
       const message = this.messages[at];
       if (message !== undefined && isSameMessageKey(message.key, key)) return message;

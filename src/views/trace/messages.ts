@@ -264,8 +264,7 @@ class MessageFold implements MessagesView {
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const isSettled = message.endedAtMs !== null;
-  // The network may duplicate a message. The first copy to arrive or be lost decides the state that we show. The
-  // delivery of a copy does not overwrite the state 'duplicated'.
+  // The network may duplicate a message. Once one copy has arrived or been lost, ignore the other copy's outcome.
   if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
   if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
   if (outcome.isFinal) message.endedAtMs = outcome.atMs;

@@ -27,10 +27,7 @@ export type NodeView = {
   readonly roles: readonly Role[];
   /** Whether the election winner has told the node its role since the node's last boot. */
   readonly hasAssignedRole: boolean;
-  /**
-   * The token-ring election passes a token that names a candidate. This is the candidate that the node last passed on;
-   * null if the node has sent no token since it last started.
-   */
+  /** The candidate in the last election token that this node sent; null if it has sent none since it started. */
   readonly passedToken: NodeId | null;
   readonly isLeader: boolean;
   readonly processState: ProcessState;
@@ -40,7 +37,7 @@ export type NodeView = {
   readonly hasOriginalDisk: boolean;
   /** The proposer's ballot in the current decree (Paxos instance). The next three fields also refer to that decree. */
   readonly ballot: Ballot | null;
-  /** The ballot's phase: 'preparing', 'accepting', 'backing off', 'chosen', 'given up' (another won), or empty. */
+  /** 'preparing', 'accepting', 'backing off', 'chosen', 'given up' (another ballot was decided), or empty. */
   readonly ballotPhase: string;
   readonly promisedBallot: Ballot | null;
   readonly acceptedProposal: Proposal | null;
@@ -66,8 +63,8 @@ export type NodeView = {
   /** Whether the node has lost its disk. Then the node neither votes nor proposes. */
   readonly mustAbstain: boolean;
   /**
-   * The state of a log replica, or of a proposer, acceptor or learner of an atomic broadcast; null for other nodes. For
-   * a node with this state, the field `ballot` above is the ballot at which it leads, campaigns or follows.
+   * The node's state in a replicated log or an atomic broadcast; null for clients and in other protocols.
+   * If set, the field `ballot` is the ballot at which the node leads, campaigns or follows.
    */
   readonly replica: ReplicaView | null;
   /** The state of a client of a replicated log; null for all other nodes. */

@@ -56,8 +56,8 @@ class TimeSamples {
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
   /**
-   * The start time of the latest read that did not return this value; initially `acknowledgedAtMs`. The difference
-   * between the two fields is the time that the value took to reach all nodes.
+   * When the last stale read (one that lacked this value) began; initially `acknowledgedAtMs`. We report `lackedAtMs -
+   * acknowledgedAtMs` as the time that the value took to reach all nodes.
    */
   lackedAtMs: number;
   readonly shownBy: Set<NodeId>;
@@ -73,7 +73,7 @@ export const isFault = (record: TraceRecord): boolean =>
     (record.event.type === 'paused' || (record.event.type === 'spawned' && record.subjectIncarnation > 1)));
 
 export class RunCostFold {
-  /** Whether there were any faults. A program that passes a run without faults may still be wrong. */
+  /** Whether any fault was injected. Passing a fault-free run says little about a program. */
   hadFaults = false;
   private settings: HostedSettings | null = null;
   /** The nodes and services that receive requests. */
@@ -109,7 +109,7 @@ export class RunCostFold {
     return { messagesPerRequest, answers, shownByAll: this.spreadTimes.distribution() };
   }
 
-  /** Number of acknowledged values that have not yet been read from every node. */
+  /** Number of acknowledged values that at least one node has not yet returned in a read. */
   get spreadingCount(): number {
     return this.spreading.size;
   }
@@ -172,7 +172,7 @@ function parseObject(text: string): { readonly [name: string]: unknown } {
 const titleWidth = 35;
 const columnWidth = 11;
 
-/** Formats the cost as a table of times. `missingCount` is the number of writes that never reached all nodes. */
+/** Formats a table of the run's latencies. `missingCount` is the number of writes that never reached all nodes. */
 export function runCostLines(
   { messagesPerRequest, answers, shownByAll }: RunCost,
   missingCount: number,

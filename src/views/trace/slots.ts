@@ -218,8 +218,8 @@ class SlotsFold implements UpdatableSlotsView {
     const known = this.slots.get(slot) ?? emptySlotView(decreeNumber(slot), atMs);
     const changed = change(known);
     this.slots.set(slot, changed);
-    // `last` is the highest slot with a proposal or a decision. A slot may also be updated only to note that a future
-    // configuration takes effect there. The log has not reached such a slot, so `last` must not advance to it.
+    // `last` is the highest slot with a proposal or a decision. It must not advance to a future slot that is stored
+    // only because a new configuration takes effect there.
     const isOpen = changed.proposals.length > 0 || changed.decision !== null;
     if (slot > this.last && isOpen) this.last = slot;
     if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();

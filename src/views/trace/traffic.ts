@@ -35,8 +35,8 @@ export type TrafficView = {
   /** Returns the message count and response times. Measured only if users' own programs run as the nodes; else null. */
   cost(): RunCost | null;
   /**
-   * False if the run is known to have had no injected faults so far. We track this only if users' own programs run as
-   * the nodes, and assume true for all other runs.
+   * Whether a fault has been injected so far. Tracked only for runs of users' own programs. Always true for other runs,
+   * which suppresses the warning "no faults or delays so far".
    */
   readonly hadFaults: boolean;
 };

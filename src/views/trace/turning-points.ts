@@ -14,7 +14,7 @@ import { forkInto } from './fork.js';
 /** The state of each node. A node without an entry has not started yet, or does not report. */
 export type PresenceByNode = ReadonlyMap<NodeId, 'here' | 'gone' | 'paused'>;
 
-/** The choice of a value in `count` consecutive decrees (log slots). The other fields describe the first decree. */
+/** Reports that `count` consecutive decrees (slots) each got a chosen value. The other fields describe the first. */
 export type ChosenValue = {
   readonly type: 'chosen';
   readonly decree: Decree;
@@ -48,7 +48,7 @@ export type TurningPoints = {
   fold(record: TraceRecord): void;
   /** The turning points and the votes as plain data, so that a checkpoint can store them on disk. */
   readonly savedState: SavedTurningPoints;
-  /** Returns an independent copy. If an earlier `savedState` is passed, the result has that state instead. */
+  /** Returns an independent copy. If `kept` (an earlier `savedState`) is given, the copy is rolled back to it. */
   fork(kept?: SavedTurningPoints): TurningPoints;
 };
 

@@ -6,7 +6,7 @@ export type GlossaryTerm = {
   readonly word: string;
   readonly text: string;
   readonly screenLocation: string;
-  /** Questions that a user might type into the search to find this term. */
+  /** Extra text by which the search finds this term, usually questions that a user might type. */
   readonly searchWords?: string;
   /** Keywords for finding an example run that illustrates this term. The default is `word` plus `text`. */
   readonly runWords?: string;

@@ -240,8 +240,8 @@ export function recoveredLogWords(records: readonly LogRecord[], ballotText: Bal
 }
 
 /**
- * Describes a workload, as in "16 at a time, 64 bytes each, 20% reads" or "4 operations in 2 sequences". "Sequence" is
- * the screen's word for a lane: a list of operations that run one after another.
+ * Describes a workload, as in "16 at a time, 64 bytes each, 20% reads" or "4 operations in 2 sequences".
+ * A lane, a list of operations that run one after another, is called a "sequence" on the screen.
  */
 export function workloadWords(workload: Workload): string {
   if (workload.type === 'lanes') {

@@ -1,6 +1,6 @@
 /**
- * Messages on the screen and in commands: their names, their content in a few words, and the reasons for refusals. The
- * names are those of the papers: "prepare", not the internal `slot-prepare`.
+ * Names and describes messages for the screen and for commands, and words the reasons for refusing a message. The names
+ * are those of the papers: "prepare", not the internal `slot-prepare`.
  */
 import { type BallotFormatter, nodeId } from '../../paxos/ballot.js';
 import { answersOf } from '../../paxos/command.js';
@@ -102,7 +102,7 @@ export const isRoutineMessage = (message: Message): boolean =>
 
 // Descriptions of a message's content.
 
-/** Describes a message by its usual name, such as "accept 1.r0 slot 3: put a 1". */
+/** Describes a message in a few words, such as "accept 1.r0 slot 3: put a 1". */
 export function messageWords(message: Message, ballotText: BallotFormatter): string {
   if (isBroadcastMessage(message) || isLogMessage(message)) {
     const { ballot, value } = slotMessageParts(message, ballotText);
@@ -152,7 +152,7 @@ export function slotMessageParts(
   message: SlotMessage,
   ballotText: BallotFormatter,
 ): { readonly ballot: string; readonly value: string } {
-  // A pre-vote reply carries the sender's promised ballot, but the point is whether the sender hears a leader.
+  // Hide the ballot of a pre-vote reply. What matters there is whether the sender still hears a leader.
   const ballot = message.type === 'pre-vote-reply' ? null : ballotOf(message);
   return { ballot: ballot === null ? '' : ballotText(ballot), value: slotMessageValue(message, ballotText) };
 }

@@ -1,5 +1,5 @@
 /**
- * Rewords two kinds of strings for display. We cannot reword them in the protocol code, where they must never change:
+ * Rewords two kinds of strings for display, because their originals in the protocol code must never change:
  * - results of the state machine, which must be identical on all replicas
  * - reasons for ignoring a message, which a replay compares with the recording
  *
@@ -85,9 +85,8 @@ export const plainResult = (result: string): string =>
 const stopped = 'so this replica stops. Its log may be wrong: empty its disk before you restart the replica';
 
 /**
- * When you edit a text in this table, do not add, remove or change node names, numbers or quoted text. Users' scenario
- * files contain these texts as expected output, and a scenario passes only if those parts still match. See
- * src/sim/scenario/released-wording.ts.
+ * When you edit this table, keep each text's node names, numbers and quotations exactly. Users' scenario files compare
+ * them with their expected output. See src/sim/scenario/released-wording.ts.
  */
 const ignoredReasons: readonly Rewording[] = [
   [

@@ -58,8 +58,8 @@ export function searchByWords<Item extends object>(
 }
 
 /**
- * An item must match at least this fraction of the query, with rare words weighing more (see `createWeights`). This
- * excludes items that match only filler words like "what".
+ * The fraction of the query's words that an item must contain. Rare words count more (see `createWeights`), so matching
+ * only a filler word like "what" is not enough.
  */
 const shareMin = 0.1;
 const fittingShareMin = 0.4;
