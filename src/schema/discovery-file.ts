@@ -39,9 +39,9 @@ export type DiscoveryFile = { readonly folder: string; readonly path: string };
 export const userId = (): number => process.geteuid?.() ?? 0;
 
 /**
- * Returns the two folders to search for a discovery file; new files go into the first. The user's runtime folder comes
- * first if XDG_RUNTIME_DIR names it, otherwise a temporary folder does. We search both because processes of one user
- * may disagree on that variable: `su -` and cron do not set it.
+ * Returns the two folders to search for a discovery file: the user's runtime folder and a temporary folder. New files
+ * go into the first, which is the runtime folder only if XDG_RUNTIME_DIR is set and valid. We search both because
+ * processes of one user may disagree on that variable: `su -` and cron do not set it.
  */
 export function discoveryFolders(): readonly [string, ...string[]] {
   const temporary = join(tmpdir(), `paxos-tui-${userId()}`, 'by-hand');
@@ -142,8 +142,8 @@ function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {
 }
 
 /**
- * Returns the cluster's start time (`zeroMs`) on this process's clock, and that clock's `name`. If the dashboard uses a
- * different clock, `name` is null and `zeroMs` is an estimate from `Date.now()`, good enough for display.
+ * Returns the cluster's start time (`zeroMs`) on this process's clock. If the dashboard uses the same clock, `name` is
+ * that clock's name. Otherwise `name` is null, and `zeroMs` is an estimate that is good enough for display.
  */
 export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   readonly name: string | null;
@@ -154,8 +154,7 @@ export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
 }
 
 /**
- * Returns the incarnation (start count) for a node that has no disk to remember it. The result is the last incarnation
- * that the node reported to the dashboard, plus one.
+ * Returns the next incarnation (start count) of a diskless node: one above the last that it reported to the dashboard.
  */
 export function nextIncarnation(cluster: string, node: number): number {
   const starts = findRunningHub(cluster)?.starts?.[node] ?? 0;

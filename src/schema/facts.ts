@@ -8,10 +8,7 @@ import type { Effect, Input, PersistRecord } from '../paxos/effect.js';
 import { digestOfText } from '../paxos/digest.js';
 import type { ProtocolEvent } from './trace.js';
 
-/**
- * One event can cover consecutive slots, with a digest for each. Adding a slot copies that list of digests, so we limit
- * its length.
- */
+/** Maximum number of slots in one protocol event. Each added slot copies the event's list of value digests. */
 const digestsPerEventMax = 64;
 
 /**

@@ -54,12 +54,9 @@ export type PlayMessage = {
   readonly deliverCommand: string;
   readonly dropCommand: string;
   readonly duplicateCommand: string;
-  /**
-   * The command that delivers all messages of this type that are in flight to this receiver. A held message is no
-   * longer in flight, so for it this field equals `deliverCommand`.
-   */
+  /** The command that delivers all in-flight messages of this type to this receiver. If `isHeld`, only this message. */
   readonly deliverSameTypeCommand: string;
-  /** The command that drops all messages of this type in flight. For a held message, it equals `dropCommand`. */
+  /** The command that drops all in-flight messages of this type. If `isHeld`, it drops only this message. */
   readonly dropSameTypeCommand: string;
 };
 

@@ -193,8 +193,8 @@ export type LatencyCounter = {
 export function createLatencyCounter(): LatencyCounter {
   let counts = new Map<number, number>();
   /**
-   * The last `row.count` operations all took `row.us` microseconds, and are not yet added to `counts`. Operations often
-   * begin and end together and thus have equal latency, so this saves many updates of the map.
+   * The last `row.count` operations all took `row.us` microseconds, and are not yet added to `counts`. Consecutive
+   * operations often have equal latency, and adding them together saves many map updates.
    */
   const row = { us: 0, count: 0 };
   const count = (): void => {

@@ -1,7 +1,6 @@
 /**
- * Two indexes over the events of a long run. `DecreeIndex` finds the events that explain one decree, without a replay
- * of the whole run: the events around the decree, and the earlier events that still matter. `Milestones` finds the
- * important events, so that users can jump from one to the next.
+ * Two indexes over the events of a long run. `DecreeIndex` finds the events that explain one decree, so that the whole
+ * run need not be replayed. `Milestones` finds the important events, so that users can jump from one to the next.
  */
 import type { Decree } from '../paxos/ballot.js';
 import type { StepRecord, TraceRecord, ProcessEvent } from '../schema/trace.js';
@@ -18,7 +17,7 @@ const clusterStateEventsMax = 10_000;
 
 type DecreeIndexEntry = {
   readonly event: number;
-  /** The highest decree that had begun before this event. In a log, the highest slot that was proposed. */
+  /** The highest decree that had begun by `event`. In a log, the highest proposed slot. */
   readonly highestDecree: number;
   /** The last event of each process before this event. */
   readonly lastEventsOfProcesses: readonly number[];
@@ -52,13 +51,13 @@ export class DecreeIndex {
   }
 
   /**
-   * Drops the index entries for the oldest `event` events. Returns those of the events that later events depend on,
-   * such as node starts. The caller must keep their records.
+   * Drops the index entries before `event`. Returns the events up to that point whose records the caller must keep,
+   * such as node starts, because the rest of the run depends on them.
    */
   discardUpTo(event: number): readonly number[] {
     this.#entries = this.#entries.filter((mark) => mark.event >= event);
     this.#openings = this.#openings.filter((each) => each > event);
-    // Drops the oldest events, except the first one, which describes the whole run.
+    // Drops the oldest events, but keeps the first, which is the header of the run.
     if (this.#lastingEvents.length > clusterStateEventsMax)
       this.#lastingEvents.splice(1, this.#lastingEvents.length - clusterStateEventsMax);
     return this.#lastingEvents.filter((each) => each <= event);
@@ -66,7 +65,7 @@ export class DecreeIndex {
 
   /**
    * Returns the event from which to read the trace in order to see all of `decree`. A null `decree` means the last
-   * `latestDecreesMax` decrees as of `event`. The result is moved back by a margin of `marksBefore` index entries.
+   * `latestDecreesMax` decrees as of `event`. As a margin, the result is `marksBefore * spacing` events earlier.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -83,7 +82,7 @@ export class DecreeIndex {
   /**
    * Returns the earlier events that a caller needs if it starts reading the trace after event `begin`:
    * - all events up to `begin` that later events depend on, such as node starts
-   * - the latest event of each running process. These are missing unless `begin` came from `indexedEventBefore`.
+   * - the latest event of each running process, but only if `begin` is a result of `indexedEventBefore`
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);
@@ -139,7 +138,7 @@ function highestDecreeIn(record: TraceRecord): number {
 // - In a log: campaigns, new leaders, membership changes and installed snapshots.
 
 export class Milestones {
-  /** The number of the latest election whose result (the 'start' message) has been seen. */
+  /** The id of the latest election for which a 'start' message, which announces the result, has been seen. */
   #started = -1;
   /** The number of the newest known configuration of a replicated log. */
   #configured = -1;

@@ -1,6 +1,6 @@
 /**
- * The model checker's view of one node in single-decree Paxos: its states, and the step that the real protocol code
- * takes for each input. Each step is computed once and cached, so the search itself handles only integer ids of states.
+ * The states and steps of one node in single-decree Paxos, for the model checker. The real protocol code computes each
+ * step once. The result is cached, so the search itself handles only integer ids of states.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { ballotFormatterOf, type ClusterLayout, consensusNodes } from '../../paxos/configuration.js';
@@ -81,8 +81,8 @@ export type NodeStates = {
   crash(state: number): NodeOutcome;
   withAcceptorsRenamed(state: number, rename: NodeRenaming): number;
   /**
-   * Proposers and learners keep sets of acceptors, such as the acceptors that have promised. Returns a hash of which of
-   * this node's sets contain `acceptor`. Symmetry reduction sorts the acceptors by this hash.
+   * A proposer or learner keeps sets of acceptors, such as those that have promised. Tests each set for `acceptor`, and
+   * returns a hash of the results. Symmetry reduction sorts the acceptors by this hash.
    */
   acceptorOccurrenceHash(state: number, acceptor: NodeId): number;
   /** Converts a state for other threads, and back. */
@@ -152,7 +152,7 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // Violations in `told` need no report. The search also takes this step without the crash, and reports them there.
+      // Ignores any violation in this step: the search also takes the same step without a crash, and reports it then.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {
@@ -216,7 +216,7 @@ function timersAfter(
 function isExploredTimer(timer: Timer, bounds: SingleDecreeBounds): boolean {
   switch (timer.type) {
     case 'back-off':
-      return true; // Needs no limit of its own: each firing starts a higher round, and `bounds.rounds` caps those.
+      return true; // Each firing starts a higher round, so `bounds.rounds` already limits this timer.
     case 'phase-resend':
     case 'decision-resend':
     case 'learn-query':

@@ -11,15 +11,12 @@ import type { SingleDecreeNode } from '../../paxos/single/machine.js';
 /**
  * Maps an acceptor's old id to its new id, for symmetry reduction.
  *
- * The renaming applies to every number inside a `Set`, and to no other number. So proposers and learners must never
- * store an acceptor id outside a `Set`.
+ * The renaming treats every number in a `Set` as an acceptor id, and leaves all other numbers alone. So proposers and
+ * learners must store acceptor ids only in sets.
  */
 export type NodeRenaming = (node: NodeId) => NodeId;
 
-/**
- * Fields that are ignored when states are compared. They only lengthen timeouts, and the model checker has no notion of
- * time.
- */
+/** Back-off counters, which are ignored when states are compared. The model checker has no notion of time. */
 const ignoredCounters = new Set(['preemptionCount']);
 
 /**

@@ -42,8 +42,8 @@ export type SearchOptions = {
 };
 
 /**
- * Maximum number of states that a shard expands before it reports back. The number is small because the search can be
- * cancelled only at those points.
+ * Maximum number of states that a shard (one part of the search) expands per request. The number is small because the
+ * search can be cancelled only between requests.
  */
 const statesPerRequest = 4000;
 
@@ -161,7 +161,7 @@ export type ShardResult = {
   readonly bytes: number;
   /**
    * A step at the current search depth that violates a property, or null. Among several, we pick the step whose
-   * resulting state has the lowest fingerprint, so that every number of threads gives the same result.
+   * resulting state has the lowest fingerprint, so that the result does not depend on the number of threads.
    */
   readonly violatingStep: ViolatingStep | null;
   /** The result of a `parent` task: the parent of the given state. Null if this shard does not know the state. */
@@ -297,8 +297,8 @@ function createRecentlySentFilter() {
 type StateVisitor = (next: Int32Array, findings: readonly Finding[]) => void;
 
 /**
- * A batch of states for another thread. A state is a vector of ids, such as the ids of the nodes' states, and each
- * thread assigns its own ids. So `definitions` carries the content for every id that is new to the receiver.
+ * A batch of states for another thread. A state is a vector of ids, which stand for values such as a node's state. Each
+ * thread assigns its own ids, so `definitions` carries the value of every id that is new to the receiver.
  */
 export type StateBatch = { readonly definitions: unknown; readonly states: Int32Array };
 
@@ -323,9 +323,8 @@ export type StateSpace = {
   fingerprint(state: Int32Array): void;
   readonly lastFingerprint: Int32Array;
   /**
-   * Returns a function that packs states into a `StateBatch`. Create one per receiving thread. A state consists of ids
-   * of interned values, and each thread assigns its own ids. So the first batch that uses an id also carries the value.
-   * The receiving thread translates the ids with `createStateReceiver`.
+   * Returns a function that packs states into a `StateBatch`. Create one per receiving thread, since the function
+   * remembers which definitions it has sent. The receiving thread unpacks the batch with `createStateReceiver`.
    */
   createStateSender(): (states: Int32Array) => StateBatch;
   createStateReceiver(): (batch: StateBatch) => void;

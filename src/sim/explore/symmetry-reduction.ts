@@ -4,7 +4,7 @@
  *
  * An acceptor's sort key has two parts:
  * - the acceptor's state, with the messages to and from it
- * - which sets of the proposers and learners contain the acceptor, such as the set of acceptors that have promised
+ * - where its id appears in the state of proposers and learners, for example among the promises of a proposer
  *
  * Acceptors with equal keys are interchangeable.
  */

@@ -1,7 +1,7 @@
 /**
- * For each deliberate bug, a cluster and random faults that expose the bug quickly. In single-decree Paxos, the faults
- * usually drop every `decision` message. Otherwise the proposers would learn the decision and stop, and the rest of the
- * run would test nothing.
+ * For each deliberate bug, a cluster and random faults that expose the bug quickly. Most setups for single-decree Paxos
+ * drop every `decision` message, because a proposer that learns the decision stops, and the rest of the run would test
+ * nothing.
  */
 import { type FaultRule, noFault } from '../../faults/settings.js';
 import { nodeId } from '../../paxos/ballot.js';
@@ -139,10 +139,7 @@ const defaultSetup: SingleDecreeBugSetup = {
 };
 const manyProposers = { proposers: 4, clients: 4 };
 
-/**
- * Drops half of the `accept` messages, and crashes nodes. No fixed rule drops the `accepted` replies, so some ballots
- * succeed.
- */
+/** Drops half of the `accept` messages, and crashes nodes. Some ballots still succeed. */
 const lossyAccepts: SingleDecreeFaultProfile = {
   ...lostDecisions,
   faultsMax: 8,
@@ -152,7 +149,7 @@ const lossyAccepts: SingleDecreeFaultProfile = {
 
 /**
  * Starts many decrees, and drops 90% of the `accepted` messages addressed to proposers. The proposers keep starting new
- * ballots, while the learners receive their own copies and decide.
+ * ballots, while the learners still receive the votes and decide.
  */
 const lostVotes: SingleDecreeFaultProfile = {
   ...lostDecisions,

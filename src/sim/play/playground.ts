@@ -48,9 +48,9 @@ type PlaygroundWorld = {
   votingStatus: VotingStatus;
   judge: Judge;
   /**
-   * A second checker, used once the user has forged a message. The normal checker (`judge`) would wait forever for the
-   * step that sent the forged message, since no such step exists. This checker gets the same records, but with the link
-   * to that missing step (`cause`) removed.
+   * A second checker, used once the user has forged a message. The normal checker would wait forever for the step that
+   * sent the forged message, since no such step exists. This checker gets the same records, but without the `cause`
+   * field that points to the missing step.
    */
   lenientJudge: Judge;
   /** Sentences that explain to the user what the current command did. */

@@ -38,8 +38,8 @@ export function protocolProblem(given: unknown): string | null {
 const nodesMax = 64;
 
 /**
- * Creates the state machine for one node of the user's protocol. Each start creates a new node object and passes it to
- * `onCreated`, so that the caller can check the user's invariants on that object.
+ * Wraps one node of the user's protocol in a `Machine`. Each time the node starts, a new `UserNode` is created and
+ * passed to `onCreated`, so that the caller can check the user's invariants on it.
  */
 export function createProtocolMachine(
   protocol: UserProtocol,

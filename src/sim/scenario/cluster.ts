@@ -199,10 +199,7 @@ function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): Par
 
 const isSameName = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
 
-/**
- * Creates the preset of the cluster. The n-th client sends its values to the n-th proposer. With "friends=", these two
- * are the same node.
- */
+/** Creates the preset of the cluster. The n-th client sends its values to the n-th proposer. */
 export function clusterPreset(
   configuration: ClusterLayout,
   storage: Preset['storage'],
@@ -230,7 +227,7 @@ export function clusterPreset(
 
 /**
  * Parses a planned crash. For example, "a2:before-send:promise:1" crashes node a2 just before it sends its first
- * promise. Where the number in a label is the node id, we read only that number, so "x2" also means a2.
+ * promise. If the cluster's labels are just a letter and the node id, the letter is ignored: "x2" also means a2.
  */
 function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | null {
   const [label = '', point, on = '', nth = '1'] = text.split(':');

@@ -378,7 +378,7 @@ function crashCommand(
   if (how !== undefined && how !== 'written')
     return requestRejected(`expected "crash ${name}" or "crash ${name} written"`);
   return runWithNode(cluster, name, (node) => {
-    // If the disk is on hold, holding it again discards its pending sync, which must not complete after the crash.
+    // If the scenario is delaying this node's syncs, cancel the pending one: it must not complete after the crash.
     if (cluster.world.heldDisks.has(node)) holdDisk(cluster.world, node);
     endNode(cluster.world.nodes, node, 'kill', how === 'written');
     return describeNewRecords(scenario, cluster);
@@ -458,7 +458,7 @@ function describeDiskState(cluster: ScenarioCluster, node: NodeId): string {
   const { nodes } = cluster.world;
   const latest = new Map<string, string>();
   for (const record of readDisk(diskOf(nodes, node))) {
-    // Keep the latest record for each pair of type and position. The position is the decree or the first slot.
+    // Records replace each other only if they have the same type, and the same decree or first slot.
     const place = isSingleDecreeRecord(record) ? record.decree : 'first' in record ? record.first : '';
     const protocol = paxosProtocolOf(cluster.preset.configuration);
     latest.set(`${record.type} ${place}`, formatPersist(record, cluster.ballotText, protocol));

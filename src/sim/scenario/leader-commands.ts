@@ -181,11 +181,11 @@ function dropMessages({ world }: ScenarioCluster, isGone: (datagram: Datagram) =
   for (const datagram of world.inFlight.filter(isGone)) dropMessage(world, datagram);
 }
 
-// `found`, `campaign` and `lead` for an atomic broadcast, where proposers lead and acceptors vote.
+// The functions below run the election commands in an atomic broadcast, where proposers lead and acceptors vote.
 
 /**
- * An acceptor forgets its leader after several status timeouts without a message from it. `campaignInBroadcast` fires
- * that timer at most this many times.
+ * Maximum number of times that `campaignInBroadcast` fires an acceptor's status timer. After several firings without a
+ * message from its leader, the acceptor forgets the leader.
  */
 const acceptorStatusesMax = 6;
 /** `bootstrapBroadcast` gives up after it has fired the candidate's probe timer this many times. */
@@ -215,8 +215,8 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
 }
 
 /**
- * Fires the voters' timers until they have no leader, then the candidate's timers until it sends its prepares. Returns
- * an error text, or null on success.
+ * Fires each voter's timer until the voter has no leader, then the candidate's timers until it sends its prepares.
+ * Returns an error text, or null on success.
  */
 function campaignInBroadcast(election: ScenarioElection): string | null {
   const { cluster, candidate, voters } = election;
@@ -238,7 +238,7 @@ function campaignInBroadcast(election: ScenarioElection): string | null {
     : `${cluster.label(candidate)} could not reach a quorum of acceptors, so it could not start phase 1`;
 }
 
-/** Makes the candidate leader: the voters promise, and receive its first heartbeat. */
+/** Completes the election: delivers the candidate's prepares, the voters' promises and the first heartbeat. */
 function becomeBroadcastLeader(election: ScenarioElection): string | null {
   const isAsked = ({ from, message }: Datagram): boolean =>
     from === election.candidate && message.type === 'slot-prepare';

@@ -100,8 +100,8 @@ type MessageParser = {
   /** Describes the syntax that this parser accepts. An error shows this text after the word "expected". */
   readonly expected: string;
   /**
-   * Parses a sender with a disk number: "a1#9" means a1 after eight disk replacements. With a disk that a1 does not
-   * have, the forged message looks as if it came from the a1 of an earlier cluster.
+   * Parses the sender of a forged message, if it has a disk number: "a1#9" means a1 on its ninth disk. Naming a disk
+   * that a1 does not have imitates a message left over from an earlier cluster.
    */
   parseSender(
     sender: string,

@@ -2,9 +2,9 @@
  * Keeps scenario files from earlier releases passing. A scenario file contains the expected output of each command, but
  * the wording of that output has changed since.
  *
- * An old sentence matches a current one if both name the same property, nodes, ballots and numbers. This applies to the
- * checker's verdicts, explanations of why nothing is decided (the `obstacle` command), and a node's reasons for
- * refusing a message.
+ * Three kinds of sentence are compared loosely: the checker's verdicts, a node's reasons for refusing a message, and
+ * the output of the `obstacle` command (why nothing is decided). An old sentence matches a current one if both name the
+ * same property, nodes, ballots and numbers.
  */
 import { obstacleWords } from '../../checker/blocked/obstacles.js';
 import { missingCauseText } from '../../checker/verdict/violations.js';
@@ -27,8 +27,8 @@ type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: 
  * leave it unchanged, so a pattern must not match its own replacement. They run in order, so a later entry may reword
  * the result of an earlier one.
  *
- * A verdict, refusal or explanation of a stuck cluster needs no entry if it names a node or a number, since `factsOf`
- * then discards its wording.
+ * The loosely compared sentences (see the top of this file) need no entry if they name a node or a number, since the
+ * comparison then ignores their wording.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -183,13 +183,13 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
 }
 
 /**
- * Inserts "=" before the value: "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0". `factsOf` finds a
- * value by the "=" in front of it, which the old wording "2.p0 = x" already has.
+ * Inserts "=" before the value: "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0". Earlier releases wrote
+ * "2.p0 = x", so the comparison of old and new wording (`factsOf`) recognises a value by the "=" before it.
  */
 const withMarkedValues = (sentence: string): string =>
   sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');
 
-/** Matches the verdicts that mention the value of a slot, and thus need `withPlainSlotValues`. */
+/** Matches the start of a checker's verdict that may quote the value of a slot (see `withPlainSlotValues`). */
 const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
   log: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|validity|the check is)/,
   broadcast: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|the check is)/,
@@ -208,8 +208,8 @@ const withPlainSlotValues = (sentence: string): string =>
 const judgedSentencePattern = /^(\S+ is violated: |the check is incomplete: |(?:\S+| ) refuses [^:]+: )(.*)$/u;
 
 /**
- * Reduces a sentence to the parts that survive rewording: node names, numbers, ballots, proposed values and quoted
- * text, sorted alphabetically. Returns null if the sentence has no such parts.
+ * Returns a sorted list of the node names, numbers, ballots, proposed values and quotations in a sentence. Two wordings
+ * of the same sentence give the same list. Returns null if the list is empty.
  */
 function factsOf(sentence: string, nodesByName: ReadonlyMap<string, NodeId>): string | null {
   const words = sentence.match(/"[^"]*"|= [^\s,:;]+|[\p{L}\p{M}\d_.'-]*[\p{L}\p{M}\d_'-]/gu) ?? [];

@@ -45,7 +45,7 @@ type ProtocolFormatter = {
   effect(effect: Effect, ballotText: BallotFormatter): string | null;
   /** The prefix `quietly` shortens a scenario command's output. Effects of these types are printed even then. */
   readonly milestoneTypes: ReadonlySet<Effect['type']>;
-  /** A note such as " (it has lost its original disk)", printed when a node starts but may not vote. */
+  /** A note such as " (it has lost its original disk)", printed when a node starts without the right to vote. */
   readonly notMemberText: string;
   /** Describes the request to propose a value. */
   request(value: string): string;
@@ -264,8 +264,8 @@ export function describeEffect(
 }
 
 /**
- * Describes a proposal or decision in a slot. A proposal ends in "adopted from" and a ballot if the leader found the
- * value in phase 1. It ends in "its own value" if the leader picked the value itself, unless the value is a no-op.
+ * Describes a proposal or decision in a slot. For a proposal, the text says where the value came from: "adopted from" a
+ * ballot in phase 1, or the leader's "own value". A no-op that the leader picked gets neither.
  */
 function describeSlotEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   if (effect.type !== 'propose' && effect.type !== 'decide') return null;

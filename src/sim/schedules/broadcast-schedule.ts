@@ -1,7 +1,7 @@
 /**
- * A randomized fault test ("schedule") for an atomic broadcast. Each round has two phases. First, random faults happen
- * while clients submit values. Then the cluster heals, and every learner must receive each value as many times as the
- * value was submitted.
+ * A randomized fault test ("schedule") for an atomic broadcast. It alternates between faults and recovery. First,
+ * random faults happen while clients submit values. Then the cluster heals, and every learner must receive each value
+ * as many times as the value was submitted.
  *
  * At most one acceptor may lose its disk, and only if the other acceptors still form a quorum.
  */
@@ -266,10 +266,8 @@ function submitRandomValue({ world, random, preset }: BroadcastFaultContext): vo
 }
 
 /**
- * Returns the nodes that a random fault may kill.
- *
- * With in-memory storage, a killed acceptor forgets its promises. Only one acceptor, `wipeableAcceptor`, is allowed to
- * lose its data. So we spare the other acceptors.
+ * Returns the nodes that a random fault may kill. With in-memory storage, killing an acceptor wipes its data, which is
+ * allowed only for `wipeableAcceptor`.
  */
 function killableNodes({ nodes, wipeableAcceptor, preset }: BroadcastFaultContext): readonly NodeId[] {
   const { acceptors } = preset.configuration;

@@ -1,6 +1,6 @@
 /**
- * A randomized fault test ("schedule") for single-decree Paxos. Each round has two phases. First, random faults happen.
- * Then the faults end for at least a majority of the acceptors, and the current decree must be decided.
+ * A randomized fault test ("schedule") for single-decree Paxos. It alternates between random faults and recovery. In a
+ * recovery, the faults end for at least a majority of the acceptors, and the current decree must be decided.
  */
 import { type Decree, formatBallot, type NodeId } from '../../paxos/ballot.js';
 import { allNodes } from '../../paxos/configuration.js';
@@ -274,7 +274,7 @@ export type DecisionTracker = {
   knows(node: NodeId, decree: Decree): boolean;
   /** Whether the current incarnation of this client has submitted a value. */
   hasSubmitted(node: NodeId, decree: Decree): boolean;
-  /** Whether `quorum` acceptors have accepted the same ballot, even if no node has counted the votes. */
+  /** Whether at least `quorum` acceptors have voted in the same ballot, even if no node has counted the votes. */
   isChosen(decree: Decree, quorum: number): boolean;
 };
 

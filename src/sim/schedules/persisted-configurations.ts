@@ -64,8 +64,8 @@ export class PersistedConfigurations {
   }
 
   /**
-   * Whether the test may wipe this node's disk. A wiped acceptor forgets the latest active configuration. Such unaware
-   * acceptors must stay fewer than a quorum, or they could bootstrap a second cluster.
+   * Whether the test may wipe this node's disk. A wiped acceptor forgets the latest active configuration. If a quorum
+   * of acceptors did not know that configuration, they could bootstrap a second cluster.
    */
   canLoseDisk(node: NodeId): boolean {
     const configuration = this.#latestActive();
@@ -113,8 +113,8 @@ export class PersistedConfigurations {
 }
 
 /**
- * Chooses at random the nodes that stop for good: as many acceptors as can be spared, and some proposers and learners.
- * At least one proposer and one learner stay.
+ * Chooses at random the nodes that stop for good: as many acceptors as possible without losing the quorum, and some
+ * proposers and learners. At least one proposer and one learner stay.
  */
 export function drawNodesToStop(
   persistedConfigurations: PersistedConfigurations,

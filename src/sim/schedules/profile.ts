@@ -10,13 +10,13 @@ type SingleDecreeFaultName = 'kill' | 'restart' | 'pause' | 'loss' | 'propose' |
 /** A fault profile for clusters that decide single decrees. */
 export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly SingleDecreeFaultName[];
-  /** The nodes that the faults hit. Null: any node, but proposers and acceptors more often than others. */
+  /** The nodes that the faults hit. Null means all nodes, with a bias towards proposers and acceptors. */
   readonly victims: 'proposers' | 'acceptors' | null;
   /** With a value of n, one run in n allows faults that destroy the quorum for good. */
   readonly runsPerQuorumLoss: number;
   /**
-   * The random 'decree' action, which opens the next decree, does nothing once this many decrees exist. A long run may
-   * still have more, since every round of the test also opens a decree.
+   * The random 'decree' action opens no further decree once this many exist. The limit does not apply to the decree
+   * that the test itself opens in each cycle of faults and recovery.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];
@@ -37,7 +37,7 @@ export type NetworkFaultProfile = {
   readonly lossRatios: readonly number[];
   readonly duplicateRatios: readonly number[];
   readonly delayMaxMsChoices: readonly number[];
-  /** Possible values for the maximum delay of a message that no fault affects. */
+  /** Each run picks one of these as the maximum message delay in the absence of faults. */
   readonly baseDelayMaxMsChoices: readonly number[];
   /** One run in this many slows down every message, as if the nodes were far apart. 0 means never. */
   readonly runsPerDistantNodes: number;

@@ -36,8 +36,8 @@ export type ScheduleOutcome = WorkReport & {
 };
 
 /**
- * Builds the outcome from the report `work`, the world's event count, and the time since the faults stopped at
- * `sinceMs`. `gone` lists the nodes that are permanently down.
+ * Adds the event count and `whenText` to `work`. `sinceMs` is the time at which the faults stopped. `gone` lists the
+ * nodes that are permanently down.
  */
 export function phaseOutcome(
   world: World,

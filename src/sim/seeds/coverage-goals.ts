@@ -211,7 +211,7 @@ export const singleDecreeCoverageGoals = [
 
 export const logCoverageGoals = [...commonCoverageGoals, 'a value adopted', ...logOnlyCoverageGoals] as const;
 
-/** The coverage goals for an atomic broadcast. It has no compaction and no pre-vote, so no goal covers those. */
+/** The coverage goals for an atomic broadcast, a protocol without compaction or pre-vote. */
 const broadcastCoverageGoals = [
   ...commonCoverageGoals.filter((name) => name !== 'a datagram refused by a new disk'),
   'a value adopted',

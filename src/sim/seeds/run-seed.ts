@@ -40,7 +40,7 @@ export type SeedResult = {
   /** Number of decrees, or of slots of a log. */
   readonly decrees: number;
   readonly verdict: Verdict;
-  /** Whether the run met `preset.expect`. A run with random faults is instead expected to decide everything. */
+  /** Whether the run met its goal: `preset.expect` in a plain run, or deciding everything under random faults. */
   readonly outcome: ExpectationState;
   /** The reason why nothing is decided. Null if something is decided, or if `findsBlockedReason` is false. */
   readonly stuck: string | null;
@@ -63,8 +63,8 @@ const allDetails: SeedRunDetails = { isHashed: true, findsBlockedReason: true };
 /** Minimum number of events in a random-fault run of single-decree Paxos. */
 export const singleDecreeEventsMin = 2_000;
 /**
- * A random-fault run of a replicated log continues until it has this many events. The number is low: it covers one
- * period of faults and the recovery, and a longer run would mostly add heartbeats.
+ * A random-fault run of a replicated log continues until it has this many events. That is enough for one period of
+ * faults and the recovery. A longer run would mostly add heartbeats.
  */
 const logEventsMin = 600;
 /**
@@ -194,8 +194,8 @@ function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): Expec
 }
 
 /**
- * Combines the verdict of the full checker (`heard`) with the finding of `QuickChecker`. `heard` is ignored if the full
- * checker cannot judge the walk, for example because one node ran as two processes.
+ * Returns the verdict on a random walk, from the full checker's verdict (`heard`) and the finding of `QuickChecker`.
+ * Ignores `heard` if the full checker cannot judge the walk, for example because one node ran as two processes.
  */
 function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict): Verdict {
   if (canRunFullChecker && heard.state === 'violated') return heard;

@@ -7,7 +7,7 @@ import { createCoverageCounter } from './coverage-goals.js';
 export type SeedFailure = {
   readonly seed: number;
   readonly trial: SeedResult;
-  /** If two runs of the seed gave different traces, the trace hash of the second run. Otherwise null. */
+  /** The trace hash of a second run of the seed, if it differs from the first. Otherwise null. */
   readonly otherHash: string | null;
 };
 
@@ -55,7 +55,7 @@ export function runSeed(options: Omit<SeedRunOptions, 'onRecord'>, isRepeated: b
   return { seeds: 1, events, fewestEvents: events, decrees, repeated, failures, sightings: coverageGoals.counts() };
 }
 
-/** Runs a random walk. With `isRepeated`, runs it two more times with the full checker, and compares the two traces. */
+/** Runs a random walk. With `isRepeated`, also checks determinism: two more runs must give the same trace hash. */
 export function runSeedWalk(options: Omit<SeedRunOptions, 'onRecord'>, isRepeated: boolean): SeedsReport {
   const { seed } = options;
   const { seedResult: quick, coverageCounts } = runQuickWalk(options);

@@ -1,6 +1,6 @@
 /**
- * Reduces a failing script by delta debugging (Zeller & Hildebrandt 2002). It removes whole kinds of faults, then
- * smaller and smaller groups of commands, then nodes, until no single command can be removed.
+ * Reduces a failing script by delta debugging (Zeller & Hildebrandt 2002). It tries to remove all faults of one kind,
+ * then smaller and smaller groups of commands, then nodes. It stops when no single command can be removed.
  */
 import type { Ballot, NodeId } from '../../paxos/ballot.js';
 import { causalPast, type ScriptRunner, type PlayedScript } from './script-runner.js';
@@ -21,10 +21,7 @@ export type MinimisedScript = {
  * Logs and broadcasts get less, since their commands take longer to replay.
  */
 const commandBudgets = { decrees: () => 2_000_000, log: () => 150_000, broadcast: () => 150_000 };
-/**
- * Replaying a script with fuzzy matching of messages is slow. So we try it only for scripts with at most this many
- * commands.
- */
+/** A lenient replay, which also accepts similar messages, is slow. We try it only up to this many commands. */
 const lenientReplayCommandsMax = 120;
 
 export function minimiseScript(first: PlayedScript, runner: ScriptRunner): MinimisedScript {
@@ -114,7 +111,7 @@ class ScriptSearch {
     }
   }
 
-  /** Removes all commands of one ballot, or of two ballots at once. */
+  /** Tries to remove all commands of one ballot. Then tries the same for each pair of ballots. */
   dropBallots(): void {
     for (const some of [1, 2]) {
       for (const gone of singlesOrPairs(ballotsIn(this.bestScript.script.commands), some)) {

@@ -27,7 +27,7 @@ import { messageKeyText } from '../../views/trace/step.js';
 
 /** The part of a trace that is converted. */
 export type TraceSelection = {
-  /** Convert only this decree, which becomes the script's first decree. Null converts all decrees. */
+  /** The only decree to put in the script, where it becomes the first decree. Null means all decrees. */
   readonly decree: Decree | null;
   /** Whether to keep steps that belong to no decree: the election, or messages that cover several slots. */
   readonly includesElection: boolean;
@@ -104,15 +104,14 @@ class TraceReader {
     const opens = ballotsOpenedBy(record).at(-1) ?? null;
     if (input.type === 'message') this.#delivery(record, input.from, input.message, opens);
     const isTimer = input.type === 'timer' && this.#isTimerNeeded(input.timer, effects);
-    // In an atomic broadcast, a client sends its values in batches. For such a step, we add a `propose` command for
-    // each value, and then fire the `submit-due` timer. These commands replace the timer that caused the step.
+    // Whether a client of an atomic broadcast sent a batch of values in this step. The script reproduces such a step
+    // with one `propose` command per value and a final `submit-due` timer, instead of the step's own timer.
     const isGathered =
       multicastGroupOf(this.configuration, node) !== null && effects.some(({ type }) => type === 'invoke');
     if (isTimer && !isGathered) this.#addCommand({ type: 'timer', node, timer: input.timer }, opens);
     for (const effect of effects) {
       if (effect.type === 'invoke') {
-        // If a user made the request, it goes to the proposer that the user chose. If it came from the client's
-        // workload, `proposer` is null, and the client chooses.
+        // A request typed by a user names its proposer. Otherwise `proposer` is null, and the client picks one.
         const proposer = input.type === 'propose' ? input.proposer : null;
         this.#addCommand({ type: 'propose', client: node, value: effect.operation, proposer }, null);
       }
@@ -143,7 +142,7 @@ class TraceReader {
     return this.#isSelected('decree' in timer ? timer.decree : null);
   }
 
-  /** Adds a `propose` command, which makes the client submit the value. In a replay, clients have no workload. */
+  /** Adds a `propose` command, since a client in a replay submits no value by itself. */
   #propose(client: NodeId, { decree, value, proposer }: Extract<Effect, { type: 'submit' }>): void {
     const message = { type: 'request', decree, session: 0, sequence: 0, value } as const;
     this.#requests.push({ from: client, to: proposer, message });
@@ -176,8 +175,8 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // The node may have written to disk and then crashed before it could report the write. To reproduce that write, we
-    // insert, just before the crash, commands for each input that could have caused it.
+    // The node may have written to disk and then crashed before it could report the write. To reproduce the write, we
+    // insert every input that could have caused the write, just before the crash.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The crash may have lost writes that the trace shows, but that were not synced yet. To reproduce that loss, insert
@@ -203,7 +202,7 @@ class TraceReader {
     this.#commands.push(manualCommand(action, opens));
   }
 
-  /** Whether the script includes this decree's steps. Null stands for the election, and for steps of several slots. */
+  /** Whether the script includes this decree's steps. Pass null for election steps and steps of several slots. */
   #isSelected(decree: Decree | null): boolean {
     if (decree === null) return this.selection.includesElection;
     return this.selection.decree === null || decree === this.selection.decree;
@@ -261,8 +260,10 @@ type ClientRequest = {
  * A node wrote `record` to disk and then crashed. We do not know which input caused the write, so this function returns
  * commands for every input that could have.
  *
- * Wrong guesses are harmless. The replay skips a command whose message or timer does not exist. The crash then undoes
- * any change to the node's memory. Only copies of messages are delivered, so later commands still find the originals.
+ * Wrong guesses are harmless, for three reasons:
+ * - The replay skips a command whose message or timer does not exist.
+ * - If a wrong command does run, the crash erases its effect on the node's memory.
+ * - Only copies of messages are delivered, so later commands still find the originals.
  */
 function commandsCausingWrite(
   node: NodeId,

@@ -173,8 +173,7 @@ function performAction(
       return expireMatchingTimer(world, wanted, isLoose);
     case 'crash':
       if (isDown(nodes, wanted.node)) return null;
-      // A held disk may have a sync pending, which must not complete once we kill the node. `holdDisk` forgets any
-      // pending sync, and the disk stays held.
+      // If the script is delaying this node's syncs, cancel the pending one: it must not complete after the crash.
       if (world.heldDisks.has(wanted.node)) holdDisk(world, wanted.node);
       endNode(nodes, wanted.node, 'kill', false);
       return performedAsRequested(wanted);
@@ -199,8 +198,7 @@ type DeliveryAction = Extract<ManualAction, { type: 'deliver' | 'duplicate' }>;
 
 function deliverOrDuplicate(world: ManualWorld, wanted: DeliveryAction, isLoose: boolean): PerformedCommand | null {
   if (isDown(world.nodes, wanted.to)) return null;
-  // A node whose disk was replaced ignores messages addressed to its old disk, so leave those messages out of the
-  // search.
+  // A node whose disk was replaced ignores messages addressed to its old disk, so we do not match those.
   const mail = hasNewDisk(world, wanted.to)
     ? world.inFlight.filter((each) => isForCurrentDisk(world, each))
     : world.inFlight;
@@ -325,7 +323,7 @@ export function causalPast(
     const place = commandIndexOfStep.get(stepKey(each));
     if (place !== undefined) needed.add(place);
   }
-  /** Nodes that a needed command changes. The loop runs backwards, and marks their earlier commands as needed too. */
+  /** Nodes with a needed command later in the script. Every earlier command that affects them is needed too. */
   const nodes = new Set<NodeId>();
   for (let place = commands.length - 1; place >= 0; place--) {
     const act = commands[place]?.action;

@@ -1,11 +1,12 @@
-/** The core of delta debugging: chooses the commands to leave out next. The caller replays the rest. */
+/** The core of delta debugging: chooses which commands to leave out of the next replay. */
 
 /**
  * Delta debugging: given the commands of a failing run, yields copies of the list, each without one piece. The pieces
- * shrink from halves of the list to single commands. Pieces near the end go first, since fewer commands depend on them.
+ * shrink from halves of the list to single commands. Late pieces are tried first, since fewer commands depend on them.
  *
- * The caller replays each copy, skipping commands that depend on a removed one. If the replay still fails, the caller
- * passes the commands that it played to `next`, and the search continues with those. Otherwise it passes null.
+ * The caller replays each copy, skipping commands that depend on a removed one. If the bug still occurs, the caller
+ * passes the played commands to the generator's `next()`, and the search continues with those. Otherwise it passes
+ * null.
  */
 export function* shorterLists<Item>(
   items: readonly Item[],

@@ -47,8 +47,8 @@ export type ShrinkOutcome =
   | { readonly type: 'not-by-hand'; readonly property: PropertyName };
 
 /**
- * A scenario with more commands than this is hard to follow. If shrinking one violation leaves more commands, we also
- * shrink the seed's violations of other properties, which may give a shorter scenario.
+ * A scenario with more commands than this is hard to follow. If the shrunk scenario is still longer, we also try the
+ * run's violations of other properties, which may give a shorter one.
  */
 const commandsMax = 40;
 

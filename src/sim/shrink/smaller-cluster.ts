@@ -1,4 +1,4 @@
-/** Applies a script to smaller clusters, with one node less at a time. */
+/** Adapts a script to clusters with fewer nodes. */
 import { type Ballot, nodeId, type NodeId } from '../../paxos/ballot.js';
 import type { ClusterLayout } from '../../paxos/configuration.js';
 import { identityRenaming, type ManualCommand, nodesOf, renameAction } from './manual-command.js';
@@ -57,8 +57,8 @@ export function withRemainingNodes(
 /**
  * Renames the nodes in a command, including the node in each ballot.
  *
- * In a replicated log, one node can have several ids as a member: node 3 may appear in a ballot as 3, 103 or 203.
- * Renaming node 3 to 2 turns 103 into 102.
+ * In a replicated log, ballots hold a member id, which grows each time the node is added again: 3, 103, 203. Renaming
+ * node 3 to 2 turns 103 into 102.
  */
 function withRenamedNodes(
   { log }: Pick<ShrinkScript, 'log'>,
@@ -92,10 +92,7 @@ function withoutIdleNodes(script: ShrinkScript, configuration: ClusterLayout): r
   return isSmaller ? [smaller] : [];
 }
 
-/**
- * Returns candidate scripts with fewer acceptors. Acceptors are removed in pairs where possible, since that makes the
- * majority one vote smaller.
- */
+/** Returns candidate scripts with fewer acceptors (see `removableVoters`). The least used acceptors go first. */
 function withFewerAcceptors(script: ShrinkScript, acceptors: readonly NodeId[]): readonly ShrinkScript[] {
   const configuration = nodeIdsByRole(script);
   const uses = (node: NodeId): number => script.commands.filter(({ action }) => nodesOf(action).includes(node)).length;
@@ -225,8 +222,8 @@ const withoutNodes = (nodes: readonly NodeId[], gone: readonly NodeId[]): readon
   nodes.filter((node) => !gone.includes(node));
 
 /**
- * Returns the groups of voters that the shrinker tries to remove. Voters are removed in pairs, since that makes a
- * majority one vote smaller. If that would leave fewer than `votersMin` voters, they are removed singly instead.
+ * Returns the groups of voters that the shrinker tries to remove. The groups are pairs, since removing two voters makes
+ * a majority one vote smaller. With only one voter above `votersMin`, the groups are single voters.
  */
 function removableVoters(nodes: readonly NodeId[]): readonly (readonly NodeId[])[] {
   if (nodes.length <= votersMin) return [];

@@ -26,8 +26,8 @@ export type BroadcastWalk = {
    */
   readonly acceptorLosingDisk: ManualProcess | null;
   /**
-   * Returns whether it is safe to wipe this acceptor's disk. If this field is null, the walk may wipe only one
-   * acceptor, which is chosen in advance.
+   * Tests whether an acceptor's disk can be wiped safely. Null if the walk may wipe only one acceptor, which is chosen
+   * in advance.
    */
   readonly mayLoseDisk: ((node: NodeId) => boolean) | null;
   /** Average number of steps between changes of the connectivity. */
@@ -275,9 +275,8 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // All disks are wiped, except those of the old leader and perhaps a minority of the acceptors. These acceptors must
-  // not have promised the old leader's ballot. The old leader then keeps resending its prepare to them while the new
-  // cluster runs.
+  // Spares the disks of the old leader and perhaps of a minority of the acceptors. We pick acceptors that have not
+  // promised the old leader's ballot, so that it keeps resending its prepare to them while the new cluster runs.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -369,7 +368,8 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
-  // Reversed, so that `late` below holds the cluster's first acceptors, which are the first to answer.
+  // Acceptors answer in cluster order. We reverse that order so that the acceptors added in step 2 (`late`) are the
+  // first in the cluster, and answer before the others.
   const acceptors = broadcastWalk.acceptors.toReversed();
   const leader = walk.pick(proposers);
   const quorum = Math.floor(acceptors.length / 2) + 1;
@@ -451,7 +451,7 @@ const restartAfterFailover: RareSituation = (broadcastWalk) => {
   runCampaignOf(broadcastWalk, leader, {}, true);
   const first = walk.statusOf(leader)?.appliedBelow ?? 0;
   for (const client of broadcastWalk.clients) submitFromClient(broadcastWalk, client);
-  // Drops the heartbeats, and the votes for slots after `first`. So the acceptors never learn that those are decided.
+  // Drops the heartbeats, and the votes for slots after `first`. So no acceptor learns that those slots are decided.
   walk.deliverAll({
     lostTypes: ['heartbeat'],
     isDelivered: ({ message }) => message.type !== 'broadcast-accepted' || message.first <= first,

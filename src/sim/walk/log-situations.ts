@@ -67,7 +67,7 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   const [leader, ...others] = members;
   const behind = others.at(-1);
   if (leader === undefined || behind === undefined || strangers.length === 0) return false;
-  // Gives up if a member runs as two processes, since each process could bootstrap its own log.
+  // Skips this situation if a member runs as two processes, since each process could bootstrap its own log.
   if (members.length > logSettings.members.length) return false;
   const lead = (): void => {
     if (!walk.isLeader(leader)) electLeader(logWalk, leader);
@@ -170,8 +170,7 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // Below, a membership change must complete while a read keeps waiting, though both need heartbeat replies. That takes
-  // at least five members.
+  // Needs at least five members, each running as a single process.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /**
    * Makes the client send a request, and delivers all resulting messages except the heartbeat replies. Returns those
@@ -220,8 +219,10 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
 }
 
 /**
- * Stages a late catch-up reply. A leader's catch-up request is held back. The leader restarts and campaigns again.
- * Meanwhile another replica becomes leader and answers the old request. That reply arrives before the promises.
+ * Stages a late catch-up reply:
+ * 1. The leader `node` sends a catch-up request, which is held back. Then `node` restarts and campaigns again.
+ * 2. Meanwhile another replica becomes leader, and answers the old request.
+ * 3. `node` receives that reply before the promises for its new campaign.
  */
 function delayCatchUpReply(logWalk: LogWalk): boolean {
   const { walk, replicas, clients } = logWalk;

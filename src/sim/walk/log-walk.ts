@@ -1,9 +1,9 @@
 /**
- * Random walk over the replicas of a log. Its steps are, for example, an election with certain voters, a proposal, a
+ * A random walk for a replicated log. Its steps are, for example, an election with certain voters, a proposal, a
  * request for decisions, or a restart. Several ballots can be active at once, since a leader that is cut off does not
  * notice its successor.
  *
- * The walk also wipes disks, but never loses a result that a client has received (see `VoterTracker`).
+ * The walk also wipes disks, but only if every result that a client has received will survive (see `VoterTracker`).
  */
 import { firstDecree } from '../../schema/preset.js';
 import type { MessageType } from '../../paxos/message.js';
@@ -44,8 +44,8 @@ const connectedReplicas = ({ walk, replicas }: LogWalk, node: ManualProcess): re
 export const electLeader: LogWalkStep = (logWalk, node) => {
   const { walk } = logWalk;
   const voters = connectedReplicas(logWalk, node);
-  // A voter supports a campaign only if it has no leader. Firing its election timeout makes it forget its leader. We
-  // drop the pre-vote requests that the voters send as a result, so that only `node` campaigns.
+  // A voter grants a pre-vote only if it has no leader, so we fire the voters' election timeouts first. We drop the
+  // pre-vote requests that the voters send as a result, so that only `node` campaigns.
   for (const voter of voters) {
     if (!walk.isLeader(voter)) for (let turn = 0; turn < 3; turn++) walk.expireTimer(voter, 'election-timeout', true);
   }
@@ -128,8 +128,8 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // Election timeouts make the replica forget its leader. Without a leader, it asks for decisions even if it does not
-  // know that it is missing a slot.
+  // Makes the replica forget its leader. A replica without a leader asks for decisions even if it seems to be up to
+  // date.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });
@@ -181,9 +181,8 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
 /**
  * Requests a random membership change. If a member has lost its disk, the change removes and re-adds that member.
  *
- * Sometimes we request a second change while the first is pending, but only while all members have their disks. One of
- * two overlapping changes may be decided much later. If a member had no disk, the late change could leave too few
- * members with disks for a quorum.
+ * Sometimes we request a second change while the first is pending, but only while all members have their disks. An
+ * overlapping change may take effect much later. Combined with a lost disk, it could then destroy the quorum.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
@@ -355,7 +354,7 @@ function randomizeConnectivity({ walk, replicas, logSettings }: LogWalk): string
   }
   const { phase1, phase2 } = logSettings.quorums;
   const leaders = replicas.filter((node) => walk.isLeader(node));
-  // The largest number of members that can be cut off while the rest still form both quorums.
+  // The largest number of members that can be cut off while the rest still form a phase-1 and a phase-2 quorum.
   const few = logSettings.members.length - Math.max(phase1, phase2);
   const isCutOff = draw <= 8 && leaders.length > 0 && few > 0;
   const count = isCutOff ? few : walk.random.between(1, replicas.length);
@@ -408,8 +407,8 @@ export class VoterTracker {
   }
 
   /**
-   * Whether the test may wipe this node's disk now. Without a supervisor (`isStandalone`), at least one initial member
-   * must keep its disk, or the initial members would bootstrap a new log.
+   * Whether the test may wipe this node's disk now. With `isStandalone`, no supervisor bars a wiped node from voting.
+   * One initial member must then keep its disk, or the initial members would bootstrap a new log.
    */
   mayLoseDisk(node: NodeId): boolean {
     const { newestConfiguration } = this;
@@ -422,8 +421,8 @@ export class VoterTracker {
   }
 
   /**
-   * Whether the other nodes can continue if these nodes stop for good. This is false while a membership change is
-   * pending, since then quorums of both configurations may be needed.
+   * Whether the cluster can continue if the nodes in `gone` stop for good. False while a membership change is pending,
+   * since quorums of both the old and the new configuration may then be needed.
    */
   canContinueWithout(gone: readonly NodeId[]): boolean {
     const { newestConfiguration } = this;

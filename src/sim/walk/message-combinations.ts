@@ -1,7 +1,7 @@
 /**
- * Coverage of random walks. A combination has three parts: the message type, the receiver's role, and how the message's
- * ballot compares with the receiver's. A walk prefers combinations that it has not seen. Many walks together must reach
- * all possible combinations.
+ * Measures the coverage of random walks by counting deliveries per "combination": the message type, the receiver's
+ * role, and how the message's ballot compares with the receiver's. A walk prefers combinations that it has not seen.
+ * The goal is to reach every possible combination over many walks.
  */
 import { type Ballot, compareBallots, decreeNumber, type Proposal, type Slot } from '../../paxos/ballot.js';
 import { groupOf } from '../../paxos/groups.js';
@@ -30,8 +30,8 @@ const messageTypeCodes = new Map<string, number>(messageTypes.map((type, code) =
 export type ProcessStatus = {
   role: ReceiverRole;
   /**
-   * The process's own ballot while it is a candidate or the leader. Otherwise the highest ballot that it has promised,
-   * or whose leader it has followed.
+   * The process's own ballot while it is a candidate or the leader. Otherwise the highest ballot that it has promised
+   * or followed.
    */
   ballot: Ballot | null;
   /** The process has reported that it applied every slot below this one. */
@@ -99,7 +99,7 @@ export class MessageCombinations {
     this.#counts[code] = this.countOfCombinationCode(code) + 1;
   }
 
-  /** Returns how often a message of this kind has reached a receiver whose status was like `status`. */
+  /** Returns how often the combination of this message and this receiver status has occurred. */
   combinationCountOf(message: Message, status: ProcessStatus): number {
     return this.countOfCombinationCode(combinationCodeOf(message, status));
   }
@@ -141,7 +141,7 @@ const newerBallot = (before: Ballot | null, { ballot }: Proposal): Ballot =>
 // The combinations that the walks are expected to reach. Each occurs in at least 2% of the seeds. If one is still
 // missing after many seeds, either the protocol has changed or the walks have lost coverage.
 
-/** Lists the expected receiver roles, by message type and by how the message's ballot compares to the receiver's. */
+/** The combinations that the walks should reach: receiver roles, by message type and by ballot comparison. */
 type ExpectedCombinations = {
   readonly [type in MessageType]?: { readonly [order in keyof typeof ballotOrders]?: readonly ReceiverRole[] };
 };
@@ -253,7 +253,7 @@ const broadcastCombinations: ExpectedCombinations = {
   },
 };
 
-/** Returns the names of the expected combinations, in the format of `MessageCombinations.countsByName`. */
+/** Returns the combinations that the walks should reach, named as in `MessageCombinations.countsByName`. */
 export const expectedCombinationsOf = ({ configuration }: Pick<Preset, 'configuration'>): readonly string[] =>
   Object.entries(combinationsByProtocol[paxosProtocolOf(configuration)]).flatMap(([type, rolesByOrder]) =>
     Object.entries(rolesByOrder).flatMap(([order, roles]) =>

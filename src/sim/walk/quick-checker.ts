@@ -61,7 +61,7 @@ export class QuickChecker {
   readonly #slotsByCommand = new Map<string, Slot>();
   readonly #answers = new Map<string, string>();
   readonly #answeredBeforeRead = new Map<string, Slot>();
-  /** By disk id: the replica on that disk has reported that it applied every slot below this one. */
+  /** Maps a replica's disk id to the first slot that the replica has not yet reported as applied. */
   readonly #appliedByDisk = new Map<string, Slot>();
   /** End of the answered slots: one above the highest slot of an answered command. */
   #answeredBelow = 0 as Slot;
@@ -259,7 +259,8 @@ export class QuickChecker {
 
   /**
    * Checks a leader's claim that all slots below `decided` are decided. A follower then treats the values that it
-   * accepted from this leader in those slots as chosen. So the leader must have proposed the chosen value in each.
+   * accepted from this leader in those slots as chosen. So it is a violation if the leader proposed any other value
+   * than the chosen one.
    */
   #checkDecidedBelow({ ballot, decided }: { readonly ballot: Ballot; readonly decided: Slot }): FindingInStep | null {
     for (const [slot, value] of this.#proposed.get(formatBallot(ballot)) ?? []) {

@@ -27,7 +27,7 @@ export type DeliveryFilter = {
   ignoresConnectivity?(inFlight: InFlightMessage): boolean;
 };
 
-/** Maximum number of deliveries in one step, since two nodes could answer each other forever. */
+/** Maximum number of deliveries in one step of the walk, since two nodes could answer each other forever. */
 const deliveriesPerStepMax = 400;
 const delayedMessagesMax = 60;
 const duplicateChanceOneIn = 20;

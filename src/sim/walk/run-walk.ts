@@ -34,7 +34,7 @@ export type WalkRunOptions = {
   readonly continuesAfterFinding?: boolean;
   /** Whether the walk ends by stopping all nodes that a quorum does not need. By default, half of the walks do. */
   readonly losesNodes?: boolean;
-  /** Maximum number of random steps. Each walk ends with a recovery test, so shorter walks give more such tests. */
+  /** Maximum number of random steps. Shorter walks spend more of their time on the final recovery test. */
   readonly stepsMax?: number;
 };
 
@@ -43,7 +43,7 @@ export type WalkOutcome = {
   readonly slotCount: number;
   readonly stepDescriptions: readonly string[];
   readonly finding: QuickFinding | null;
-  /** Names the node that did not become quiescent, and the reason. Null if all nodes did. */
+  /** Names a node that still had work to do at the end of the walk, and the reason. Null if there is none. */
   readonly pendingWork: string | null;
   /** Number of times that each combination of message and receiver was seen. */
   readonly combinations: { readonly [name: string]: number };
@@ -120,8 +120,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // Keep copies of the first messages, to deliver them much later, perhaps after the receiver's disk was wiped. This
-  // case is dangerous only for hand-started nodes. Other nodes reject a message that names their old disk.
+  // Keep copies of the first messages, to deliver them much later, perhaps after the receiver's disk was wiped. Only
+  // hand-started nodes are at risk: a supervised node rejects a message that names its old disk.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
   // If a replica is in `duplicateNodes`, its second process starts only now, after the log exists. If the two processes
@@ -321,7 +321,7 @@ const quiescenceCheckIntervalMs = 50;
  * Runs until all nodes are quiescent. Returns null on success. On a timeout, returns a description of the unfinished
  * work.
  * - `ask`: sends more client requests at the start.
- * - `gone`: the nodes that stay down. To make their loss harder, a random subset of the other nodes is restarted.
+ * - `gone`: the nodes that stay down. To make the recovery harder, a random subset of the other nodes is restarted.
  * - `lacks`: an extra condition. The run continues as long as `lacks` reports something missing.
  */
 function runUntilQuiescent(

@@ -45,8 +45,8 @@ export type ManualWorld = {
   /** Pending timers, in the order in which they were set. Timers of processes that have exited are removed. */
   readonly timers: PendingTimer[];
   /**
-   * Nodes whose disks sync only when the scenario says so. The value is the incarnation that waits for a sync, or null
-   * if the node has not asked for one.
+   * Nodes whose disks sync only when the scenario says so. Maps each node to the incarnation that waits for a sync, or
+   * to null if no sync is pending.
    */
   readonly heldDisks: Map<NodeId, number | null>;
   /** Faults that apply when a message is delivered. */
@@ -147,8 +147,8 @@ export function bootstrapCluster(world: ManualWorld): void {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // If there is only one initial member, it first asks the non-members whether a cluster exists. This function does not
-  // deliver those messages, so we fire the member's timer until it stops waiting.
+  // A sole initial member first asks the non-members whether a cluster exists. We do not deliver those messages, so we
+  // fire the member's timer until it stops waiting.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
   for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
     removeItem(world.timers, next);
@@ -221,8 +221,8 @@ export function releaseMessage(world: ManualWorld, datagram: Datagram, how: Rele
 }
 
 /**
- * Discards the messages that an injected fault holds inside a receiving process, if that process has exited. This
- * applies to every node that is down. It also applies to `restarted`, a node that is already up again.
+ * Held messages live in the receiver's memory, so they are lost when its process exits. Discards the held messages of
+ * every node that is down, and of the node that was just `restarted`.
  */
 export function discardHeldMessages(world: ManualWorld, restarted: NodeId | null = null): void {
   retainItems(world.heldMessages, ({ to }) => to !== restarted && !isDown(world.nodes, to));

@@ -78,8 +78,8 @@ export type SimulatedNode = {
   readonly processKey: NodeId;
   incarnation: number;
   /**
-   * Each start of a node gets the next incarnation number. If the node runs as two processes, one process might get 1
-   * and 3, and the other 2. This list has the numbers that this process got.
+   * The incarnation numbers that this process has had. A node's starts are numbered together, so if a test runs the
+   * node as two processes, one might have 1 and 3, and the other 2.
    */
   readonly incarnations: number[];
   state: 'down' | 'up' | 'paused';
@@ -91,7 +91,7 @@ export type SimulatedNode = {
   pendingSync: { readonly startedAtMs: number; readonly onDurable: (durationMs: number) => void } | null;
   /** Callbacks to run when the paused process resumes. Each handles a completed sync, a datagram or another input. */
   readonly deferredActions: (() => void)[];
-  /** Timers that fired while the process was paused. They are handled after the datagrams in the socket. */
+  /** Timers that fired while the process was paused. On resume, they are handled after the waiting datagrams. */
   readonly deferredTimers: Timer[];
 };
 
@@ -228,7 +228,7 @@ export function diskOf(nodes: SimulatedNodes, node: NodeId): Disk {
   return simulatedNodeOf(nodes, node).disk;
 }
 
-/** Whether the node has this disk. Also false for an unknown node, since a membership change can add any node id. */
+/** Whether the node exists and has this disk. A membership change can name a node that does not exist. */
 export const hasDisk = ({ byProcessKey }: SimulatedNodes, node: NodeId, disk: string): boolean =>
   byProcessKey.get(node)?.disk.id === disk;
 

@@ -28,8 +28,8 @@ import { type Disk, readDisk, writeBatch } from './disk.js';
 /** A message on its way from one process to another. */
 export type Datagram = {
   /**
-   * `from` and `to` are process keys. A process key is the node id, except for the second process of a node that a test
-   * runs twice at once (see `secondProcessKey`).
+   * `from` and `to` are process keys, which are normally node ids. If a test runs one node as two processes, the second
+   * process has a different key (see `secondProcessKey`).
    */
   readonly from: NodeId;
   readonly to: NodeId;
@@ -67,7 +67,7 @@ export type SharedSettings = {
   readonly wireFormat: WireFormat;
   readonly createMachine: (options: MachineOptions) => Machine;
   readonly bugs: Bugs;
-  /** Selects the messages from a node to itself that go through the network. All others arrive at once. */
+  /** Whether a message that a node sends to itself goes through the network. If not, it arrives at once. */
   readonly isSentToSelf?: (message: Message) => boolean;
   /** Merges the outgoing messages of several steps (see `WorldOptions.joinSends`). */
   readonly joinSends?: typeof joinSends;
@@ -85,8 +85,8 @@ type ProcessOptions = {
   send(datagram: Datagram): void;
   setTimer(timer: Timer, minMs: number, maxMs: number): void;
   /**
-   * Starts the sync of the written batch, and calls `durable` once the batch is durable. This happens at once, or
-   * later, or never if the process exits first.
+   * Starts the sync of the written batch. Calls `durable` once the batch is durable, which may be at once. If the
+   * process exits first, `durable` is never called.
    */
   startSync(durable: (durationMs: number) => void): void;
   /** Calls `call` once everything that has arrived is handled. */
@@ -142,7 +142,7 @@ export function createProcess(sharedSettings: SharedSettings, options: ProcessOp
       ...(joinSends === undefined
         ? {}
         : { joinsMessages: () => true, afterReceived: (call) => options.afterReceived(call) }),
-      // `crash` ignores its second argument, a partly written batch, since real recovery would discard that batch.
+      // Torn writes are not simulated: a real node discards a partly written batch when it restarts.
       crash: (crash) => options.crash(crash),
     },
   });

@@ -242,7 +242,7 @@ const hasHoldRule = ({ rules }: FaultSettings): boolean => rules.some(({ isHeld 
 type SingleNodeAction = Exclude<NodeAction, { type: 'loss' | 'cut' | 'partition' }>;
 
 function performNodeAction(nodes: SimulatedNodes, random: Random, action: SingleNodeAction): void {
-  // If the action ends the process, an unsynced write survives with probability 1/2.
+  // For actions that end a process: an unsynced write survives with probability 1/2.
   const keepsUnsynced = random.between(0, 1) === 1;
   switch (action.type) {
     case 'stop':

@@ -27,10 +27,7 @@ export type LogEnvelope = RequestMessage | ReplyMessage;
 
 export type LogEnvelopes = InternTable<LogEnvelope>;
 
-/**
- * Maximum number of distinct messages (envelopes) in one search. The limit lets us pack a message's id and the id of
- * the receiver's state into one number, which serves as a cache key.
- */
+/** Maximum number of distinct messages in one search. Cache keys rely on this limit to pack two ids into one number. */
 export const logEnvelopesMax = 2 ** 16;
 
 export const createLogEnvelopes = (): LogEnvelopes => createInternTable<LogEnvelope>();
@@ -49,8 +46,8 @@ export function logEnvelopeOf(message: { readonly type: string }): LogEnvelope |
     case 'slot-promise':
       return { ...envelope, stateVersion: 0 };
     case 'heartbeat':
-      // The exploration skips heartbeats that carry no decision. Their only effect is to keep other replicas from
-      // campaigning.
+      // Skips heartbeats that carry no decision. They only keep replicas from campaigning, and the search must try
+      // campaigns anyway.
       return envelope.decided === 0 ? null : { ...envelope, nonce: 1 };
     default:
       return null;

@@ -2,8 +2,8 @@
  * The model checker's model of a replicated log. The replicas run the real protocol code, and the network can deliver a
  * message late, repeatedly or never. For each state, this file lists every possible next step.
  *
- * A cluster state is a vector with the id of each replica's state; the replicas that may lead come first. The search
- * limits the crashes and the catch-up requests on each path, and the vector's last number says how many are left.
+ * A cluster state is a vector with the id of each replica's state; the replicas that may lead come first. The last
+ * number of the vector packs two counters: how many more crashes, and how many more catch-ups, the path may have.
  */
 import { type Ballot, compareBallots, decreeNumber, nodeId, type NodeId, type Slot } from '../../../paxos/ballot.js';
 import type { LogNodeFunctions } from '../../../paxos/log/replica.js';
@@ -40,7 +40,7 @@ export type LogMove =
   | { readonly type: 'campaign'; readonly who: NodeId; readonly voters: readonly NodeId[] }
   | { readonly type: 'request' | 'beat' | 'crash'; readonly who: NodeId }
   | { readonly type: 'hear'; readonly who: NodeId; readonly deliveries: readonly Delivery[] }
-  /** The replica `who` has its request rejected, and receives the rejection in the same step. */
+  /** A replica rejects a request from `who`, which receives the rejection in the same step. */
   | {
       readonly type: 'refuse';
       readonly who: NodeId;
@@ -127,8 +127,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // The candidate's new round depends only on the highest round that its pre-vote replies report. So we try just one
-    // quorum of voters for each such round.
+    // Of the pre-vote replies, only the highest reported round affects the candidate's new ballot. So for each possible
+    // highest round, we try just one quorum of voters.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);
@@ -278,8 +278,8 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
       const text = `${what}, but r${other} executed "${batchWords(all[other]?.executedValues[slot] ?? '')}"`;
       findings.push({ property: 'agreement', text });
     }
-    // It is enough to count each acceptor's latest vote. Once a quorum has accepted x, its members can only vote again
-    // in higher ballots, and every higher ballot proposes x too.
+    // Counting each acceptor's latest vote is enough. Once x is chosen, every higher ballot proposes x too, so later
+    // votes cannot reduce the count below a quorum.
     if (holding >= phase2) continue;
     const voters = holding === 0 ? 'no acceptor' : `only ${formatQuantity(holding, 'acceptor')}`;
     const text = `${what}, but ${voters} accepted that value, and a quorum needs ${phase2}`;

@@ -78,19 +78,19 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
   ].join(', ');
 }
 
-// A state of the whole cluster is a vector of small integers. Most are ids of interned values, such as one node's state
-// or a set of messages. This type says which index holds what.
+// A state of the whole cluster is a vector of small integers. Most are ids that stand for a larger value, such as one
+// node's state or a set of messages. This type says which index holds what.
 
 export type StateLayout = {
   readonly numbersPerState: number;
-  /** Number of proposers and learners. Their states come first in the vector, from index 0. */
+  /** Number of proposers and learners. Their states come first in the state vector. */
   readonly proposerLearnerCount: number;
   /**
-   * Index in the state vector of the messages in flight that involve no acceptor. Messages to or from an acceptor are
-   * stored with that acceptor.
+   * Index of the entry for the messages in flight among proposers and learners. A message to or from an acceptor is
+   * stored with that acceptor instead.
    */
   readonly linksIndex: number;
-  /** Index of the first acceptor in the state vector. The acceptors fill the rest, with one number each. */
+  /** Index of the entry that counts the crashes and duplicates that are still allowed (see `faultBudgetOf`). */
   readonly faultBudgetIndex: number;
   /** Index of the first acceptor. The acceptors fill the rest of the vector, with one entry for each. */
   readonly firstAcceptorIndex: number;

@@ -131,7 +131,7 @@ export type TrailStep = {
   readonly type: MoveType;
   readonly node: NodeId;
   /**
-   * The receiver of the message. It differs from the field `node` only in a step that loses a message sent by `node`.
+   * The receiver of the message. Normally equal to `node`, but if the step loses a message, `node` may be the sender.
    */
   readonly to: NodeId;
   readonly input: Input | null;

@@ -1,6 +1,6 @@
 /**
- * The model checker's messages in flight. The network is modelled as a set, so two identical messages count as one.
- * Each acceptor has its own sets of incoming and outgoing messages. All other messages share one set.
+ * Messages in flight, for the model checker. They are stored in sets, so two identical messages count as one. Each
+ * acceptor has one set of incoming and one of outgoing messages. All other messages share one set.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { SingleDecreeMessage } from '../../../paxos/message.js';
@@ -17,8 +17,8 @@ import {
 import { canonicalKeyOf } from '../plain-data.js';
 
 /**
- * A message with its sender and receiver. Messages to or from an acceptor are stored with that acceptor, and have null
- * instead of its id in `to` or `from`.
+ * A message with its sender and receiver. If `from` or `to` is an acceptor, that field is null, since the envelope is
+ * stored with the acceptor.
  */
 export type Envelope = {
   readonly from: NodeId | null;
@@ -29,8 +29,8 @@ export type Envelope = {
 export type Envelopes = InternTable<Envelope>;
 
 /**
- * Maximum number of distinct envelopes in one search. With this limit, an envelope's id and an acceptor's index fit
- * into one number, which is used to look up cached steps.
+ * Maximum number of distinct envelopes in one search. Cache keys rely on this limit to pack an envelope's id and an
+ * acceptor's index into one number.
  */
 export const envelopesMax = 2 ** 16;
 

@@ -29,9 +29,9 @@ import type { NodeStates } from '../node-states.js';
 
 /**
  * Called for each possible step.
- * - `next` is the resulting state. The next call overwrites it.
+ * - `next` is the resulting state. The array is reused, so copy it to keep it.
  * - `who` is the node that steps.
- * - `what` is the id of the delivered envelope, or the index of the timer.
+ * - `what` is the id of the delivered message, or the index of the timer.
  * - `place` is the index of the acceptor involved in the step, or `missingAcceptorIndex` if there is none.
  */
 export type VisitSuccessor = (
@@ -149,10 +149,7 @@ function createSuccessorDraft({ bounds, layout, acceptorSteps, proposerLearnerLi
   const before = new Int32Array(numbersPerState);
   const next = new Int32Array(numbersPerState);
   let visit: VisitSuccessor = () => {};
-  /**
-   * Whether the step left all nodes and messages unchanged. Such a step is skipped: at most it used up an allowed crash
-   * or duplicate, which opens no new paths.
-   */
+  /** Whether the step left all nodes and messages unchanged. Such a step leads nowhere new, so the search skips it. */
   const isIdle = (): boolean => {
     for (let part = 0; part < numbersPerState; part++) {
       if (next[part] !== before[part] && part !== layout.faultBudgetIndex) return false;

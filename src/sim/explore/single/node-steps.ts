@@ -1,9 +1,9 @@
 /**
- * The model checker's steps for acceptors. An acceptor's "column" is its state plus its incoming and outgoing messages
- * in flight. An acceptor's step changes only its own column, so the steps of each column are computed once and cached.
+ * The model checker's steps for acceptors. An acceptor's state and its messages in flight, both incoming and outgoing,
+ * form one value: `AcceptorWithLinks` (a "column" in variable names). The acceptor's possible steps depend only on this
+ * value, so they are computed once per value and cached.
  *
- * A column also changes in a step of a proposer or learner: receiving a promise or vote removes that message from the
- * sender's column.
+ * When a proposer or learner receives a promise or vote, the sender gets a new value without that message.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {
@@ -190,7 +190,7 @@ function acceptorMovesOf(
   }
   if (bounds.crashes === 0) return moves;
   const crashed = nodes.crash(acceptorState);
-  // Skip the crash if the restarted node is in the same state as before, which happens if it had everything on disk.
+  // Skips a crash that changes nothing, which is the case if the node has all of its state on disk.
   if (crashed.nextStateId !== acceptorState)
     move(moveTypes.crash, -1, { ...column, acceptorState: crashed.nextStateId }, crashed);
   return moves;
@@ -253,9 +253,9 @@ type LocalMove = { readonly type: MoveType; readonly timerIndex: number; readonl
 
 export type ProposerLearnerSteps = {
   /**
-   * Delivers an envelope to a node. Returns null if the step would exceed the limits of the search.
+   * Delivers a message to a node. Returns null if the step would exceed the limits of the search.
    * - `state` is the id of the node's state.
-   * - `parcel` is the id of the envelope.
+   * - `parcel` is the id of the message's `Envelope`.
    * - `place` is the sender's index among the acceptors, or `missingAcceptorIndex` for other senders.
    */
   receiveEnvelope(state: number, parcel: number, place: number): ProposerLearnerStep | null;

@@ -1,7 +1,7 @@
 /**
  * Checks properties on the histories of nodes. A node's history records its past promises, votes, proposals and
- * decisions. These still count after a crash, even if the node has forgotten them. So the history is stored separately
- * from the node's state.
+ * decisions. The history is stored separately from the node's state, because the checks need it even after a crash has
+ * made the node forget.
  */
 import {
   type Ballot,
@@ -273,10 +273,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // The proposal is safe if no lower ballot can choose another value:
-      // 1. Lower ballots without votes cannot, if a quorum has promised the proposal's ballot.
-      // 2. A lower ballot b with votes cannot, if each acceptor of some quorum either voted for the proposal's value in
-      //    b, or skipped b (no vote in b, and a promise above b).
+      // `lower` has only the ballots in which some acceptor voted. All other lower ballots are safe if a quorum has
+      // promised the proposal's ballot, since that quorum will never vote in them.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);

@@ -219,7 +219,7 @@ type LogFaultName =
   | 'pause'
   | 'loss'
   | 'cut'
-  /** Lose messages of one type, on all links or on those from one node. */
+  /** Lose messages of one type, from all senders or from just one. */
   | 'mute'
   /** Partition the replicas. Clients reach both sides. */
   | 'partition'
@@ -236,14 +236,11 @@ export type LogFaultProfile = NetworkFaultProfile & {
   readonly faults: readonly LogFaultName[];
   /** The targets of fault injection. 'anyone' means any node, with a bias towards the leader. */
   readonly victims: 'anyone' | 'leader' | 'replicas' | 'clients';
-  /** Each run picks its log settings at random from these lists. The preset's own setting is the upper limit. */
+  /** Each run picks its log settings at random from these lists. A pick above the preset's setting is capped to it. */
   readonly windowChoices: readonly number[];
   readonly batchMaxChoices: readonly number[];
   readonly snapshotEveryChoices: readonly number[];
-  /**
-   * With a value of n, one run in n writes very large values, so that promises and snapshots must be split into several
-   * messages.
-   */
+  /** One run in this many writes very large values, which split promises and snapshots into several messages. */
   readonly runsPerLargeValues: number;
   /**
    * With a value of n, one run in n simulates high load; 0 means never. Under high load, messages queue up during each

@@ -1,7 +1,7 @@
 /**
- * A randomized fault test ("schedule") for a replicated log. It alternates between two phases. First, random faults
- * happen while clients send requests. Then the cluster heals, except perhaps for a few replicas that the quorums do not
- * need. After that, every client must get its answers, all healthy replicas must reach the same history, and all
+ * A randomized fault test ("schedule") for a replicated log. It alternates between faults and recovery. First, random
+ * faults happen while clients send requests. Then the cluster heals, except perhaps for a few replicas that the quorums
+ * do not need. To pass, every client must get its answers, all healthy replicas must reach the same history, and all
  * healthy members must follow the same leader.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
@@ -160,9 +160,9 @@ const hasPermanentFaults = (seed: number, { runsPerPermanentFault }: LogFaultPro
 const shouldPauseLeader = (seed: number): boolean => hashNumbers(seed, 0xa3) % 4 === 0;
 
 /**
- * Runs until the healthy clients have their answers and the healthy replicas have the same log. With `isWhole`, all
- * healthy voting members must also follow the same leader. Pass false after a permanent fault, since a cut link may
- * keep a member from hearing the leader.
+ * Runs until the healthy clients have their answers and the healthy replicas have the same log. `isWhole` adds a
+ * condition: all healthy voting members follow the same leader. Set it to false after a permanent fault, since a cut
+ * link may keep a member from hearing the leader.
  */
 function awaitRecovery(
   { world, preset, progress, logSettings }: LogFaultContext,
@@ -245,8 +245,8 @@ function drawPreset(random: Random, preset: Preset, profile: LogFaultProfile): P
 }
 
 /**
- * Picks the quorum sizes for a run. Some runs use Flexible Paxos: one phase needs a majority plus one, and the other
- * phase needs just enough votes for the quorums to intersect. With five members, the sizes are 4 and 2.
+ * Picks the quorum sizes for a run. Some runs use Flexible Paxos: one phase, picked at random, needs a majority plus
+ * one. The other needs just enough votes for the quorums to intersect. With five members, that is 4+2 or 2+4.
  */
 export function drawQuorums(random: Random, { members, quorums }: LogSettings): LogSettings['quorums'] {
   const isUsual = random.between(0, 3) > 0 || members.length < 4;

@@ -49,7 +49,7 @@ const canProposeOperations = (logFaultContext: LogFaultContext, healthyNodes: Re
   dataOperationsOf(logFaultContext).length > 0;
 
 /**
- * Stages a membership change that would destroy the quorum, at a leader with stale information:
+ * Tempts a leader with stale information into a membership change that would destroy the quorum:
  * 1. The leader is paused, and members are cut off until a bare quorum is left.
  * 2. A client asks to remove a member of that quorum.
  * 3. The leader resumes. Old replies from the cut-off members may make it think that the removal is safe.
@@ -93,8 +93,8 @@ export const pauseLeaderAndLoseMembers: PermanentFault = (logFaultContext, healt
 };
 
 /**
- * Isolates a replica for a while. Afterwards, one direction of one of its links stays broken: it drops all messages, or
- * all messages of one type. Usually this is the link with the leader.
+ * Isolates a replica for a while. Afterwards, its link to one peer, usually the leader, stays broken in one direction.
+ * The link drops either all messages or all messages of one type.
  */
 const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
@@ -148,7 +148,7 @@ const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random
   return new Set([...healthyNodes].filter((node) => !gone.includes(node)));
 };
 
-/** Makes random one-way cuts between replicas. One member keeps working links to all the others. */
+/** Picks one member as the hub, whose links keep working. Cuts other links between replicas at random, one way each. */
 const keepLinksToHub: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
   const replicas = replicasOf(logSettings).filter((node) => healthyNodes.has(node));
@@ -232,7 +232,7 @@ function leaderOf({ world, progress }: LogFaultContext, healthyNodes: ReadonlySe
   const ballot = voter === undefined ? null : progress.leaderBallotAt(voter);
   if (ballot === null || findVoterWithoutLeader(world, progress, remain) !== undefined) return null;
   const leader = nodeOfMemberId(ballot.node);
-  // `leader` may have just restarted, unnoticed by the voters. So check that it still considers itself the leader.
+  // A leader that has just restarted no longer leads, though the voters may still follow it. So check its own state.
   const leads = isUp(world.nodes, leader) && isSameBallot(progress.leaderBallotAt(leader), ballot);
   return healthyNodes.has(leader) && leads ? leader : null;
 }
@@ -252,8 +252,8 @@ function advanceTime({ world }: LogFaultContext, ms: number): void {
   world.runUntil(() => false, { atMs: world.nowMs() + ms, events: Number.MAX_SAFE_INTEGER });
 }
 
-// The final phase of a schedule permanently stops as many members as the quorums can spare. The cluster must still
-// answer new requests, including the request to remove the stopped members.
+// At the end of a schedule, we stop members for good until only a bare quorum is left. The cluster must still answer
+// new requests, including the request to remove the stopped members.
 
 /**
  * Picks at random the nodes that keep running at the end of the test. Returns null if the cluster needs every node.
@@ -327,8 +327,8 @@ export function stopReplicasExcept(
     eventCounters: [() => progress.electionCount, () => progress.snapshotCount],
   });
   const clients = preset.configuration.clients.filter((client) => survivors.has(client));
-  // A pending membership change may wait forever for a stopped node. Restarting the clients makes them give up on such
-  // requests.
+  // A client's request for a membership change may wait forever for a stopped node. Restarting the client makes it
+  // abandon the request.
   for (const node of clients) {
     if (progress.isChangingMembers || random.between(0, 3) === 0) world.act({ type: 'restart', node, wipe: false });
   }

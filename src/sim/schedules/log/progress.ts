@@ -21,7 +21,7 @@ type ClientProgress = {
    */
   readonly unansweredOperations: Set<string>;
   startedOperations: number;
-  /** Number of operations that the test has requested on top of the workload, and the client has not sent yet. */
+  /** Number of extra operations, beyond the workload, that the client has been asked to send but has not sent yet. */
   requestedOperations: number;
   /**
    * The client's latest report of how many operations it has sent since its last start, and how many were answered.

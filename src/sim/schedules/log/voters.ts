@@ -30,8 +30,8 @@ export function findVoterWithoutLeader(
 }
 
 /**
- * Returns the newest configuration and the older ones that are still in use. The old members are needed until the new
- * members have applied every slot before the membership change.
+ * Returns the newest configuration and the older ones that are still in use. A configuration is in use until the newest
+ * members have applied all of its slots.
  */
 export function configurationsInUse(world: World, progress: LogProgress): readonly MemberConfiguration[] {
   const { configurations } = progress;
