@@ -118,7 +118,7 @@ const messageParsers: { readonly [Name in PaxosProtocol]: MessageParser } = {
   decrees: { parse: parseMessage, expected: oneOf(messageSyntaxes), parseSender: () => null },
   log: {
     parse: (words, nodes) => parseLogMessage(withNodeNumbers(words, nodes)),
-    expected: `${oneOf(logMessageSyntaxes)} ("decided to N" means that the slots below N are decided)`,
+    expected: oneOf(logMessageSyntaxes),
     parseSender: parseSenderWithDisk,
   },
   broadcast: {

@@ -95,7 +95,7 @@ export const logMessageSyntaxes = [
   'accept BALLOT slot N: no-op',
   'accepted BALLOT slot N',
   'rejected BALLOT promised BALLOT',
-  'heartbeat BALLOT decided to N',
+  'heartbeat BALLOT decided below N',
   'decisions BALLOT slot N: no-op',
   'catch-up from slot N',
   'join',
@@ -120,7 +120,7 @@ export function parseLogMessage(words: string): Message | null {
     const first = parseSlot(filled);
     return { type, first, proposals: [{ ballot, value: noOp }], endSlot: (first + 1) as Slot };
   }
-  const [, slot] = /^(?:from slot|slot|decided to) (\d+)$/.exec(rest) ?? [];
+  const [, slot] = /^(?:from slot|slot|decided below|decided to) (\d+)$/.exec(rest) ?? [];
   const [, above, by] = /^promised (\d+)\.(\d+)$/.exec(rest) ?? [];
   if (type === 'rejected' && above !== undefined) {
     const promised: Ballot = { round: Number(above), node: nodeId(Number(by)) };

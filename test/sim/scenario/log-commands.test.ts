@@ -105,3 +105,9 @@ test('inject accepts a no-op as the value of a slot, but no operation', () => {
   expect(lastSaid('inject r0->r1 p2a 1.r0 slot 3: no-op')).toEqual(['r0 -> r1 accept 1.r0 slot 3: no-op']);
   expect(failure('inject r0->r1 p2a 1.r0 slot 3: put a 1')).toContain('accept BALLOT slot N: no-op');
 });
+
+test.each(['below', 'to'])('inject reads a heartbeat with "decided %s"', (word) => {
+  expect(lastSaid(`inject r0->r1 heartbeat 1.r0 decided ${word} 3`)).toEqual([
+    'r0 -> r1 heartbeat 1.r0 decided below 3',
+  ]);
+});
