@@ -107,7 +107,9 @@ function handleRequest<Node extends ProgramNode>(
     case 'held': {
       const isThere = network.release(request.node, request.message, request.how);
       const label = labelOf(preset.configuration, request.node);
-      return isThere ? requestAccepted : requestRejected(`this message to ${label} is no longer held back`);
+      return isThere
+        ? requestAccepted
+        : requestRejected(`this message to ${label} has already been released or dropped`);
     }
     case 'propose':
       return options.propose(request.value, request.client);

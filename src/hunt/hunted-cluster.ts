@@ -460,7 +460,7 @@ export class HuntedCluster {
       if (now === before || new Set(answers).size === 1) break;
       before = now;
     } while (await this.#waitForOutput());
-    this.#fold(createEndRecord('all nodes were read', this.#supervisorSequence++, this.#nowMs()));
+    this.#fold(createEndRecord('the clients have sent their final reads', this.#supervisorSequence++, this.#nowMs()));
   }
 
   async #deliverAll(): Promise<void> {
