@@ -44,7 +44,7 @@ export type DashboardReportingOptions = {
 export class DashboardReporting {
   readonly initialDashboardSearch: Promise<void>;
   readonly #link: DashboardLink;
-  /** Whether the node has started. A dashboard that connects after the start must first be sent the node's state. */
+  /** Whether the node has started. From then on, a newly connected dashboard first needs a dump of the node's state. */
   #hasStarted = false;
   /** Fake `boot` inputs that only carry the node's state to a dashboard. The node never processes them. */
   readonly #stateDumps = new WeakSet<Input>();
@@ -90,15 +90,12 @@ export class DashboardReporting {
   }
 
   /**
-   * Sends a record to the dashboard.
-   *
-   * Returns true if the record is only a dump of the node's state, made for a newly connected dashboard. The caller
-   * must not pass such a dump to other listeners.
+   * Sends a record to the dashboard. Returns true if the record is a state dump, which is meant for the dashboard
+   * alone: the caller must not pass it on.
    */
   report(record: NodeRecord): boolean {
     const isHoldings = record.kind === 'step' && this.#stateDumps.has(record.input);
-    // The first record that a dashboard gets must be a dump of the node's state. A dump made for an earlier dashboard
-    // does not count.
+    // Each dashboard first gets the state dump that was made for it. Until then, we send nothing.
     if (isHoldings && record.input === this.#pendingStateDump) this.#isReporting = true;
     if (this.#isReporting) this.#link.report(record);
     return isHoldings;
@@ -301,8 +298,8 @@ export class DashboardLink {
     const { name: clock, zeroMs } = hubStartTime(discoveryRecord);
     const hello = { ...this.options.hello, ...(clock === null ? {} : { clock }) };
     const socket: WebSocketClient = new WebSocketClient({
-      // The URL in the discovery file may contain the read-only token, which would make the hub treat this node as a
-      // viewer. So we strip that token, and send the control token in a header instead.
+      // The URL may contain a read-only token, which would make the hub treat this node as a viewer. So we strip that
+      // token, and send `controlToken` in a header instead.
       url: new URL('/', discoveryRecord.url).href,
       token: discoveryRecord.controlToken,
       ...(discoveryRecord.url.startsWith('wss:') ? { clientOptions: this.options.remoteDashboards?.tlsOptions } : {}),

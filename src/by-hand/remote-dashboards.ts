@@ -68,10 +68,7 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
   };
 }
 
-/**
- * How often a new dashboard asks the replicas whether another dashboard is open. An open dashboard announces itself
- * periodically, and replicas forward each announcement only to addresses that asked recently. So we keep asking.
- */
+/** How often to repeat the query. A replica forwards a dashboard's announcements only to those who asked recently. */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;
 

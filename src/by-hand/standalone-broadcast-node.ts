@@ -30,10 +30,7 @@ export type StandaloneBroadcastNode = {
   close(): Promise<void>;
 };
 
-/**
- * Returns the id of a cluster: 16 hexadecimal digits. The id depends only on the groups and ports, not on the path of
- * the file.
- */
+/** Returns a cluster id of 16 hexadecimal digits, derived from the multicast addresses and ports. */
 export function clusterIdOfGroups({ groups }: MulticastSettings): string {
   return shortDigest(groupNames.map((name) => `${name} ${groups[name].address} ${groups[name].port}`).join(';'));
 }

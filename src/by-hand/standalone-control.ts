@@ -149,10 +149,9 @@ export class StandaloneNodes implements RequestReceivers {
     void link.closedNormally.then((hasSaidGoodbye) => {
       if (this.#reportingNodes.get(node)?.link === link) this.#removeNode(node, hasSaidGoodbye ? 'left' : 'lost');
     });
-    // Records the connection before sending the node its first frame, since the node may start reporting right after
-    // that frame.
+    // Record the connection first: the node may send its own records as soon as it gets our first frame.
     this.#record(node, incarnation, { type: 'reporting', port, disk, ...(clock === undefined ? {} : { clock }) });
-    // `onFound` tracks restarts by node id, so it skips nodes that pick a new id at each start.
+    // `onFound` tracks restarts by node id, so we do not call it for nodes that pick a new id at each start.
     if (this.#isNumbered(node)) this.onFound(node, incarnation);
     link.send({ type: 'faults', settings: this.runtimeSettings.faultSettings });
     link.send({ type: 'pace', pace: this.runtimeSettings.pace });

@@ -85,10 +85,7 @@ export const standaloneLayout = (log: LogSettings): ClusterLayout => ({
   log,
 });
 
-/**
- * Returns the id of a cluster: 16 hexadecimal digits. All nodes with the same file and the same log settings get the
- * same id.
- */
+/** Returns a cluster id of 16 hexadecimal digits, derived from the log settings and the replicas' addresses. */
 export function standaloneClusterId(
   log: LogSettings,
   ports: ReplicaPorts,
@@ -220,9 +217,8 @@ async function openHostSocket(
 }
 
 /**
- * Suggests the right `--id` to a user who starts a replica on the wrong host, usually after copying another host's
- * command line. The right id is the one that the configuration file gives to this host. Returns null if the file does
- * not list this host.
+ * Suggests the `--id` that the configuration file assigns to this host, for a user who copied the command line of
+ * another host. Returns null if the file does not list this host.
  */
 function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string | null {
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
@@ -274,10 +270,7 @@ function makeFolders(folder: string): void {
   }
 }
 
-/**
- * Remembers the addresses of all nodes. Addresses of replicas come from the file. All other addresses come from
- * datagrams.
- */
+/** Tracks the addresses of all nodes: those of replicas from the configuration file, the rest from datagrams. */
 function createPeerTracker(
   { node, logSettings, ports, multiHostSettings = null, note }: StandaloneNodeOptions,
   cluster: string,
@@ -321,7 +314,7 @@ function createPeerTracker(
     known,
     /** Learns the sender's address from a datagram, if the node will accept the datagram. */
     learnAddress({ bytes, sender, peerIndex }: ReceivedDatagram): void {
-      // If this node is a client, it trusts only authenticated datagrams. Only those have a `peerIndex`.
+      // A client learns addresses only from authenticated datagrams (those with a `peerIndex`).
       if (!replicas.has(node) && peerIndex === undefined) return;
       const decoded = decodeHeader(bytes);
       if (!decoded.ok) return;
@@ -335,8 +328,8 @@ function createPeerTracker(
       }
       if (to !== node) return;
       if (replicas.has(from)) {
-        // A replica that has moved to another host gets a new address. We trust only datagrams that were authenticated
-        // with the cluster's key; the socket sets `peerIndex` only on those.
+        // Update the address of a replica that has moved, but only from an authenticated datagram (one with a
+        // `peerIndex`).
         if (peerIndex === undefined || replicas.get(from)?.port === port) return;
         moves.recordAddress(from, `${sender.address}:${sender.port}`);
         replicas.set(from, peerOf(from, port));
@@ -405,10 +398,10 @@ function readStartCount(path: string): number {
 }
 
 // Duplicate-id check: detects two processes that run the same replica on different hosts. Each would miss some of the
-// replica's messages.
+// replica's messages. (On one host, the second process simply fails to bind the port.)
 //
-// Suppose the configuration file puts replica 1 on host A, but the user starts it on host B. Host B then asks host A
-// whether replica 1 is running there. On a single host, a second process would simply fail to bind the port.
+// If the configuration file puts replica 1 on host A and the user starts it on host B, the new process asks host A
+// whether replica 1 is already running there.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
 type DuplicateIdMessage = {
@@ -431,7 +424,7 @@ class DuplicateIdCheck {
     this.#self = { cluster, replica, process: randomBytes(8).toString('hex') };
   }
 
-  /** Handles a message from another process that runs this replica: answers its query, or notes its answer. */
+  /** Answers a duplicate-id query from another process, or handles the answer to our own query. */
   handleNotice(bytes: Uint8Array, from: number, socket: NotifyingSocket): void {
     const said = parseMessage(bytes);
     if (said === null || said.cluster !== this.#self.cluster || said.replica !== this.#self.replica) return;

@@ -30,7 +30,7 @@ export type ExpectationFold = {
    * count as one. In a simulation, pass the virtual time.
    */
   state(elapsedMs: number): ExpectationState;
-  /** Returns the checks of the learners' output (docs/multicast.md). Empty until a broadcast learner prints a value. */
+  /** Returns the check results for the learners' output (docs/multicast.md). Empty until a learner prints a value. */
   checks(): readonly LearnerOutputCheck[];
 };
 
@@ -89,11 +89,10 @@ export function undecidedReason(
 }
 
 /**
- * Returns the outcome of a recording that stops before its run ended. `last` is the result at that point, and `inTime`
- * is the same result without the expectation's timeout.
+ * Returns the outcome of a recording that was cut short. `last` is the result at its end. `inTime` is the result that
+ * we would get if the deadline had not passed yet.
  *
- * We keep `last` if it is a success, or if `inTime` fails too. Otherwise the run might still have succeeded, so the
- * outcome is 'unknown'.
+ * A success stands, and so does a failure for any reason but the deadline. Everything else is 'unknown'.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;
@@ -187,7 +186,7 @@ function allLearnedText(view: ClusterView): string {
 // - every running client has an answer to each operation of its workload
 // - every running replica has applied all decided slots
 //
-// We only count operations, since the trace levels `decisions` and `counters` report only a client's totals.
+// We compare counts of operations, since the trace levels `decisions` and `counters` report only a client's totals.
 
 type OperationCounts = { invoked: number; answered: number; incarnation: number };
 
@@ -197,8 +196,8 @@ class LogAnswerTracker {
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
   /**
-   * For each replica, the latest answer that a client received from it. An answer carries the number of the step that
-   * sent it. If we have not seen that step yet, the replica may have applied more slots than its trace shows so far.
+   * For each replica, the step that sent its latest answer to a client. If the replica's trace has not reached that
+   * step yet, `#applied` may be out of date.
    */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;

@@ -27,7 +27,7 @@ import {
 import type { MulticastSettings } from '../../paxos/groups.js';
 import { forkInto } from '../../views/trace/fork.js';
 
-/** A duel of leaders is reported after this number of pre-emptions without an applied slot. One or two are normal. */
+/** We report duelling leaders after this many pre-emptions with no slot applied in between. One or two are normal. */
 const duelPreemptionsMin = 4;
 
 /** Status text for a member that has lost its disk: its current disk id differs from the id in the configuration. */
@@ -89,8 +89,7 @@ export class LogBlockedReason {
 
   waitingText({ nodes }: ClusterView): string | null {
     const all = [...nodes.values()];
-    // We warn only about waits that nothing can explain. A node that is not reporting might be down, which would
-    // explain this wait.
+    // A node that is not reporting might be down, which would explain why clients are waiting. So we do not warn.
     if (all.some(({ processState }) => processState === 'unheard')) return null;
     const clients = new Set(this.pendingRequests.values());
     const waiting = all.filter(({ node, processState }) => clients.has(node) && processState === 'up');
@@ -209,8 +208,8 @@ export class LogBlockedReason {
   }
 
   /**
-   * Returns the first slot that no running replica has applied. Stopped replicas are left out: if only they have
-   * applied a slot, the running replicas need a quorum to decide that slot again.
+   * Returns the first slot that no running replica has applied. Stopped replicas do not count: the running replicas
+   * need a quorum to decide even a slot that a stopped replica has applied.
    */
   #nextOf({ nodes }: ClusterView): number {
     const living = [...nodes.values()].filter(({ processState, lossRatio }) => processState === 'up' && lossRatio < 1);
@@ -401,19 +400,17 @@ const partitionCause = ({ groups }: FaultSettings): string =>
   groups.length > 0 ? 'the partition separates' : 'cut links separate';
 
 /**
- * Returns the word for a sentence such as "2 acceptors are available". If some node does not report to the dashboard,
- * we cannot know how many are available, so the sentence counts those that are "reporting".
+ * Returns the last word of "2 acceptors are available". If some node does not report to the dashboard, we cannot know
+ * whether it is available, so the word is "reporting".
  */
 const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Returns the end of the "no quorum" sentence when some of the `silent` members have lost their disks. Only the other
- * silent members can restore the quorum, so the text names them: ". To continue, bring back r1". Returns '' if no disk
- * is lost.
+ * Returns advice to append to the "no quorum" sentence, such as ". To continue, bring back r1". The advice names only
+ * the `silent` members that still have their disks. Returns '' if no disk is lost.
  *
- * If too few disks are left for a quorum, the text says that the log cannot continue. Replacing members is no way out,
- * since a membership change also needs a quorum.
+ * If too few disks are left for a quorum, the log cannot continue: even a membership change needs a quorum.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

@@ -100,8 +100,8 @@ class BroadcastChecker {
       this.#readClientEffects(record, senderLost);
       return;
     }
-    // If the client's trace record of a submission is lost, we reconstruct the submission from the client's `submit`
-    // message. Copies that a proposer forwards are skipped, since they add nothing new.
+    // If a client's own trace record is lost, we infer the submission from the receiver's record of the `submit`
+    // message. Copies that a proposer forwards add nothing new, so we skip them.
     const isHeard = senderLost && input.type === 'message' && isClient(input.from);
     if (isHeard && input.message.type === 'submit') {
       const { session, commands } = input.message;

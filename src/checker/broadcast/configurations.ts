@@ -27,9 +27,9 @@ import { getOrAdd } from '../../paxos/update.js';
 
 export class ConfigurationChecker {
   readonly #acceptorsMax: number;
-  /** The configurations that at least one node uses as active, by number. */
+  /** The configurations that are active on at least one node. The key is the configuration's number. */
   readonly #inForce = new Map<number, MemberConfiguration>();
-  /** For each configuration, the acceptors that know that it is active. The key is the text of the configuration. */
+  /** Maps a configuration's text to the acceptors that know the configuration to be active. */
   readonly #activatedBy = new Map<string, Set<Acceptor>>();
   /** Configurations that a quorum knows to be active. */
   readonly #activatedByQuorum = new Map<string, MemberConfiguration>();
@@ -52,10 +52,9 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Records the configuration that an acceptor has just persisted, and checks that it is a valid successor of the
-   * previous one.
+   * Checks that the configuration that an acceptor has just persisted may follow the acceptor's previous one.
    *
-   * The disk record normally lists the configuration once. Listing it twice marks it as active.
+   * On disk, the length of `configurations` serves as a flag: an active configuration is listed twice.
    */
   recordPersistedConfigurations(
     node: NodeId,

@@ -117,8 +117,8 @@ export class SubmittedValues {
   }
 
   /**
-   * Whether a value with no known submission might come from a client that was killed before it could report. If so,
-   * adds a reason for the verdict 'unknown'. That reason begins with `found`, such as 'slot 7 contains "42"'.
+   * Whether a client was killed, and so may have submitted a value without reporting it. If so, the verdict becomes
+   * 'unknown'. `found` describes the value for the user, such as 'slot 7 contains "42"'.
    */
   isSubmitterUnknown(found: string): boolean {
     if (!this.#wasClientKilled) return false;

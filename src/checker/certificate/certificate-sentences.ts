@@ -20,7 +20,7 @@ import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js
 type CertificateNames = {
   /** Returns the label for a node id, or for the proposer id in a ballot (see `nodeOf`). */
   readonly nodeLabel: (node: NodeId) => string;
-  /** Returns a client's label. Unlike `nodeLabel`, this does not pass the id through `nodeOf`. */
+  /** Returns a client's label. The id is used as it is, since clients have no proposer ids. */
   readonly clientLabel: (node: NodeId) => string;
   readonly ballotText: BallotFormatter;
   readonly value: (value: string) => string;
@@ -29,8 +29,8 @@ type CertificateNames = {
 
 type ProtocolWording = Pick<CertificateNames, 'value' | 'operation'> & {
   /**
-   * Converts the proposer id in a ballot to a node id. In a replicated log, a node's proposer id grows by 100 when it
-   * is removed and added again: node 3 then proposes as 103.
+   * Converts the proposer id in a ballot to a node id. In a replicated log, a node that is removed and added again gets
+   * a proposer id that is higher by 100: node 3 then proposes as 103.
    */
   nodeOf(node: NodeId): NodeId;
 };
@@ -100,8 +100,8 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
     const needed = `A quorum needs ${formatQuantity(quorum.phase2, 'vote')}`;
     return `A node treated ${value} as decided in ${place}, but ${some} ${where}. ${needed}.`;
   }
-  // `last` is the vote that completed the quorum. If the acceptor was killed before reporting this vote, we learn of
-  // the vote only when it is recovered from disk. `atMs` is then just an upper bound.
+  // If we know of the quorum's last vote only from the acceptor's disk after a restart, the vote was cast at some time
+  // before `atMs`.
   const time = last.isRecovered === true ? `before ${secondsText(last.atMs)}` : `at ${secondsText(last.atMs)}`;
   const voters = `a quorum (${quorum.phase2} of ${formatQuantity(acceptors.length, 'acceptor')})`;
   const [were, them] = (certificate.commands?.length ?? 1) > 1 ? ['were', 'them'] : ['was', 'it'];

@@ -48,16 +48,13 @@ export type ProposalOrigin = {
 export type Certificate = VoterSet & {
   readonly decree: Decree;
   readonly proposal: Proposal;
-  /**
-   * Votes for the value, in the order of time. The first `quorum.phase2` votes chose the value. With fewer votes,
-   * nothing was chosen.
-   */
+  /** Votes for the value, oldest first. The value was chosen if there are at least `quorum.phase2` of them. */
   readonly votes: readonly Vote[];
   /** The chosen proposal, then the earlier proposal from which it took its value, and so on. */
   readonly chain: readonly ProposalOrigin[];
   /**
-   * The client submission that the chosen value came from. If the trace does not show which one, this is the first
-   * submission with that value. Null if there is none.
+   * The client submission that the chosen value came from, or null. If several submissions have this value and the
+   * trace does not tell them apart, we take the first.
    */
   readonly submission: ClientSubmission | null;
   /** The client request from which a proposer first got this value. Null if the request is unknown. */

@@ -37,7 +37,7 @@ export type Vote = {
    * own record is lost.
    */
   readonly promised: Ballot | null;
-  /** Set if the acceptor restarted and its promise for ballot `promised` was missing from its disk. */
+  /** Set if the acceptor restarted without the `promised` ballot on its disk. */
   readonly isPromiseForgotten?: true;
   /** The node that received the vote. Set only if the acceptor's trace record of the vote is lost. */
   readonly heardBy: NodeId | null;
@@ -76,8 +76,8 @@ export class HighestPromises {
   }
 
   /**
-   * Marks the promise of a restarted acceptor as forgotten. If the acceptor recovers the promise from its disk, a call
-   * of `this.record()` clears the mark.
+   * Assumes that a restarted acceptor has forgotten its promise, until `record` is called with the promise from its
+   * disk.
    */
   restart(acceptor: NodeId): void {
     const { promised } = this.beforeVoteOf(acceptor);
@@ -126,8 +126,8 @@ export class DecreeEvents {
   }
 
   /**
-   * Records a vote, at most once for each acceptor. If the acceptor's own trace record is lost, we use the earliest
-   * time at which another node received the vote.
+   * Records a vote, at most once for each acceptor. If the acceptor's own trace record is lost, the vote is dated to
+   * the first time that another node received it.
    */
   recordVote(proposal: Proposal, vote: Vote): void {
     const { votes } = this.proposal(proposal);
@@ -253,7 +253,7 @@ export class DecreeEventsFold {
         break;
       }
       case 'send':
-        // A broken acceptor may send a promise that it did not write to disk.
+        // Record sent promises, too: a broken acceptor may send one that it never wrote to disk.
         if (effect.message.type === 'promise' && this.acceptors.has(node))
           this.latest.getOrAdd(effect.message.decree)?.promises.record(node, effect.message.ballot);
         break;

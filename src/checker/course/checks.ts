@@ -115,7 +115,7 @@ function findWrongCounts(learned: ValueFile, counts: TallyByValue, proposed: Tal
     const times = (seen.get(value) ?? 0) + 1;
     seen.set(value, times);
     const count = counts.get(value)?.count ?? 0;
-    // Points to the first surplus copy of the value, or to the last copy if there are too few.
+    // Report each value at one line only: its first surplus line, or its last line if it was learned too rarely.
     if (times !== Math.min(wanted + 1, count)) continue;
     const line = index + 1;
     const than = count > wanted ? 'too often' : 'too rarely';
@@ -233,7 +233,7 @@ export type CourseCheck = {
   /** The check's number in the course assignment; null for a check that we added. */
   readonly number: 1 | 2 | 3 | null;
   readonly state: 'OK' | 'Failed' | 'not asked';
-  /** Whether a failure is expected. True for 'all-learned' if too few acceptors were running for a quorum. */
+  /** Whether this check is expected to fail. For example, values cannot be learned without a quorum of acceptors. */
   readonly mustFail: boolean;
   /** A sentence without a full stop. */
   readonly text: string;
@@ -358,8 +358,7 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
-  // This check also fails if a value was never learned or never proposed. Checks 2 and 3 already list such values, so
-  // we only refer to those checks.
+  // Values that were never proposed (check 2) or never learned (check 3) fail here, too. We do not list them again.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const others = 'some values were learned but never proposed (see check 2), or proposed but never learned (check 3)';
   const bad =

@@ -18,8 +18,8 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * Like `submittedCount`, but frozen while no quorum of acceptors is running. Nothing can be decided during that time,
-   * so a learner must not print the value more often than this.
+   * How often the value had been submitted when a quorum of acceptors was last running. Later submissions cannot have
+   * been decided, so a learner may print the value at most this many times.
    */
   countWithQuorum: number;
 };

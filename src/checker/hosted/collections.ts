@@ -1,6 +1,6 @@
 /**
  * Checks the workloads that collect data: `broadcast`, `g-set`, `g-counter` and `pn-counter`. During the run, a read
- * may return old data. The final reads after all faults must contain all acknowledged data.
+ * may return old data. Once the faults have ended, each final read must return all acknowledged data.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { formatQuantity } from '../../views/words/words.js';
@@ -182,8 +182,8 @@ export class ElementSetChecker extends FinalReadChecker {
 }
 
 /**
- * Limit on the number of possible counter values that are enumerated. Beyond this limit, any value between the lowest
- * and the highest possible sum is accepted.
+ * We enumerate at most this many possible sums. If there are more, we accept any value between the lowest and the
+ * highest sum.
  */
 const possibleSumsMax = 20_000;
 
@@ -196,8 +196,8 @@ export class CounterChecker extends FinalReadChecker {
   #last: HostedOperation | null = null;
   readonly #open = new Map<HostedOperation, number>();
   /**
-   * The lowest and the highest value that a read may return. After requests to add 5, -2 and 3, the bounds are -2 and
-   * 8, whether or not the requests were acknowledged.
+   * The lowest and the highest value that the counter can have. Requests to add 5, -2 and 3 give the bounds -2 and 5 +
+   * 3, whether or not they were acknowledged.
    */
   #lowest = 0;
   #highest = 0;

@@ -26,7 +26,7 @@ export type Dependency = {
  * Restricts which edges a search may follow. `memory` is one bit about the path so far, such as "the previous edge was
  * an `overwrite`". Returns the new bit, or null if the path must not continue with an edge of this kind.
  *
- * A search `state` is a transaction together with that bit: 2 * transaction + memory.
+ * A search `state` packs a transaction's index and that bit into one number: 2 * index + memory.
  */
 export type PathRule = (memory: 0 | 1, kind: DependencyKind) => 0 | 1 | null;
 
@@ -66,15 +66,15 @@ export class DependencyGraph {
    * Finds a path of dependencies that contradicts real time: the path leads from T1 to T2, but T2 was answered before
    * T1 began. Returns the edges of the path, or null.
    *
-   * This covers all cycles that involve real time. If a cycle has the real-time edges A -> B and C -> D, then A -> D or
-   * C -> B is one too, which gives a shorter cycle with fewer such edges.
+   * Such a path is a cycle with one real-time edge. A cycle with more of them can always be shortened to this form: if
+   * A -> B and C -> D are real-time edges, then A -> D or C -> B is a real-time edge, too.
    *
    * If the dependencies alone form a cycle, this search may miss a path, but `findCycle` then reports that cycle.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
-    // For each transaction, finds the lowest `answeredAt` among the transactions that are reachable from it. One pass
-    // is enough, since `finished` is in depth-first post-order: successors come first.
+    // For each transaction, finds the earliest answer among the transactions that are reachable from it. One pass is
+    // enough, since `finished` lists each transaction after its successors.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
     for (const state of finished) {
@@ -91,7 +91,7 @@ export class DependencyGraph {
     });
   }
 
-  /** Calls `visit` for each edge that `rule` allows from `state` (2 * transaction + memory; see `PathRule`). */
+  /** Calls `visit` for each edge that `rule` allows from `state`. `PathRule` explains how states are numbered. */
   #forEachNext(state: number, rule: PathRule, visit: (next: number, edge: Dependency) => void): void {
     const node = state >> 1;
     const end = this.#firstEdge[node + 1] ?? 0;
@@ -136,8 +136,7 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Starts a depth-first search at each transaction t. A path begins with `memory` 0, which is state 2t (see
-    // `PathRule`).
+    // Starts a depth-first search at each transaction. Transaction t has the states 2t and 2t + 1; paths begin at 2t.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

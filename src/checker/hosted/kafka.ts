@@ -27,7 +27,7 @@ class KeyLog {
   readonly gaps: Gap[] = [];
   /** The highest offset that a poll returned. */
   lastPolled = -1;
-  /** Each client's committed offset, as it last committed it or read it back, whichever happened later. */
+  /** For each client, the offset that the client last committed or read back. */
   readonly committed = new Map<NodeId, number>();
   /** The highest offset that a client asked to commit. */
   highestCommit = -1;

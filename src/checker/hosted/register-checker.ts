@@ -15,7 +15,7 @@ type RegisterHistory = {
   isCheckFinished: boolean;
 };
 
-/** A key is judged again after this number of new answers, even if nobody calls `judge`. */
+/** We check a key's history after this many new answers, even if nobody calls `judge`. */
 const newAnswersMax = 16;
 
 export class RegisterChecker implements WorkloadChecker {
@@ -99,8 +99,7 @@ export class RegisterChecker implements WorkloadChecker {
     }
     const [one, other, ...rest] = told;
     if (one === undefined || other === undefined) return;
-    // This call reports the violation only if the trace is complete. Otherwise a write that is missing from the trace
-    // could make the history linearizable.
+    // Not `addViolation`: in an incomplete trace, a missing write could make the history linearizable.
     this.violations.addNeverReportedEvent(
       'linearizability',
       counterexampleSummary(shortenedText(name), proof, label),
@@ -110,7 +109,7 @@ export class RegisterChecker implements WorkloadChecker {
     );
   }
 
-  /** Drops old operations that can no longer affect the check, so that it does not get slower over time. */
+  /** Keeps the check fast by dropping old operations that can no longer affect its result. */
   #forgetPast(key: RegisterHistory, accesses: readonly Access[]): void {
     const pendingFrom = Math.min(...[...this.#pending].map(({ callIndex }) => callIndex));
     const relevant = relevantAccesses(accesses, pendingFrom);
@@ -147,8 +146,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // `culprit` read the value `seen`. That value was stale if an earlier operation read or wrote a different value, and
-  // began after the write of `seen` was acknowledged.
+  // Looks for proof that `seen` was stale. That is an operation with a different value, which ran entirely between the
+  // write of `seen` and the call of `culprit`.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -282,23 +281,23 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
 }
 
 /**
- * Shortens the history for the linearizability check, by dropping old operations that can no longer matter.
+ * Drops old operations that can no longer affect the linearizability check.
  *
  * We cut the history at a pause in which no operation is running and the register's value is certain. For example, if 5
- * is written before the pause and read after it, the register held 5 throughout, since no value is written twice.
+ * is written once before the pause and read after it, the register held 5 during the pause.
  *
- * The cut never comes after `pendingFrom`, the index of the earliest call that may still be answered.
+ * `pendingFrom` is the index of the earliest call that may still be answered. We never cut later than that.
  */
 export function relevantAccesses(accesses: readonly Access[], pendingFrom: number): readonly Access[] {
   const spans = [...accesses].sort((a, b) => a.from - b.from);
   const writerOf = new Map(spans.flatMap((span, at) => (span.writtenValue === null ? [] : [[span.writtenValue, at]])));
-  // If a value was written twice, we cannot tell which write a read saw, so the history cannot be shortened.
+  // A read reveals the register's earlier value only if no value is written twice.
   if (writerOf.size < spans.filter(({ writtenValue }) => writtenValue !== null).length) return accesses;
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // Walks backwards to find the latest possible cut. `earliest` is the oldest write whose value is read at or after
-  // `at`. If that write comes before `at`, it gives us the register's value at the cut.
+  // Finds the latest pause at which we know the register's value: an operation from `at` on reads a value that was
+  // written before `at`. `earliest` is the oldest write that those operations read.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -316,13 +315,12 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
 }
 
 /**
- * Cuts the history before index `at`, and returns the operations that still matter:
- * - the write of the value that was current at the cut
- * - `open`: earlier unanswered operations that may still take effect
- * - all later operations
+ * Drops the operations before index `at`, except for:
+ * - the write at `wroteAt`, which set the register's current value
+ * - unanswered operations that may still take effect
  *
- * Returns null if a `cas` failed before the cut and `open` is not empty. An operation in `open` may have caused that
- * failure. After a cut, we would wrongly allow that operation to take effect again.
+ * Returns null if an unanswered operation would be kept and a failed `cas` dropped. That operation may have made the
+ * `cas` fail, and the shortened history would let it take effect a second time.
  */
 function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: number): readonly Access[] | null {
   const [past, rest] = [spans.slice(0, at), spans.slice(at)];
@@ -342,13 +340,13 @@ function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: numbe
   return [{ ...writer, observedValue: null }, ...open, ...rest];
 }
 
-/** Returns the history as it was known at position `place`. Later calls and later answers are left out. */
+/** Returns the history up to index `place`. Later calls and later answers are left out. */
 const accessesKnownAt = (accesses: readonly Access[], place: number): readonly Access[] =>
   accesses.filter(({ operation }) => operation.callIndex <= place).map((access) => accessAsOf(access, place));
 
 /**
- * Searches for a linearization by trying all possible states. This is slower than `checkLinearizable`, but also works
- * if a value was written twice.
+ * Searches for a linearization by trying the possible orders of operations. This is slower than `checkLinearizable`,
+ * but also works if a value was written twice.
  */
 function searchLinearization(accesses: readonly Access[]): 'fits' | 'unknown' | { readonly until: number } {
   const all = withoutUnseenWrites(accesses);
@@ -389,8 +387,8 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether the result of operation `one` may depend on the given write. Any unexpected value can make a `cas` fail, so
- * for a failed `cas` we rule out the writes that were certainly overwritten before it began.
+ * Whether the result of operation `one` may depend on the given write. A failed `cas` may depend on any write of a
+ * value that it did not expect, unless that write was certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;
@@ -426,7 +424,7 @@ function withoutUnseenWrites(accesses: readonly Access[]): readonly Access[] {
   );
 }
 
-/** Whether this value of the register can explain the operation's answer. */
+/** Whether the given operation could have got its answer while the register held `value`. */
 function mayHaveSeen({ observedValue, failedCasExpected }: Access, value: string | null): boolean {
   if (value === null) return false;
   // A `cas` fails if the register has any value but the expected one.

@@ -3,8 +3,8 @@
  * is then current for a single period: from its write, through all its reads, until it is overwritten. It is enough to
  * check that these periods can be arranged without overlap, rather than to try all orders of operations.
  *
- * A failed compare-and-set (`cas`) is the exception. It may come before or after the period of the value that it
- * expected, so we try the alternatives by backtracking.
+ * A failed compare-and-set (`cas`) needs backtracking. If cas(1, 2) failed, it ran either before 1 was written or after
+ * 1 was overwritten, and we try both.
  */
 
 /** The span of an operation, from its call to its answer. Its end is infinite if there is no answer. */
@@ -39,10 +39,7 @@ type ValueChain = readonly RegisterValue[];
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
-  /**
-   * Assumed orders between chains, each chain named by its first value. The pair [1, 7] puts the whole chain 1 -> 2 ->
-   * 3 before the chain that begins with 7.
-   */
+  /** The pair [1, 7] means that the `ValueChain` that begins with 1 comes before the one that begins with 7. */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
   readonly assumedWrites: readonly RegisterAccess[];
@@ -140,7 +137,7 @@ function valueChainsOf(accesses: readonly RegisterAccess[]): readonly ValueChain
     for (let { replacedBy } = founder; replacedBy !== null; { replacedBy } = replacedBy) chain.push(replacedBy);
     return chain;
   });
-  // A cycle such as cas(1, 2), cas(2, 1) has no first value, so `chains` omits it. Neither `cas` could have run first.
+  // `chains` omits values that form a cycle, as in cas(1, 2), cas(2, 1). Such a history is impossible.
   return chains.flat().length === registerValues.size ? chains : null;
 }
 
@@ -169,9 +166,8 @@ function orderChains(
 }
 
 /**
- * Returns the latest start and the earliest end among the operations on a `ValueChain`'s values. A chain must come
- * first if its earliest end is before another chain's latest start. Returns null if real time contradicts the order
- * within this chain.
+ * Returns the time of the last call and of the first answer among a chain's operations. `orderChains` compares chains
+ * by these times. Returns null if the order within the chain contradicts real time.
  */
 function boundsOf(
   valueChain: ValueChain,
@@ -192,11 +188,10 @@ function boundsOf(
 }
 
 /**
- * Tries to insert the failed `cas` operations (`refused`) into `order`. Each needs a point at which the register does
- * not hold the value that it expected. Returns null if all of them fit.
+ * Tries to fit each failed `cas` (`refused`) into `order`, at a point where the register does not hold the expected
+ * value. Returns the first `cas` that does not fit, or null. The caller then backtracks on that `cas`.
  *
- * Otherwise returns the `cas` about which the caller should guess next, normally the first that does not fit. `decided`
- * holds those with a guess already. If the misfit is among them, we prefer an earlier `cas` without a guess.
+ * If the caller has already done so (`decided`), returns an earlier `cas` outside `decided`, if there is one.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -223,8 +218,8 @@ function firstUnplacedAccess(
 }
 
 /**
- * Returns the possible reasons why the compare-and-set `access` failed, each as an extension of `assumptions`. The
- * likeliest comes last, since the caller tries them in reverse order.
+ * Returns one copy of `assumptions` for each possible reason why the `cas` (`access`) failed, with that reason added.
+ * The likeliest comes last, since the caller tries them in reverse order.
  */
 function assumptionsFor(
   access: RegisterAccess,
@@ -266,8 +261,8 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // An unanswered write may have replaced the expected value. Writes whose values no failed `cas` expects all have
-    // the same effect on the check, so we try only the earliest of them. We try each of the other writes.
+    // Picks the unanswered writes that may have replaced the expected value. A write's value matters only if some
+    // failed `cas` expects it. We try all such writes, but only the earliest of the rest.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -23,8 +23,8 @@ type Step = {
   readonly isWrite: boolean;
   readonly key: KeyHistory;
   /**
-   * The value that was read or written; null if there is none. For a list, this is just the last element. That element
-   * identifies the whole list, since lists are append-only and elements are unique.
+   * The value that was read or written, or null. A list is represented by its last element, which is enough since lists
+   * are append-only and elements are unique.
    */
   readonly value: string | null;
   /** Describes a contradiction between the read and this transaction's own earlier steps. Absent if there is none. */
@@ -47,10 +47,7 @@ type Transaction = {
 /** What the transactions have shown about one key. */
 class KeyHistory {
   readonly writers = new Map<string, Transaction>();
-  /**
-   * The longest version of the list that any transaction has read. With each element, we store one transaction that
-   * read it.
-   */
+  /** The longest list that any transaction has read at this key. Each element comes with one of its readers. */
   readonly order: { readonly element: string; readonly reader: Transaction }[] = [];
   readonly places = new Map<string, number>();
   /** Reads that contradict `order`. */
@@ -86,8 +83,8 @@ const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
 /**
- * A read normally gets one edge, to the write that replaced the value it read. If that write is unknown, the read gets
- * edges to several candidate writes. This is the limit on those edges.
+ * In the dependency graph, a read normally has one edge, to the write that replaced the value it read. If that write is
+ * unknown, the read gets edges to at most this many candidates.
  */
 const unorderedWritesMax = 8;
 
@@ -197,7 +194,7 @@ export class TransactionChecker implements WorkloadChecker {
     return getOrAdd(this.#keys, text, () => new KeyHistory(text, this.#keys.size));
   }
 
-  /** Compares the reads of a transaction with its own earlier steps, and with the reads of others. */
+  /** Compares a transaction's reads with its own earlier reads and writes, and with the reads of other transactions. */
   #readSteps(transaction: Transaction, steps: readonly MicroOperation[]): readonly Step[] {
     /** The values that this transaction has read and written so far, by key. */
     const own = new Map<KeyHistory, { values: readonly string[]; isWhole: boolean }>();
@@ -277,7 +274,7 @@ export class TransactionChecker implements WorkloadChecker {
     );
   }
 
-  /** Reports the anomaly that involves the fewest transactions, under the weakest isolation level that forbids it. */
+  /** Reports the anomaly with the fewest transactions. In a tie, the one that violates the weakest model wins. */
   #judgeAll(): void {
     this.#judgedAnswerCount = this.#answerCount;
     const [anomaly] = this.#findAnomalies().sort(
@@ -324,8 +321,8 @@ export class TransactionChecker implements WorkloadChecker {
     const models = consistencyModels.slice(0, consistencyModels.indexOf(this.#model) + 1);
     const graph = this.#createGraph();
     const found = this.#findWrongReads().filter(({ model }) => models.includes(model));
-    // If the requested model finds no forbidden cycle, no weaker model will. Otherwise we search under each model, so
-    // that the report can name the weakest one that is violated.
+    // A cycle that a weaker model forbids is also forbidden by the requested model, so we check that one first. If it
+    // is violated, we check every model, so that the report can name the weakest violated one.
     if (graph.findCycle(cycleRules[this.#model]) !== null) {
       for (const model of models) {
         const cycle = graph.findCycle(cycleRules[model]);
@@ -375,8 +372,8 @@ export class TransactionChecker implements WorkloadChecker {
         for (const each of replacements.get(versionId(key, value))?.writers ?? []) link(reader, each, overwrite, key);
         // Adds edges from the reader to the writes that are certainly newer than the value it read:
         //
-        // - If it read the initial value, these are all writes.
-        // - If it read the value of write W, these are the writes that began after W's answer.
+        // - If it read the initial value: every write.
+        // - If it read the value of write W: every write that began after W's answer.
         const answeredAt = value === null ? -1 : (writer?.answeredAt ?? Number.POSITIVE_INFINITY);
         const from = firstPlace(writers, ({ calledAt }) => calledAt > answeredAt);
         for (const each of writers.slice(from, from + unorderedWritesMax))
@@ -404,8 +401,8 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // An unanswered transaction may have been aborted, so its edges get the kind `openWrite`. `read-uncommitted`
-      // skips them, since that level allows aborted writes to be visible. The stronger levels follow them.
+      // An unanswered transaction may have been aborted, so its edges are `openWrite` edges. These count toward a cycle
+      // in every model except `read-uncommitted`, which allows aborted writes to be visible.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -523,8 +520,8 @@ export class TransactionChecker implements WorkloadChecker {
   /**
    * Reports two reads of one key that show different orders, such as [a, b] and [b, a].
    *
-   * `read-uncommitted` lets reads see uncommitted appends, so it is violated only if the committed elements alone
-   * conflict. Otherwise the conflict involves an aborted or unanswered append, which violates `read-committed`.
+   * If the reads still conflict after all uncommitted elements are removed, they violate `read-uncommitted`. Otherwise
+   * they violate only `read-committed` and stronger models.
    */
   #judgeConflict(key: KeyHistory, reader: Transaction, elements: readonly string[], report: ReportAnomaly): void {
     const longest = key.order.map(({ element }) => element);
@@ -541,8 +538,8 @@ export class TransactionChecker implements WorkloadChecker {
   /**
    * Explains why no order of these transactions is possible, with one sentence for each dependency.
    *
-   * If `isBackInTime` is true, `cycle` is not a cycle but a path, such as A -> B -> C. The contradiction is then that C
-   * was answered before A began.
+   * If `isBackInTime` is true, `cycle` is a path that real time closes: A must come before B and B before C, but C was
+   * answered before A began.
    */
   #tellCycle(model: ConsistencyModel, cycle: readonly Dependency[], isBackInTime = false): Anomaly {
     const places = [...new Set(cycle.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b);

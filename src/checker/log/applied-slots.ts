@@ -39,7 +39,7 @@ export type ReportedSnapshot = {
 /** A snapshot of the app's state, kept for comparison with other snapshots of the same slot. */
 type ReportedState = Pick<ReportedSnapshot, 'digest' | 'text'>;
 
-/** How many recent snapshots are kept, one per slot, for comparison with the snapshots of other replicas. */
+/** We keep the snapshots of this many different slots, to compare them with the snapshots of other replicas. */
 const reportedStatesMax = 16;
 
 export class AppliedSlots {
@@ -160,7 +160,7 @@ export class AppliedSlots {
       keepNewest(this.#states, reportedStatesMax);
       return;
     }
-    // A snapshot without a node is the checker's own. Later snapshots at this slot are compared with it.
+    // The checker computes snapshots, too (`node` is null). We prefer those as the reference for later comparisons.
     if (told.origin.node === null) this.#states.set(slot, told);
     if (known.value.digest === told.value.digest) return;
     // Another version of the program may write the same state differently, so we convert both states to this version's

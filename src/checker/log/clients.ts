@@ -2,10 +2,10 @@
  * Compares the requests and answers of clients with the decided log.
  *
  * - Validity: each decided command was requested by a client.
- * - Executed-once: the client gets the result of executing its command once, in its first slot.
+ * - Executed-once: if a command is decided in several slots, the client gets the result from the first one.
  * - Acknowledged-not-lost: each answered command is in the log.
- * - Linearizability: the order of operations in the log agrees with real time. A read that bypasses the log is
- *   ordered after the last slot that its replica had applied.
+ * - Linearizability: the order of operations in the log agrees with real time. A read that bypasses the log is ordered
+ *   after the last slot that the serving replica had applied.
  */
 import type { AppName } from '../../paxos/app.js';
 import { nodeId, type NodeId } from '../../paxos/ballot.js';
@@ -50,7 +50,7 @@ export class ClientChecker {
   readonly #sessions = new Map<number, Map<number, ClientOperation>>();
   /** Answered operations that have no known position in the log yet. */
   readonly #unplacedAnswers = new Set<ClientOperation>();
-  /** The reads whose replica was ahead of our replay of the log. They are checked once the replay catches up. */
+  /** Reads that were served at a slot that `replay` has not reached yet. They are checked once it gets there. */
   readonly #readsAhead = new Set<ClientOperation>();
   /** The sessions of each client. A client begins a new session at each start. */
   readonly #sessionsOf = new Map<NodeId, number[]>();
@@ -202,8 +202,8 @@ export class ClientChecker {
     const { command, slot } = executed;
     const asked = this.#sessions.get(command.session)?.get(command.sequence);
     if (asked === undefined) {
-      // The checker's replay ran this command ahead of the replicas. No replica has reported applying it, so no client
-      // can have seen its effect, and there is nothing to check.
+      // No replica has reported applying this command, so no client can have seen its effect. There is nothing to
+      // check.
       if (!executed.isReported) return;
       if (this.#wasKilled) this.#commandsWithoutCall.add(executed);
       else this.#judgeCommandWithoutCall(executed);
@@ -218,7 +218,7 @@ export class ClientChecker {
     this.#judgeAnswer(asked, false);
   }
 
-  /** At the end of the trace, checks the commands that still lack a request and the answers that lack a slot. */
+  /** Checks what is still unmatched when the trace ends: commands without a request, and answers without a slot. */
   endTrace(): void {
     for (const executed of this.#commandsWithoutCall.takeAll(() => true)) this.#judgeCommandWithoutCall(executed);
     for (const asked of [...this.#unplacedAnswers]) this.#judgeAnswer(asked, true);
@@ -273,8 +273,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // We could not compute the correct answer for every slot at which the read was served (null in `results`). A
-    // missing one might match, so we postpone the check.
+    // A null in `results` is an answer that we cannot compute yet. It might match the client's, so we check again
+    // later.
     if (!isOver && results.includes(null)) {
       if (this.#isAhead(asked) && this.#readsAhead.size < answersWithoutSlotMax) this.#readsAhead.add(asked);
       return;
@@ -298,7 +298,7 @@ export class ClientChecker {
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
 
-  /** Checks a read whose replica was killed before it could report the slot at which it served the read. */
+  /** Checks a read that was served at an unknown slot, because the replica was killed before reporting the slot. */
   #judgeLostRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): void {
     const finding = this.#lostReads.judgeRead(asked, answer, isOver);
     if (finding === 'waits') return;
@@ -487,8 +487,8 @@ class CommandsWithoutCall {
   }
 }
 
-// A replica normally reports the slot at which it served a read. If the replica was killed first, that slot is unknown.
-// We then check only that the answer matches some state that the app had after the client sent the read.
+// A replica may be killed before it reports the slot at which it served a read. We then check only that the answer
+// matches some state that the app had after the client sent the read.
 
 const noOperations: readonly ClientOperation[] = [];
 

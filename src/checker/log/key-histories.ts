@@ -1,7 +1,8 @@
 /**
- * Checks linearizability key by key, for apps in which each operation uses one key. The check uses only the clients'
- * calls and answers, not the replicated log. It skips a key unless one monotonic clock timed all of them, since a clock
- * that jumps could cause false alarms. It also skips a key whose search takes too long; log-based checks still apply.
+ * Checks linearizability key by key, from the clients' calls and answers alone. Each operation must use only one key.
+ *
+ * A key is skipped if the search takes too long, or if its timestamps do not all come from one monotonic clock (a clock
+ * jump could cause false alarms). The log-based checks still apply to a skipped key.
  */
 import type { AppName } from '../../paxos/app.js';
 import { startApp } from '../../paxos/log/state-machine.js';
@@ -27,8 +28,8 @@ type KeyHistory = {
 };
 
 /**
- * How long calls and answers are buffered, so that late arrivals can be sorted by time. If one arrives even later, we
- * stop checking its key.
+ * How long calls and answers are buffered, so that late arrivals can be sorted by time. If an operation is reported
+ * even later, we stop checking the key that it uses.
  */
 const reportDelayMaxMs = 1_000;
 
@@ -118,7 +119,7 @@ export class KeyHistories {
     const history = this.#historyOf(this.#model, key, clock.name);
     if (!clock.isMonotonic || clock.name !== history.clockName) history.isAbandoned = true;
     if (history.isAbandoned) return;
-    // The search has already passed this event's time, and cannot go back.
+    // Give up on this key if the event comes too late: the linearizability search cannot go back in time.
     if (atMs < history.searchedUntilMs) history.isAbandoned = true;
     let at = history.pendingEvents.length;
     while (at > 0 && isAfter(history.pendingEvents[at - 1], timed)) at--;
@@ -209,10 +210,10 @@ function createAppModel(app: AppName): SequentialModel {
 }
 
 // `LinearizabilitySearch` asks: could a single object, executing one operation at a time, have given these answers? The
-// algorithm is Wing & Gong (1993), with Lowe's just-in-time linearization (2017).
+// algorithm is from Wing & Gong (1993) and Lowe (2017).
 //
-// An unanswered operation may take effect at any time, or never. So the search tracks every state that the object could
-// be in. Answered operations are forgotten, since those states already include their effects.
+// An unanswered operation may take effect at any time, or never, so the object could be in several states. The search
+// tracks them all. Answered operations are forgotten, since those states already include their effects.
 
 /**
  * An object that executes one operation at a time. States are serialised as strings, and equal states must give equal
@@ -225,8 +226,8 @@ export type SequentialModel = {
 
 export type HistoryEvent =
   /**
-   * A client's call. `after` lists the client's operations that were answered before this call but at the same
-   * timestamp. The timestamps alone would not show that order.
+   * A client's call. If the client got an answer and then made this call at the same timestamp, `after` lists the
+   * answered operation, to preserve that order.
    */
   | { readonly type: 'call'; readonly id: number; readonly operation: string; readonly after?: readonly number[] }
   | { readonly type: 'answer'; readonly id: number; readonly result: string };
@@ -248,7 +249,7 @@ export class LinearizabilitySearch {
   #spent = 0;
   finding: LinearizabilityResult = 'linearizable';
 
-  /** The search gives up after `budget` calls of `model.apply`. The count resets whenever no operation is pending. */
+  /** The search gives up after `budget` calls of `model.apply`. The budget is renewed when no operation is pending. */
   constructor(
     private readonly model: SequentialModel,
     private readonly budget: number,

@@ -35,7 +35,7 @@ type LogPropertiesOptions = {
    * in its log, and its learners are separate from its acceptors.
    */
   readonly isBroadcast: boolean;
-  /** Called when a slot's value is chosen. May be called again if the slot's configuration is reported late. */
+  /** Called when a slot's value is chosen. May be called again if a late configuration forces a recount. */
   readonly chosen?: (history: SlotHistory) => void;
 };
 
@@ -291,8 +291,8 @@ export class LogProperties {
   }
 
   /**
-   * Checks that all known voters are members of the slot's configuration. Runs when the slot is first applied, since we
-   * may not know that configuration earlier. Later votes are checked as they arrive.
+   * Checks that the slot's voters so far are members of its configuration. This waits until the slot is first applied,
+   * since the configuration may be unknown before then. After that, each vote is checked as it arrives.
    */
   #judgeSeats(history: SlotHistory): void {
     for (const candidate of history.candidates) {

@@ -45,16 +45,16 @@ export class ReportTimes {
   }
 
   /**
-   * Remembers the latest record from the supervisor, which watches the node processes. This record tells us how far
-   * time has advanced for nodes that have exited and report nothing themselves.
+   * Remembers the supervisor's latest record. A node that has exited reports nothing, so `hasReportedSince` uses the
+   * time of this record instead.
    */
   recordSupervisorReport(origin: EvidenceRecord): void {
     this.#lastSupervisorReport = origin;
   }
 
   /**
-   * Whether all of the node's records up to the time of `before` have arrived. We assume so once its latest record is
-   * more than `eventReportDelayMaxMs` newer than `before`. False if the clocks of those two records are not comparable.
+   * Whether the node's trace is complete up to the time of the record `before`. We assume so once the node has reported
+   * something more than `eventReportDelayMaxMs` later. False if the clocks are not comparable.
    */
   hasReportedSince(node: NodeId, before: EvidenceRecord): boolean {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;
@@ -105,8 +105,8 @@ export class PromiseCrossCheck {
   /**
    * Checks again whether the acceptors really made the promises that leaders counted.
    *
-   * The acceptor's record of a promise may just be late. So a missing promise is a violation only once we have all of
-   * the acceptor's records up to the time of the count, or the trace has ended (`isOver`).
+   * The acceptor's record of a promise may just be late. So we report a violation only once the acceptor's trace has
+   * caught up with the leader's record, or the whole trace has ended (`isOver`).
    */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
@@ -119,8 +119,8 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Whether the acceptor made this promise, or might have made it just before a kill. Once a killed acceptor has
-   * restarted, we assume an unreported promise only if its disk held an equal or higher one.
+   * Whether the acceptor made this promise, or may have been killed before reporting it. After a restart, the disk
+   * settles that doubt: it must hold this ballot or a higher one.
    */
   #wasGiven({ acceptor, ballot }: CountedPromise): boolean {
     if (this.#promised.get(acceptor)?.has(ballotKey(ballot)) === true) return true;
@@ -149,7 +149,7 @@ export class PromiseCrossCheck {
 // Checks that a replica applies a value only after a quorum has accepted the value.
 //
 // At trace level `decisions`, we may hear that a slot was applied before we hear of the votes. So if votes are missing,
-// we wait until the trace of each missing voter has passed the time at which the slot was applied.
+// we wait until each missing voter has reported everything up to the time at which the slot was applied.
 //
 // A killed acceptor may have voted without reporting the vote. If such votes could complete the quorum, the verdict is
 // unknown.
@@ -162,10 +162,8 @@ type PendingQuorum = {
 };
 
 /**
- * A replica may apply a slot before the votes for that slot appear in the trace. The quorum check of that slot then has
- * to wait. At most this many checks can wait; further checks are skipped.
- *
- * Skipping does not hide a bug, since the checks that are already waiting still run.
+ * At most this many applied slots can wait for their votes to appear in the trace. While the limit is reached, further
+ * slots with missing votes get no quorum check.
  */
 const pendingQuorumsMax = 10_000;
 
@@ -201,7 +199,7 @@ export class PendingQuorums {
 
   /**
    * Schedules a check that a quorum accepted the value that `node` applied. The check waits for late votes, unless
-   * `isCausal` is set. That flag means that we have seen every step that led to this one, including the votes.
+   * `isCausal` says that we have already seen every step that led to `origin`, including the votes.
    */
   addPendingQuorum(
     history: SlotHistory,
@@ -246,8 +244,8 @@ export class PendingQuorums {
       return;
     }
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
-    // Finds the members from which a vote for this value might still arrive. A quorum must vote in a single ballot, so
-    // we wait for each member that is missing from any ballot with this value.
+    // One more vote could complete a quorum in any of the ballots that proposed this value. So we wait for a member
+    // unless it has voted in all of those ballots.
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));

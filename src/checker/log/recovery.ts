@@ -101,8 +101,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // If a dashboard attaches to a running hand-started node, `boot.recovered` is built from the node's memory, not read
-  // from its disk. It may omit records that are on disk, so we skip this check.
+  // When a dashboard attaches to a running hand-started node, `boot.recovered` comes from the node's memory and may
+  // omit records that are on disk. So we cannot check the disk of such a node.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -125,8 +125,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
 }
 
 /**
- * Checks that the acceptor's disk still has its latest promise and configurations. The record of the configurations may
- * be gone if there is a snapshot, which includes them.
+ * Checks that the acceptor's disk still has its latest promise and configurations. A snapshot includes the
+ * configurations, so a disk with a snapshot needs no separate record of them.
  */
 function judgeDurableState(
   { violations }: LogProperties,
@@ -137,8 +137,8 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // `held.promised` also counts votes, since a vote implies a promise. `recordBoot` reports it if that ballot is too
-  // low. Here we report a lost `log-promised` record that a vote would otherwise hide.
+  // `recordBoot` has already checked `held.promised`, the highest ballot of any promise or vote on the disk. That check
+  // misses one case: the `log-promised` record is lost, but the disk has a vote with an equal or higher ballot.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost its promise for ballot ${violations.ballotText(before)}`;
@@ -190,7 +190,7 @@ export function judgeCheckpoint(
   judgeVotesOnDisk(logProperties, acceptor, held, 'compacts its data on disk and wrongly forgets', origin);
 }
 
-/** Whether `value` has this digest. To avoid hashing, we first compare `value` with the text known for the digest. */
+/** Whether `value` has this digest. Hashing is skipped if `history` already has the same text for the digest. */
 const hasDigest = (value: string, digest: number, history: SlotHistory): boolean =>
   value === valueTextOf(history, digest) || digestOfText(value) === digest;
 
@@ -220,7 +220,7 @@ function judgeVotesOnDisk(
     // - the decided value
     // - a snapshot that covers the slot
     //
-    // None of these excuses a stored vote with the same ballot but a different value (`isOther`).
+    // A stored vote with the same ballot but a different value (`isOther`) is always a violation.
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);

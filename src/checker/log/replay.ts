@@ -1,7 +1,7 @@
 /**
  * Replays the decided log inside the checker, to compute the answers that clients should have received. Like a replica,
- * the replay keeps client sessions, so that a command decided twice is executed only once. It can also recompute the
- * state at a recent slot, to check a client's read that was served there.
+ * the replay keeps client sessions, so that a command decided twice is executed only once. To check a read, the replay
+ * can also recompute the app's state as of a recent slot.
  */
 import type { NodeId, Slot } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/app.js';
@@ -23,8 +23,8 @@ export type ReplayedCommand = {
   readonly command: Command;
   readonly result: string;
   /**
-   * Whether a replica reported that it applied this slot or a later one. At the end of a run, the last chosen slots may
-   * not be applied yet.
+   * Whether a replica reported that it applied this slot or a later one. False only at the end of a run, for slots that
+   * are chosen but not applied yet.
    */
   readonly isReported: boolean;
   /** The replica that first applied the slot. `origin` is the trace record of that step. */
@@ -63,7 +63,7 @@ type ReplayedSession = {
 /** How many recent operations each session remembers, to detect a sequence number reused for a different operation. */
 const operationsPerSessionMax = 1_024;
 
-/** We can recompute the app's state for at least this many recent slots. */
+/** We can recompute the app's state as of any recent slot. At least this many slots count as recent. */
 const replayableSlotsMin = 256;
 const endSessionOperation = 'end-session';
 const sessionEndedResult = 'session ended';
@@ -137,15 +137,15 @@ export class LogReplay {
   }
 
   /**
-   * Call this when the trace ends. The checker then executes the remaining chosen values without waiting for a replica
-   * to apply them.
+   * Call this when the trace ends. The replay then executes the remaining chosen slots without waiting for a replica to
+   * apply them.
    */
   endTrace(): void {
     this.#isOver = true;
     this.executeDecidedSlots();
   }
 
-  /** Whether the replay is stuck behind a replica. That happens when the value of an applied slot is unknown. */
+  /** Whether the replay lags behind the replicas, which happens when the value of an applied slot is unknown. */
   lacksValues(): boolean {
     return this.nextSlot <= this.highestAppliedSlot();
   }
@@ -204,8 +204,8 @@ export class LogReplay {
     const history = this.slots.findHistory(this.nextSlot);
     if (history === null) return null;
     const { slot, firstAppliedBy, chosen } = history;
-    // The replay normally waits until a replica reports that it applied the slot. A killed replica may never report
-    // that. So a quorum of votes is enough once a later slot has been applied, or the trace has ended.
+    // We normally execute a slot once a replica reports applying it, but a killed replica may never send that report.
+    // So we also execute a chosen slot if the trace has ended or a later slot has been applied.
     const mayPass = this.#isOver || slot < this.highestAppliedSlot();
     const isPassed = firstAppliedBy === null && chosen !== null && mayPass;
     const decided = isPassed ? { ...chosen, node: nodeOfMemberId(chosen.ballot.node) } : firstAppliedBy;

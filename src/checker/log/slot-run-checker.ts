@@ -55,8 +55,8 @@ type SlotRunCheckerOptions = {
   readonly chosen?: (history: SlotHistory) => void;
   readonly protocolChecker: ProtocolChecker;
   /**
-   * A dashboard that attaches in the middle of a run has missed the earlier events. This option selects what the
-   * checker then says: "no violation seen" if true, "unknown" if false.
+   * Selects the verdict of a dashboard that attached in the middle of a run and missed the earlier events: "no
+   * violation seen" if true, "unknown" if false.
    */
   readonly ignoresEventsBeforeTrace: boolean;
 };
@@ -78,8 +78,8 @@ export class SlotRunChecker {
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
   /**
-   * For each node, the killed incarnations whose start we have not processed yet. Each kill is passed to `observeKill`
-   * when that start is processed.
+   * For each node, the incarnations whose kill was reported before we processed their first record. The call of
+   * `observeKill` is postponed until that record.
    */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */
@@ -200,7 +200,7 @@ export class SlotRunChecker {
       );
   }
 
-  /** Whether `incarnation` is the first that we saw of a hand-started node. Also true if we have seen none yet. */
+  /** Whether the node is hand-started, and we saw no other incarnation of it before `incarnation`. */
   #isFirstLife(node: NodeId, incarnation: number): boolean {
     return this.isByHand && (this.#firstIncarnations.get(node) ?? incarnation) === incarnation;
   }

@@ -26,7 +26,7 @@ export type Candidate = {
   readonly voters: Acceptor[];
   /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
   lastVote: EvidenceRecord | null;
-  /** How many of `voters` had voted at `lastVote`. A violation message names only those voters. */
+  /** The length of `voters` when `lastVote` was set. A violation message omits voters that came after the quorum. */
   votesAtLastVote: number;
   /** Whether we have checked that the leader was allowed to propose this value, or found that we cannot check it. */
   isProposalJudged: boolean;
@@ -57,7 +57,7 @@ type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 const liveSlotsMax = 4_096;
 /**
  * If we have seen too few votes for an applied slot, the missing votes may just be late. So we keep its `SlotHistory`
- * for this many extra slots, which is a few seconds even at the highest throughput.
+ * until this many more slots are applied, which takes a few seconds even at the highest throughput.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
@@ -184,8 +184,8 @@ export function valueTextOf(history: SlotHistory, digest: number): string | null
 
 export class ChosenValues {
   /**
-   * The first slot whose configuration is not known yet. It is `window` slots ahead of the applied log, since a
-   * membership change takes effect `window` slots later.
+   * The first slot whose configuration is not known yet: the first unapplied slot plus `window`. A membership change
+   * takes effect only after `window` slots.
    */
   #configurationsKnownBelow = 0;
 
@@ -269,7 +269,7 @@ export class ChosenValues {
       if (history.chosen !== candidate) this.markChosenIfQuorum(history, candidate);
   }
 
-  /** Recounts the votes in slot `from` and all later slots, after a configuration was reported late. */
+  /** Recounts the votes from slot `from` on, since a configuration that was reported late may change the quorum. */
   recountVotesFromSlot(from: Slot): void {
     for (const history of this.slots.liveHistories()) {
       if (history.slot < from) continue;

@@ -147,7 +147,7 @@ function readProposal(logProperties: LogProperties, record: StepRecord, slot: Sl
   logProperties.phaseOne.judgeProposal(record.node, slot, proposal, record);
 }
 
-/** Checks that a sent promise is the one on disk, and that it reports the accepted values. */
+/** Checks that a sent promise matches the acceptor's disk and reports the accepted values. */
 function judgePromiseSent(
   logProperties: LogProperties,
   record: StepRecord,
@@ -314,7 +314,7 @@ function judgeVoteSent(
 
 /**
  * Infers a sender's promises, votes and proposals from a received message, when the sender's own trace record is lost.
- * Messages may be passed in any order.
+ * The result does not depend on the order in which messages arrive.
  */
 function inferLostReport(
   logProperties: LogProperties,
@@ -365,10 +365,10 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Notes that `receiver` may apply the slots before `below` even though the checker has not yet seen their votes.
+ * Allows `receiver` to apply the slots before `below`, even though the checker has not yet seen their votes.
  *
- * Causal order normally shows us the votes before the decision. That order breaks if `receiver` learns the decision
- * from a node whose trace records are lost.
+ * Votes normally reach the checker before the decision. They may come later if `receiver` learns the decision from a
+ * node whose trace records are lost.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;
@@ -385,8 +385,8 @@ function recordDecisionTexts(logProperties: LogProperties, first: Slot, proposal
 
 export function readProtocolEvents(logProperties: LogProperties, record: ProtocolEventsRecord): void {
   const { facts } = record;
-  // After a start, a node's first record also lists the votes that it recovered from its disk. Those were
-  // already checked when the node cast them.
+  // After a start, a node's first record also lists the votes that it recovered from its disk. We do not check those
+  // votes again.
   const isStart = facts.some(({ type }) => type === 'booted');
   for (const fact of facts) readProtocolEvent(logProperties, record, fact, isStart);
 }

@@ -1,8 +1,8 @@
 /**
  * Stores what the trace shows about each decree (one instance of single-decree Paxos).
  *
- * - Votes and promises are kept for the latest 512 decrees. After a restart, the node's disk is compared with them, so
- *   a lost promise in an older decree goes unnoticed.
+ * - Votes and promises are kept for the latest 512 decrees. If a restarted node has lost a promise in an older decree,
+ *   we do not notice.
  * - Decided values are kept for the latest 100,000 decrees, so agreement and integrity are checked even in a long run.
  */
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
@@ -31,8 +31,8 @@ export type AcceptorHistory = {
     readonly origin: EvidenceRecord;
   } | null;
   /**
-   * The latest step in which the acceptor lowered the promise on its disk. We report that write as a violation, and
-   * skip a second report if the same step also sends the promise.
+   * The latest step in which the acceptor wrote a lower promise to its disk. If that step also sends the promise, we
+   * report one violation instead of two.
    */
   lastViolatingStep: EvidenceRecord | null;
 };
@@ -53,8 +53,8 @@ export type BallotHistory = {
   /** The vote that completed the quorum; null before that. */
   quorumCompletedBy: EvidenceRecord | null;
   /**
-   * True if the proposal comes from the proposer's own trace record, where we check it against the promises that the
-   * proposer received. False if we inferred the proposal from another record.
+   * True if the proposer itself reported the proposal; we then check it against the promises that the proposer
+   * received. False if we inferred the proposal from another record.
    */
   readonly isReportedByProposer: boolean;
 };
@@ -76,7 +76,7 @@ export type DecreeHistory = {
 
 const liveDecreesMax = 512;
 const retiredDecreesMax = 100_000;
-/** A value longer than this is shortened by `compactValue` when its decree is compacted. */
+/** `compactValue` shortens values that are longer than this. */
 const compactValueLength = 64;
 
 export class DecreeHistories {
@@ -152,8 +152,8 @@ export const ballotKey = (ballot: Ballot): number => ballot.round * 0x20_0000 + 
 //
 // - Promise-monotone: the acceptor never lowers its promise, even across a restart. An acceptor that lost its disk has
 //   forgotten its promises, so it must never vote again.
-// - Accept-respects-promise: the acceptor votes only for a proposal that it has accepted, and never accepts a ballot
-//   below its promise.
+// - Accept-respects-promise: the acceptor never accepts a ballot below its promise, and sends a vote only if that vote
+//   is on its disk.
 
 export function acceptorHistoryOf(history: DecreeHistory, node: NodeId): AcceptorHistory {
   return getOrAdd(history.acceptors, node, () => ({
@@ -226,7 +226,7 @@ export function judgeAcceptance(
   raiseAcceptedProposal(acceptor, proposal, origin);
 }
 
-/** Checks a vote that an acceptor sent. The acceptor must have accepted the proposal. */
+/** Checks that an acceptor has stored the vote that it sent. */
 export function judgeVote(
   violations: Violations,
   history: DecreeHistory,
@@ -297,8 +297,8 @@ export function judgeRecovery(
 }
 
 /**
- * Handles a promise or vote whose acceptor was killed before reporting it. `received` is its ballot, taken from the
- * receiver's record. After a restart, the acceptor's disk must hold a ballot at least as high.
+ * Handles a promise or vote that we know only from the node that `received` it, because the acceptor was killed before
+ * reporting. After a restart, the acceptor's disk must hold this ballot or a higher one.
  */
 export function judgeUnreportedBallot(
   violations: Violations,

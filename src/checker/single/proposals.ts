@@ -1,5 +1,5 @@
 /**
- * Checks the proposals and decisions of single-decree Paxos, starting with two properties:
+ * Checks the proposals and decisions of single-decree Paxos. The properties include:
  * - Agreement: all decisions in one decree have the same value.
  * - Integrity: the decision of a node never changes, not even after a restart.
  */
@@ -346,8 +346,8 @@ const reportText = (violations: Violations, report: Proposal | null): string =>
 
 export class ValidityChecker {
   /**
-   * Values whose submission is missing from the trace, perhaps only because a record was lost. The key is "DECREE
-   * VALUE". The entry is a sentence that says why the verdict is unknown.
+   * Values whose submission may have been in a lost record. Maps "DECREE VALUE" to a sentence that says why the verdict
+   * is unknown.
    */
   readonly #unproven = new Map<string, string>();
   /** Increases with each change of `#unproven`. */

@@ -116,8 +116,8 @@ export class DecreeStepReader {
   #persist(record: StepRecord, written: PersistRecord): void {
     if (written.type !== 'promised' && written.type !== 'accepted') return;
     const history = this.#decreeHistories.historyOf(written.decree);
-    // Ignore disk writes by a node that has lost its original disk. It must not send a promise or vote, which `#send`
-    // checks.
+    // A node that has lost its original disk no longer counts as an acceptor, so we ignore its writes. `#send` checks
+    // that the node sends no promise or vote.
     if (history === null || !this.#canVote(record.node)) return;
     const acceptor = promises.acceptorHistoryOf(history, record.node);
     if (written.type === 'promised') {
@@ -201,8 +201,8 @@ export class DecreeStepReader {
   }
 
   /**
-   * The sender's trace record is lost, so we infer the sender's step from the message that arrived. The order of the
-   * calls does not matter.
+   * Infers the sender's step from a received message, when the sender's own trace record is lost. The result does not
+   * depend on the order in which messages arrive.
    */
   #inferFromMessage(record: StepRecord, cause: MessageKey, message: Message): void {
     if (!('decree' in message)) return;
@@ -250,8 +250,8 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // The acceptor restarted after it sent this message. Its boot record lists everything on its disk, and had no
-      // entry for this decree. So the disk held no promise.
+      // The acceptor has restarted since it sent the message `cause`. Its boot record had no entry for this decree, so
+      // its disk held no promise at the restart.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });

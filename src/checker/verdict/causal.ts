@@ -4,8 +4,8 @@
  *
  * - The records of one process are ordered by sequence number.
  * - The record of receiving a message waits for the record of sending it.
- * - The records of a restarted node wait for all records of its previous process. Exception: the new process was
- *   started while the previous one was still running.
+ * - The records of a restarted node wait for all records of its previous process, unless the two processes ran at the
+ *   same time.
  * - A node that was started by hand may not report to us. We wait for its records only while it is reporting.
  *
  * A process may send a message and be killed before it reports doing so. The record of sending will then never arrive.
@@ -20,8 +20,8 @@ import type { NodeRecord, StepRecord, TraceRecord } from '../../schema/trace.js'
 
 export type CausalOrderListener = {
   /**
-   * Called with each record in causal order. `senderLost` is true if the record shows a received message, and the
-   * sender's record of that message will never arrive.
+   * Called with each record in causal order. `senderLost` is true if the node received a message whose sending will
+   * never be reported.
    */
   deliver(record: NodeRecord, senderLost: boolean): void;
   /** Called after the first record of an incarnation. */
@@ -56,18 +56,15 @@ type IncarnationRecords = {
    */
   isSuperseded: boolean;
   /**
-   * Earlier incarnations of this node that were still running when this one started. A record normally waits until all
-   * earlier incarnations have ended, but it does not wait for these.
+   * Earlier incarnations of this node whose processes overlapped with this one. We deliver this incarnation's records
+   * without waiting for theirs.
    */
   concurrentIncarnations: readonly IncarnationRecords[];
   /** The latest gaps in the sequence numbers, each with its first and last missing number. */
   readonly sequenceGaps: { readonly from: number; readonly to: number }[];
   /** The incarnations that are waiting for a record from this one. */
   blockedIncarnations: IncarnationRecords[];
-  /**
-   * Set once this incarnation may depend on a step whose record is lost. `node` is the node that took that step.
-   * `sequence` is the first record of this incarnation that may depend on it.
-   */
+  /** Set if this incarnation's records from number `sequence` on may depend on an unreported step of `node`. */
   lostCause: { readonly sequence: number; readonly node: NodeId } | null;
 };
 
@@ -78,7 +75,7 @@ const noPersistedRecords: PersistedRecords = { count: 0, lastRecord: null };
 
 /**
  * A record waits until the record that caused it has arrived, which can take long if a node is paused. If more records
- * than this are waiting, we deliver them all, and the verdict becomes unknown.
+ * than this are waiting, we give up on causal order and deliver them all. The verdict then becomes unknown.
  */
 const waitingRecordsMax = 100_000;
 
@@ -96,8 +93,8 @@ export class CausalOrder {
   readonly #notReporting = new Set<NodeId>();
   readonly #persisted = new Map<NodeId, PersistedRecords>();
   /**
-   * A work list of the incarnations whose next record may be ready. It replaces recursion, which could overflow the
-   * stack on a long chain of waiting records.
+   * A work list of the incarnations whose next record may now be deliverable. It replaces recursion, which could
+   * overflow the stack on a long chain of waiting records.
    */
   readonly #streamsToCheck: IncarnationRecords[] = [];
   waiting = 0;
@@ -117,10 +114,7 @@ export class CausalOrder {
     return oldest;
   }
 
-  /**
-   * A step that is missing from the trace may have influenced the given record. If so, returns the node that took the
-   * missing step. Otherwise returns null.
-   */
+  /** Returns the node whose unreported step may have influenced the given record, or null. */
   nodeOfLostCause(node: NodeId, incarnation: number, sequence: number): NodeId | null {
     const lost = this.#streams.get(streamKey(node, incarnation))?.lostCause ?? null;
     return lost !== null && sequence >= lost.sequence ? lost.node : null;
@@ -242,8 +236,8 @@ export class CausalOrder {
   }
 
   /**
-   * A restarted node has read `recovered` from its disk. That data may result from a step that is missing from the
-   * trace, by this node or another. Returns the node that took the missing step, or null if there is no such step.
+   * Returns the node whose unreported step may have produced the data that a restarted node `recovered` from its disk,
+   * or null. This can be the restarted node itself.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -286,8 +280,8 @@ export class CausalOrder {
   }
 
   /**
-   * Returns the stream for which the next record of `stream` must wait, or null. That is either an earlier incarnation
-   * of the same node, or the sender of the message `cause`.
+   * Returns the stream that blocks the next record of `stream`, or null. The blocking stream belongs to an earlier
+   * incarnation of the same node, or to the sender of the message `cause`.
    */
   #blockerOf(stream: IncarnationRecords, cause: MessageKey | null): IncarnationRecords | null {
     if (stream.nextDeliverySequence === 0) {
@@ -308,8 +302,8 @@ export class CausalOrder {
   /**
    * Yields the node's earlier incarnations (process lifetimes), newest first.
    *
-   * Ends after an incarnation that has already delivered a record. That record waited for all older incarnations, so we
-   * need not check them again.
+   * Stops after the first incarnation with a delivered record. Delivery began only after all older incarnations were
+   * finished, so we need not check them again.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;

@@ -31,7 +31,7 @@ export class Clocks {
    */
   readonly #sentAtMs = new Map<string, number[]>();
 
-  /** Processes a record of the supervisor. All records of the supervisor must be passed in order. */
+  /** Processes a record of the supervisor. Call this for every such record, in order. */
   fold(record: TraceRecord): void {
     if (record.kind === 'run') {
       if (record.clock !== undefined) this.#runClock = { name: record.clock, isMonotonic: true };

@@ -29,7 +29,7 @@ export type PropertyName =
 
 /** The slot and the nodes that a piece of evidence is about. The dashboard uses them to explain the violation. */
 export type EvidenceSubject = {
-  /** The slot or decree. If a violation has several pieces of evidence, one of them is enough to set this. */
+  /** The slot or decree. Only one of a violation's pieces of evidence needs to have it. */
   readonly slot?: number | undefined;
   /** The nodes involved, such as the members of a quorum. May omit the node that is already in `Evidence.node`. */
   readonly nodes?: readonly NodeId[];
@@ -72,7 +72,7 @@ export type Verdict = {
   readonly isOnlyUnwatched: boolean;
   /** Number of records that are held back until the records that caused them arrive. */
   readonly pending: number;
-  /** The timestamp (`atMs`) of the oldest record that is held back; null if there is none. */
+  /** The timestamp (`atMs`) of the oldest `pending` record; null if there is none. */
   readonly pendingSinceMs: number | null;
   /** One sentence that explains why the cluster is not deciding. Null if nothing is blocking a decision. */
   readonly stuck: string | null;

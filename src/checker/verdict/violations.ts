@@ -82,8 +82,7 @@ export class Violations {
   }
 
   /**
-   * Sets the function that tells whether a record causally follows a step that a killed node never reported. The
-   * function returns that killed node, or null.
+   * Sets the lookup for `followsLostStep`. It returns the killed node whose unreported step led to a record, or null.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;
@@ -114,7 +113,7 @@ export class Violations {
    * Reports that a required event never happened. Call this only after waiting for all records that could show the
    * event.
    *
-   * Reports nothing once `addUnknownReason` has been called, since the event's record may then be lost.
+   * Reports nothing if the trace is known to be incomplete (`addUnknownReason`), since the event's record may be lost.
    */
   addNeverReportedEvent(
     property: PropertyName,
@@ -165,7 +164,7 @@ export const evidence = (origin: EvidenceRecord, text: string, about: EvidenceSu
   [subject]: about,
 });
 
-/** Creates a sentence about missing reports of a node or of the supervisor. */
+/** Creates a sentence that says which reports from a node or from the supervisor are missing. */
 export function missingReportsText(
   violations: Violations,
   node: NodeId | null,
@@ -196,7 +195,7 @@ export const missingCauseText = (waiting: number): string =>
 /** Operations and results are cut to this many characters when a sentence for the user quotes them. */
 const shownLengthMax = 60;
 
-/** Describes a slot's value for the user: its operations, such as "put a 1", or its digest if `text` is unknown. */
+/** Describes a slot's value for the user, such as "put a 1". If `text` is null, shows the digest instead. */
 export function batchOrDigestText(digest: number, text: string | null): string {
   if (text === null) return `a value with checksum ${digest.toString(16).padStart(8, '0')}`;
   const words = shortenedText(batchWords(text));

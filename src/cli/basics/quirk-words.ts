@@ -1,4 +1,4 @@
-/** Parses `--quirk`, which names a deliberate bug in Paxos. A run with such a bug begins with a warning. */
+/** Parses `--quirk`. A quirk is a deliberate bug in Paxos; a run with one begins with a warning. */
 import { type BugName, bugNames } from '../../paxos/bugs.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import type { Preset } from '../../schema/preset.js';

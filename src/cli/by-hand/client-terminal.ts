@@ -248,8 +248,8 @@ function followChat(client: StandaloneClient, show: (message: string) => void): 
   let lastMessageNumber: number | null = null;
   const ownMessageNumbers = new Set<number>();
   const poll = (): void => {
-    // Do not poll while a request is pending, since the user may be posting a chat message. The poll could return that
-    // message before we know its number, and we would show it as somebody else's.
+    // Do not poll while a request is pending, since the user may be posting a chat message. Until that message's number
+    // is in `ownMessageNumbers`, a poll would show it as somebody else's.
     if (client.requestLog.hasBackgroundRequest || client.requestLog.pendingRequests.size > 0) return;
     client.submitInBackground(lastMessageNumber === null ? 'messages' : `messages after ${lastMessageNumber}`);
   };

@@ -82,8 +82,8 @@ const deploymentTexts: { readonly [tool in DeploymentTool]: (hosts: Deployment) 
 };
 
 /**
- * Returns a shell script that the user pipes into `sh`. Each `ssh` in the script has its standard input redirected, or
- * it would swallow the rest of the script.
+ * Returns a shell script that the user pipes into `sh`. The script redirects the standard input of each `ssh`, since
+ * `ssh` would otherwise swallow the rest of the script.
  */
 function sshScript({ hosts, configFile, keyFile, app }: Deployment): string {
   const names = [configFile, keyFile].map((file) => path.basename(file)) as [string, string];
@@ -197,7 +197,7 @@ function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }
       apiVersion: 'v1',
       kind: 'Service',
       metadata: { name },
-      // Lets replicas look up pods that are not ready yet. A replica becomes ready only after it has found its peers.
+      // Publish pods that are not ready yet. Otherwise no replica would become ready: each must first find its peers.
       spec: { clusterIP: 'None', publishNotReadyAddresses: true, selector: labels, ports: servicePorts(ports) },
     },
     {

@@ -164,7 +164,7 @@ function createDelayedPrinter() {
   };
 }
 
-/** Explains how a member that has a new disk gets its vote back. */
+/** Explains how a member with a new disk becomes a voter again. */
 const rejoinAdvice = (id: number): string =>
   'To vote again, the replica must rejoin the cluster with its new disk. ' +
   `Type "members add ${id} remove ${id}" in a client: "add" admits the new disk, and "remove" retires the old disk`;
@@ -212,8 +212,8 @@ export type ReplicaOutput = {
 const slotsPerHistoryHash = 2;
 
 /**
- * We answer a replica's `join` with a `bootstrap-probe`. If this many probes go unanswered, we warn that the replica
- * might be an older version.
+ * Each `join` from a replica makes us send it a `bootstrap-probe`. Older versions ignore the probe, so we warn after
+ * this many probes without a reply.
  */
 const unansweredJoinsMax = 5;
 
@@ -223,8 +223,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
   let waitedFor = '';
   const unanswered = new Map<NodeId, number>();
   /**
-   * Returns a warning if another replica seems to run version 0.1.0. That version ignores the `bootstrap-probe`
-   * message, and the cluster cannot form until that message is answered.
+   * Returns a warning if another replica seems to run version 0.1.0. That version never answers a `bootstrap-probe`, so
+   * the cluster cannot form.
    */
   const oldVersionLines = (input: Input, effects: readonly Effect[]): string[] => {
     if (input.type !== 'message') return [];
@@ -240,10 +240,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
         'Start all replicas with the same version',
     ];
   };
-  /**
-   * The ballot that this replica has promised to a candidate. Reset to null once we see that the candidate has won the
-   * election.
-   */
+  /** The candidate's ballot that this replica has promised. Reset to null once that ballot has won the election. */
   let candidate: Ballot | null = null;
   /** This replica's disk id; null until it has started. */
   let disk: string | null = null;
@@ -300,8 +297,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     }
   };
   /**
-   * Returns a line that announces the winner of an election. `candidate` holds the ballot that this replica last
-   * promised. A heartbeat or an accept message with that ballot shows that the ballot's owner has won.
+   * Returns a line that announces the winner of an election. The ballot that this replica promised (`candidate`) has
+   * won once it appears in a heartbeat or an accept message.
    */
   const newLeaderLines = (input: Input): string[] => {
     if (candidate === null || input.type !== 'message') return [];
@@ -337,8 +334,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 }
 
 /**
- * Returns the line that lists the members. A replica that has just formed the cluster knows that all members are
- * running. `isTold` is true if this replica only read the list from its disk or learned it from another replica.
+ * Returns the line that lists the members. `isTold` is true if this replica did not help to form the cluster just now,
+ * but got the list from its disk or from another replica. The line then omits "all members are running".
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;
@@ -380,8 +377,8 @@ const noOpLine = (first: number, last: number): string =>
   first === last ? `slot ${first}: no-op` : `slots ${first} to ${last}: no-op`;
 
 /**
- * Joins the lines of consecutive no-ops into one line. A membership change takes effect only at a later slot, and the
- * leader may fill all slots up to that one with no-ops.
+ * Joins the lines of consecutive no-ops into one line. A leader may propose many no-ops in a row, to reach the slot at
+ * which a membership change takes effect.
  */
 function mergeNoOpLines(lines: readonly string[]): string[] {
   const rows: string[] = [];

@@ -187,8 +187,8 @@ export type ClientRequestLog = {
 };
 
 /**
- * Classifies operations. A read changes nothing, so it needs no session at the replicas. A background operation is one
- * that the user did not type, such as a poll for chat messages.
+ * Classifies operations. A read changes nothing, so the replicas keep no client session for it. A background operation
+ * is one that the user did not type, such as a poll for chat messages.
  */
 export type OperationClassifier = {
   readonly isRead: (operation: string) => boolean;
@@ -231,7 +231,7 @@ export function createClientRequestLog(
       const request = pendingRequests.get(sequence);
       if (request === undefined) return;
       pendingRequests.delete(sequence);
-      // Every operation except a read creates a session at the replicas. `end-session` removes the session.
+      // The client has a session at the replicas from its first operation other than a read, until `end-session`.
       if (!isRead(request.operation)) hasSession = request.operation !== endSessionCommand;
       const latencyMs = nowMs() - request.sentAtMs;
       const { requestNumber, operation } = request;

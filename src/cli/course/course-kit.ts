@@ -6,7 +6,7 @@ import type { Installation } from '../basics/installation.js';
 import { exitWithUsageError } from '../basics/say.js';
 import { errorReason } from '../../schema/system-reason.js';
 
-/** The kit's main file, and how it begins. A folder with this file holds an earlier kit, so we may overwrite it. */
+/** We recognize an earlier kit by the opening of its main file. A folder that holds a kit may be overwritten. */
 const courseKitMarker = { file: 'paxos.cjs', opening: '// The course kit of paxos-tui' };
 
 /** Writes the kit. Resolves to the exit code. */

@@ -335,8 +335,8 @@ function reportProblem(name: string, reason: string): number {
 }
 
 /**
- * Returns `{ code, end }`. `code` resolves to the exit code on SIGTERM, on SIGINT, or when `end` is called. That can
- * happen before the node has started.
+ * Returns `{ code, end }`. `code` resolves to the exit code on SIGTERM, on SIGINT, or when `end` is called, even if the
+ * node has not started yet.
  */
 function watchForExit() {
   let end: (code: number) => void = () => {};

@@ -72,9 +72,9 @@ const newline = 0x0a;
 const quoteLengthMax = 40;
 
 /**
- * Opens the --out file of a learner. A restarted learner learns all values again, so we skip the values that the file
- * already has and append the rest. This also completes a line that a crash cut off. If the file differs from the
- * learned values, we call `fail` and stop writing.
+ * Opens the --out file of a learner. A restarted learner learns all values again, so we skip the bytes that the file
+ * already has and append the rest, even in the middle of a line. If the file differs from the learned values, we call
+ * `fail` and stop writing.
  */
 export function openLearnedValuesFile(path: string, fail: (reason: string) => void): OpenValuesFileResult {
   let file: number;

@@ -14,15 +14,15 @@ import { printNotice } from '../basics/say.js';
 
 export type DashboardTargetOpener = {
   open(to: HomeTarget): Promise<OpenTargetResult>;
-  /** Returns the `key=value` overrides for a target, except pace and seed. Returns [] unless the target is a preset. */
+  /** Returns the `key=value` overrides for `to`, except pace and seed. Only presets have overrides. */
   runOverridesOf(to: HomeTarget): readonly string[];
   /** Prints where recordings were saved. Returns `code`, or an error code if a recording is incomplete. */
   reportRecordings(code: number): number;
 };
 
 /**
- * Creates the opener for the entries of the home screen. `named` is the name of the preset on the command line, or
- * null. The overrides in `options` apply only to that preset, or to all presets if `named` is null.
+ * Creates the object that opens the entries of the home screen. If the command line named a preset (`named`), the
+ * overrides in `options` apply only to that preset. Otherwise they apply to all presets.
  */
 export function createTargetOpener(
   named: string | null,

@@ -5,7 +5,7 @@ import type { Installation } from '../basics/installation.js';
 
 /** Starts the guard. Call it before the terminal is changed. */
 export function guardTerminal({ guardPath }: Installation): OrphanGuard {
-  // This guard only restores the terminal, so its early exit is not worth a warning.
+  // We do not warn if the guard process exits early, since its only job is to restore the terminal.
   const onUnexpectedExit = () => undefined;
   return startOrphanGuard({
     guardPath,

@@ -88,13 +88,13 @@ const faultFreeTests: readonly string[] = [
 const twoLeaderViolations: readonly Attempt['cause'][] = ['one-order', 'once-each'];
 
 /**
- * Time for the proposers to elect a leader before the clients start: 1 s in the first attempt at a test, 10 s in the
- * second. The course's own test harness waits 10 s.
+ * Time for the proposers to elect a leader before the clients start: 1 s at first, and 10 s if the test is retried. The
+ * course's own test harness waits 10 s.
  */
 const startupDelaysMs = [1_000, 10_000];
 /**
- * A test ends when no new value has been learned for this long. The original course's test harness allows only five
- * seconds for the whole test. We are more generous, because many other courses allow more time.
+ * A test ends when no new value has been learned for this long. This is more generous than the original course's test
+ * harness, which allows five seconds for the whole test.
  */
 const idleTimeoutMs = 10_000;
 

@@ -34,7 +34,7 @@ const nodeTests = {
 } as const satisfies { readonly [name: string]: NodeTest };
 
 const timeLimitMs = 15_000;
-/** Failures that slowness alone can cause: a timeout, or a missing value or wrong sum because a node lags behind. */
+/** Failures that a correct but slow program can have: a timeout, or a lagging node's incomplete final read. */
 const slownessViolations: readonly Attempt['cause'][] = ['late', 'nothing-lost', 'right-sum'];
 
 export type NodeGradingOptions = {

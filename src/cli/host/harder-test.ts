@@ -14,9 +14,9 @@ const faultsWanted = 4;
 
 /**
  * Returns lines that suggest a harder test: the user's own command line (`words`) plus options that inject faults.
- * Returns no lines if a partition, pause or restart occurred.
  *
- * Latency or loss is also hard enough, unless the user asked for `--nemesis` and none of its faults occurred.
+ * Returns no lines if the run already had faults. With `--nemesis`, a partition, pause or restart must have occurred.
+ * Without `--nemesis`, latency or loss is enough.
  */
 export function harderTestLines(
   words: readonly string[],
@@ -30,8 +30,8 @@ export function harderTestLines(
   const added = new Map<string, string>();
   if (nodes > 1 && !hadDelays) added.set('--latency', '50');
   added.set('--nemesis', faults.join(','));
-  // Picks an interval that fits `faultsWanted` faults into the time limit. Each fault takes two intervals: one with the
-  // fault and one without.
+  // Sets `--nemesis-interval` so that `faultsWanted` faults fit into the time limit. A fault lasts for one interval,
+  // and is followed by one interval without faults.
   if (timeLimitMs !== null)
     added.set('--nemesis-interval', String(Math.ceil(timeLimitMs / 100 / (2 * faultsWanted)) / 10));
   const end = words.includes('--') ? words.indexOf('--') : words.length;

@@ -88,7 +88,7 @@ const binOnlyOptions = [
   ...['consistencyModels', 'keyCount', 'maxTxnLength', 'maxWritesPerKey'],
 ];
 const courseOnlyOptions = ['config', 'values', 'acceptors', 'settle', 'mayLeave'];
-/** Maps each workload-specific option to the workloads that accept it. A final * is a wildcard. */
+/** Maps each workload-specific option to the workloads that accept it. In 'txn-*', the * is a wildcard. */
 const workloadsByOption: { readonly [name: string]: readonly string[] } = {
   topology: ['broadcast'],
   consistencyModels: ['txn-*'],

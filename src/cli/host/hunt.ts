@@ -195,7 +195,7 @@ function keepRecording({ recording }: PlayedSchedule, { record }: RunOptions, co
   return exitCodeWithRecording(problem, code);
 }
 
-/** Formats the result as one line for `--json`. `steps` holds the same commands and answers as the printed schedule. */
+/** Formats the result as one line for `--json`. `steps` lists each command of the schedule with its answer. */
 function resultJson(result: PlayedSchedule | null, about: object): string {
   const steps = result?.played.map(({ command, answer }) => ({ command: formatHuntCommand(command), answer })) ?? [];
   return `${JSON.stringify({ ...about, violation: result?.failure ?? null, steps })}\n`;

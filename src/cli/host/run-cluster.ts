@@ -95,8 +95,8 @@ async function judgeCluster(
   const start = await Promise.race([cluster.ready, interruption.firstSignal]);
   const isStarted = typeof start !== 'string' && start.ok;
   const end = isStarted ? await Promise.race([cluster.finishedAtMs, cluster.ended, interruption.firstSignal]) : null;
-  // Wait until the checker has processed the whole run. Without --record, closing the cluster keeps the recording only
-  // if the checker has found a violation by then.
+  // Let the checker process the whole run first. Without --record, closing the cluster deletes the recording unless the
+  // checker has already found a violation.
   if (typeof end === 'number')
     await waitForJudge(watch, () => watch.lastRecordMs() >= end || interruption.receivedSignal() !== null);
   isEnding = true;

@@ -43,8 +43,8 @@ export type CheckReport = {
 };
 
 /**
- * Result of a replay, which feeds the recorded inputs to our Paxos code (the core) and compares the effects with the
- * recorded ones. The verdict on the properties does not depend on this result.
+ * Result of a replay: we feed the recorded inputs to our Paxos code, and compare the effects with the recorded ones.
+ * This result does not affect the verdict.
  */
 export type ReplayFinding = {
   /**
@@ -63,7 +63,7 @@ export type ReplayFinding = {
     readonly sequence: number;
     readonly atMs: number;
     readonly recorded: readonly string[];
-    /** The effects of this step in the replay, to compare with `recorded`. Null if the replay rejected its input. */
+    /** The effects of this step in the replay, to compare with `recorded`. Null if the step's input was rejected. */
     readonly now: readonly string[] | null;
   } | null;
 };
@@ -72,16 +72,16 @@ export type ReplayFinding = {
 const decreesShownMax = 8;
 
 /**
- * Whether the replay differs from the recording although both used the same version of our Paxos code. Then either the
- * recording was edited, or the code is not deterministic.
+ * Whether the replay differs from the recording although both used the same version of our Paxos code. This means that
+ * the recording was edited, or that the code is not deterministic.
  */
 export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFinding =>
   core?.isSame === true && core.difference !== null;
 
 export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
   const { checked, notChecked } = verdict;
-  // A property with no entry in `verdict.violations` gets this state. The cap on that list cannot hide a violated
-  // property, since the first violation of each property is always kept.
+  // The state of each property that has no entry in `verdict.violations`. That list has a size limit, but always
+  // includes the first violation of each property.
   const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
   const words = propertySentencesOf([...checked, ...notChecked]);
   const judged = checked.map((property): PropertyFinding => {
