@@ -1,7 +1,7 @@
 /**
  * Speeds up the start with V8's code cache, which we store in the user's cache folder. We keep one cache file for each
- * build of Node.js, since V8 crashes on a file from another build. V8's own check misses the mismatch: it compares
- * version numbers that are identical across all of Node 20.
+ * build of Node.js, since V8 crashes on a file from another build. V8's own version check cannot tell the releases of
+ * Node 20 apart.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,8 +20,8 @@ const cacheFilesMax = 12;
  */
 const cacheSaveDelayMs = 10_000;
 /**
- * We overwrite the cache file only if the new cache is larger by this factor. The old file then lacks code, probably
- * because it was saved by a paxos-tui command that runs less code.
+ * We overwrite the cache file only if the new cache is larger by this factor. A much smaller file was probably saved by
+ * a paxos-tui command that runs less code.
  */
 const worthwhileGrowth = 1.1;
 
@@ -42,8 +42,8 @@ export function runCached(name: string): void {
 }
 
 /**
- * Chooses the code cache for this command line. Different commands need different caches, since a cache holds only code
- * that has run. For example, with the cache from `--help`, the home screen would take almost twice as long to appear.
+ * Chooses the code cache for this command line. A cache holds only code that has run, so each kind of command needs its
+ * own. With the cache from `--help` instead of its own, the home screen would start almost twice as slowly.
  */
 function startKind(words: readonly string[]): string {
   if (words.length === 0) return 'bare';
@@ -51,8 +51,8 @@ function startKind(words: readonly string[]): string {
 }
 
 /**
- * Saves V8's code cache after `cacheSaveDelayMs`. Saving takes 40 ms, so a program that exits sooner saves only if
- * there is no cache yet.
+ * Saves V8's code cache after `cacheSaveDelayMs`. If the program exits before then, we save only if there is no cache
+ * yet, since saving delays the exit by 40 ms.
  */
 function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: number): void {
   const writtenBefore = fileModifiedAtMs(cacheFile);

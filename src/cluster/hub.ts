@@ -202,8 +202,8 @@ export class WebSocketHub {
   }
 
   /**
-   * Sends a batch of records to a viewer, and resolves when the batch is sent. While replaying past records, the
-   * journal awaits this promise, which provides backpressure. Live records are sent without waiting.
+   * Sends a batch of records to a viewer, and resolves when the batch is sent. For backpressure, the journal waits for
+   * each batch of old records. It does not wait for live records.
    */
   async #sendBatch(socket: WebSocket, { lines }: RecordBatch): Promise<void> {
     if (socket.bufferedAmount > viewerBufferBytesMax) {

@@ -32,10 +32,7 @@ export type BatchListener = (batch: RecordBatch) => unknown;
  */
 const journalLimits = { bytes: 2 ** 30, records: traceRecordsMax };
 const chunkBytes = 256 * 1024;
-/**
- * On closing, the journal waits for listeners that are still reading past records. It gives up after this long without
- * progress.
- */
+/** On closing, the journal waits for listeners to catch up. It gives up after this long without progress. */
 const listenerProgressTimeoutMs = 1_000;
 
 const sizeText = (bytes: number): string => (bytes % 2 ** 30 === 0 ? `${bytes / 2 ** 30} GiB` : `${bytes} bytes`);
@@ -65,8 +62,8 @@ export class Journal {
     private readonly zeroMs: number,
     private readonly limits = journalLimits,
   ) {
-    // Saving the recording copies or moves this file with its mode, so use the usual 0o666 (minus the umask). During
-    // the run the file is still private, since only this user can read the run folder.
+    // The saved recording inherits this file's permissions, so use the usual 0o666 (minus the umask). During the run
+    // the file is still private, since only this user can read the run folder.
     this.#file = openSync(path, 'wx', 0o666);
   }
 
@@ -140,15 +137,15 @@ export class Journal {
   }
 
   /**
-   * Copies the journal's file to `path`. If that fails, as on a full disk, tries to move the file, which works only on
-   * the same disk. As a last resort, copies as many records as fit.
+   * Copies the journal's file to `path`. If that fails, for example for lack of space, tries to rename the file. As a
+   * last resort, copies as many records as fit.
    */
   async #keepRecording(path: string): Promise<string | null> {
     try {
       await copyFile(this.path, path);
       return null;
     } catch {
-      // Fall through to `rename`. Only the last attempt, `writeWholeLines`, reports an error.
+      // Try `rename` next. We report an error only if `writeWholeLines` fails too.
     }
     try {
       await rename(this.path, path);

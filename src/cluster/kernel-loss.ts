@@ -24,9 +24,8 @@ export type PacketLossPlan =
   | { readonly ok: false; readonly reason: string };
 
 /**
- * Splits the injection of message loss between the kernel and the workers. The kernel can drop datagrams only for a
- * whole multicast group. So it gets only a loss rule that matches every message. The workers keep the rules for
- * specific links or message types.
+ * Splits the injection of message loss between the kernel and the workers. The kernel applies only loss that affects
+ * all messages, since it cannot tell links or message types apart. The workers apply the other rules.
  */
 export function planPacketLoss(preset: Preset): PacketLossPlan {
   const { multicast } = preset.configuration;

@@ -29,7 +29,7 @@ function tryBindPort(port: number): Promise<{ readonly problem: string | null; r
   });
 }
 
-/** Returns ports that were free a moment ago. All sockets stay bound until the end, so the ports are distinct. */
+/** Returns ports that were free a moment ago. We bind them all at the same time, so they are distinct. */
 export async function findFreePorts(count: number): Promise<readonly number[]> {
   const sockets = Array.from({ length: count }, () => createSocket('udp4'));
   const ports = await Promise.all(
@@ -45,8 +45,8 @@ export async function findFreePorts(count: number): Promise<readonly number[]> {
   return ports;
 }
 
-// Chooses multicast groups for a run. The addresses come from the run's random id and the ports are free ones, so
-// concurrent runs rarely collide. If they do collide, each run rejects the other's datagrams.
+// Chooses multicast groups for a run. Concurrent runs rarely collide, since each has random addresses and picks free
+// ports. If they do collide, each run rejects the other's datagrams.
 
 /**
  * Returns the preset with an address and a port filled in for each multicast group that the preset leaves unspecified
@@ -70,7 +70,7 @@ export async function withMulticastGroups(preset: Preset, cluster: string): Prom
  */
 function multicastAddressOf(cluster: string, index: number): string {
   const high = Number.parseInt(cluster.slice(0, 2), 16);
-  // The four groups of a run get consecutive addresses. The last byte always lies between 4 and 251.
+  // The four multicast groups of a run get consecutive addresses, with a last byte from 4 to 251.
   const low = 4 + 4 * (Number.parseInt(cluster.slice(2, 4), 16) % 62) + index;
   return `239.255.${high}.${low}`;
 }

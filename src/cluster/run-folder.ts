@@ -1,6 +1,6 @@
 /**
- * A run's temporary folder holds the nodes' disks, the recording and the control token. Only the current user can read
- * the parent folder.
+ * A run's temporary folder holds the nodes' disks, the recording and the control token. It lies in a folder that only
+ * the current user can read.
  */
 import {
   chmodSync,
@@ -60,8 +60,8 @@ export function runtimeFolderPath(): string {
 }
 
 /**
- * Chooses the path of a run folder, without creating it. The guard process must get the path first, so that it can
- * remove the folder if we are killed. Throws a one-sentence error if `runtimeFolderPath` is a link or another user's.
+ * Chooses the path of a run folder, without creating it. The guard process, which removes the folder if we are killed,
+ * must get the path first. Throws if `runtimeFolderPath` is a symlink or belongs to another user.
  */
 export function planRunFolder(): RunFolder {
   const runtimeFolder = runtimeFolderPath();
@@ -102,8 +102,8 @@ export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
 }
 
 /**
- * Returns eight hex digits that identify the running kernel, derived from the boot id. A run folder's lock is a
- * listening Unix socket, so only a process under the same kernel can check it.
+ * Returns eight hex digits derived from the kernel's boot id. They go into a run folder's name, since the folder's lock
+ * is a Unix socket, which only processes under the same kernel can check.
  */
 function kernelId(): string {
   const name = machineBootId();
@@ -156,8 +156,7 @@ async function* findLiveRuns(
       if ((await runOwnerState(runtimeFolder, name)) === 'alive') yield { control, path };
     }
   } catch {
-    // `runtimeFolder` is missing or belongs to another user, so we yield no runs. An attaching dashboard then finds no
-    // control.json with a control token, and can only watch.
+    // `runtimeFolder` is missing or belongs to another user, so we yield no runs.
   }
 }
 
@@ -227,8 +226,8 @@ function isControlFile(value: unknown): value is ControlFile {
   return typeof url === 'string' && typeof controlToken === 'string' && typeof pid === 'number';
 }
 
-// A lock that shows whether its owner is still alive. The owner holds the lock by listening on a Unix socket, which the
-// kernel closes however the process ends. Unlike a pid file, this works across containers.
+// A lock that shows whether its owner is still alive. The owner listens on a Unix socket, which the kernel closes even
+// if the owner is killed. Unlike a pid file, this works across containers.
 
 type Lock = { release(): void };
 
@@ -276,8 +275,7 @@ async function stateOfLock(path: string): Promise<LockState> {
     });
     visitor.once('error', ({ code }: NodeJS.ErrnoException) => {
       if (code === 'ECONNREFUSED') resolve('free');
-      // A suspended owner still listens on the lock's socket, but does not accept connections. So a timeout or a full
-      // backlog (EAGAIN) means that the lock is still held.
+      // A timeout or a full backlog (EAGAIN) means that the lock is still held, for example by a suspended process.
       else resolve(code === 'EAGAIN' || code === 'ETIMEDOUT' ? 'held' : 'none');
     });
   });

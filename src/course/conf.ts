@@ -76,8 +76,9 @@ export const pythonMainPath = 'src/main.py';
 export const fixedConfPath = 'logs/config.json';
 
 /**
- * Returns the conventions of the course's 2025 edition. `conf` is the text of the submission's JSON configuration file,
- * or null if there is none. A missing file is normal, since the course's test harness generates the file.
+ * Returns how to start and configure programs of the course's 2025 edition. `conf` is the text of the submission's JSON
+ * configuration file, or null if there is none. A missing file is normal, since the course's test harness generates the
+ * file.
  */
 export function pythonConventions(conf: string | null): ProgramConventions {
   const started = (role: GroupName): string => `${pythonMainPath} -r ${role.slice(0, -1)}`;
@@ -94,8 +95,8 @@ export function pythonConventions(conf: string | null): ProgramConventions {
 }
 
 /**
- * Puts our addresses into a JSON configuration. The set of fields stays as the author wrote it: some programs need the
- * field `n` (the number of acceptors), and other programs fail if `n` is present.
+ * Puts the multicast group and ports into a submission's JSON configuration. Does not add or remove the field `n` (the
+ * number of acceptors): some programs need it, and others fail if it is present.
  */
 function jsonConfWithAddresses(conf: string | null, { group, ports }: GroupAddress, acceptorsMax: number): string {
   const known = conf === null ? { n: '' } : (JSON.parse(conf) as { readonly [name: string]: unknown });

@@ -6,7 +6,10 @@ import type { Readable } from 'node:stream';
 import type { NodeId } from '../paxos/ballot.js';
 import type { GroupName } from '../paxos/groups.js';
 
-/** The addresses in one program's configuration: a multicast group of its own, and a port to reach each role. */
+/**
+ * The addresses in one program's configuration file. Each program gets its own multicast group and ports, so that all
+ * its datagrams pass through the relay.
+ */
 export type ProgramAddress = {
   readonly node: NodeId;
   readonly group: string;
@@ -15,7 +18,7 @@ export type ProgramAddress = {
   readonly own: GroupName;
 };
 
-/** Returns the address on which a program listens. A proposer also sends there to reach the other proposers. */
+/** Returns the address on which a program listens. The relay also listens there, for multicasts to the same role. */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
 export type RelayCommand =
@@ -31,11 +34,11 @@ export type RelayEvent =
   /** The node's process now listens to its group. */
   | { readonly type: 'listens'; readonly node: NodeId }
   /**
-   * The relay (the process that forwards all datagrams) could not bind the port on which this node listens. A node
-   * multicasts to its own role through that port, so those datagrams are lost, such as from proposer to proposers.
+   * The relay (the process that forwards all datagrams) could not share the port on which this node listens. The node's
+   * multicasts to its own role, such as a proposer's to all proposers, go to that port and are lost.
    */
   | { readonly type: 'deaf'; readonly node: NodeId }
-  /** The system dropped datagrams, since the process did not read them in time. */
+  /** Datagrams for this node were dropped, since its program did not read them in time. */
   | { readonly type: 'overflow'; readonly node: NodeId; readonly datagrams: number };
 
 const frameKinds = { text: 0, datagram: 1 } as const;

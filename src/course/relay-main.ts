@@ -29,7 +29,7 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Receives what the program multicasts to its own role: for a proposer, its messages to all proposers.
+   * Receives the program's multicasts to its own role, such as a proposer's messages to all proposers.
    *
    * Null until the program is listening. This socket needs the same port as the program. If we bound the port first, a
    * program that does not enable port sharing could not bind.
@@ -50,9 +50,9 @@ const pollIntervalMs = 40;
 /** If the system does not list open sockets, we assume that a program needs this long to start listening. */
 const assumedStartDurationMs = 1_500;
 /**
- * Flow control. A program's receive buffer holds only about 200 small datagrams, so a burst could overflow it. We send
- * at most this many datagrams between checks of the buffer, fill it with at most this many bytes, and queue the rest. A
- * program then loses datagrams only if it stops reading.
+ * Flow control. A program's receive buffer holds only about 200 small datagrams, so we queue the rest of a burst. We
+ * send at most `socketCapacityMax` datagrams between checks of the buffer, and fill it to at most
+ * `socketBufferBytesMax`. A program then loses datagrams only if it stops reading.
  */
 const socketCapacityMax = 60;
 const socketBufferBytesMax = 100_000;
@@ -70,9 +70,8 @@ const proxyPorts = new Set<number>();
 let isCapacityCheckScheduled = false;
 
 /**
- * File descriptors of the sockets that share a port with a program, by address. Sharing a port may need SO_REUSEPORT as
- * well as SO_REUSEADDR, and Node.js 20 cannot set SO_REUSEPORT. So a Perl script opens these sockets, and this process
- * inherits them (see relay.ts).
+ * Maps a program's address to the file descriptor of our socket on the same port. Sharing a port may need SO_REUSEPORT,
+ * which Node.js 20 cannot set. So a Perl script opens these sockets, and this process inherits them (see relay.ts).
  */
 const inheritedSockets = new Map(
   process.argv.slice(2).map((word): [string, number] => {
@@ -112,8 +111,8 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   socket.addMembership(program.group);
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
-    // Only `program` has this address in its configuration, so it is normally the sender. But another program may learn
-    // the address from a message, and send here too. So we first try to identify the sender by the source port.
+    // The sender is normally `program`, since no other program's configuration lists this socket's address. But another
+    // program may learn the address from a message, so we first try to identify the sender by its source port.
     if (proxyPorts.has(port)) return;
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
@@ -238,7 +237,7 @@ async function handleProgramListening(program: RelayedProgram): Promise<void> {
 function bindSocket(
   at: { readonly port: number; readonly address?: string } | { readonly fd: number },
 ): Promise<Socket> {
-  // Port 0 asks the system for a free port. With sharing on, the system could pick a port that is in use.
+  // Do not enable port sharing when asking for a free port (port 0): the system could then pick a port that is in use.
   const isShared = !('port' in at) || at.port !== 0;
   const sharing = isShared ? portSharingOptions(process.platform) : {};
   const options: SocketOptions = { type: 'udp4', ...sharing };
@@ -304,7 +303,7 @@ type UdpListener = {
 /**
  * Options for a socket that shares its port with a program's socket. Both sockets must set the same option, and a
  * program may use SO_REUSEADDR (`reuseAddr`) or SO_REUSEPORT (`reusePort`). We set `reusePort` only on Linux, since
- * macOS refuses it. It needs Node.js 22.12 or later; for older versions, see `inheritedSockets`.
+ * macOS refuses it. `reusePort` needs Node.js 22.12 or later; for older versions, see `inheritedSockets`.
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 
@@ -346,8 +345,7 @@ function ownSocketInodes(): ReadonlySet<string> {
       const inode = /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/self/fd/${name}`))?.[1];
       if (inode !== undefined) inodes.add(inode);
     } catch {
-      // The listing includes the file descriptor that `readdirSync` opened to read the folder. That descriptor is
-      // closed by now.
+      // /proc/self/fd also lists the descriptor that `readdirSync` used. That one is closed by now, so we skip it.
     }
   }
   return inodes;

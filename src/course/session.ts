@@ -220,8 +220,8 @@ class CourseSession {
   }
 
   /**
-   * Returns a program's working folder, which is normally shared by all. But each program needs its own configuration
-   * file, with its own addresses. If programs read that file from a fixed relative path, each gets its own folder.
+   * Returns a program's working folder. Normally all programs share one. If they read their configuration from a fixed
+   * relative path, each gets its own folder, since their configurations differ.
    */
   #folderOf(name: string): string {
     const shared = join(this.#run.folder.path, 'programs');
@@ -235,7 +235,7 @@ class CourseSession {
       : join(this.#folderOf(name), fixedConfPath);
   }
 
-  /** Starts all programs except the clients and the learner that joins late, if the test has one. */
+  /** Starts the acceptors, proposers and learners. Skips a learner that the test starts late. */
   async #startServers(): Promise<StartFailure | null> {
     for (const role of roleStartOrder) {
       const nodes = this.#nodesOf(role).filter(({ node }) => node !== lateLearnerId(this.plan));
@@ -267,7 +267,7 @@ class CourseSession {
       folder: this.#folderOf(name),
       encoding: 'latin1',
       // The program under test may be paxos-tui itself, which normally derives its cluster id from the multicast
-      // addresses. Here each node has its own addresses for reaching the relay, so PAXOS_RUN supplies a common id.
+      // addresses. Here those addresses differ for each node, so PAXOS_RUN gives all nodes the same id.
       environment: { PAXOS_RUN: this.#run.runId },
       onOutput: (lines) => this.#handleOutput(node, lines),
     });
@@ -447,8 +447,7 @@ class CourseSession {
   /** Waits until everything is learned or the time is over. Returns the reason why the run ends. */
   async #waitForEnd(limitMs: number): Promise<string> {
     const { extendsTimeLimit } = this.plan;
-    // When we grade a submission, the time limit uses a clock that slows down while the machine is busy. Any other time
-    // limit is in real time.
+    // When we grade a submission, time counts more slowly while the machine is busy. Otherwise we use real time.
     const clock = (): number => (extendsTimeLimit ? this.#run.loadAdjustedTimeMs() : this.#run.nowMs());
     let untilMs = clock() + limitMs;
     let learned = 0;
@@ -469,15 +468,12 @@ class CourseSession {
     }
   }
 
-  /**
-   * Returns the reason why the learners are done, such as 'every learner has every value'. Returns null while we expect
-   * more output.
-   */
+  /** Returns why we can stop waiting for the learners, or null if we expect more output. */
   #endOfLearning(): string | null {
     if (this.#clientsWithInput > 0) return null;
     if (this.#isDecidable && notLearnedReason(this.#view) === null) return 'every learner has every value';
-    // Also stop once every learner has printed one line per submitted value. If a value is still missing then, one of
-    // the lines is wrong, and waiting longer would not help.
+    // Also stop once every learner has printed as many lines as there are submitted values. If a value is still
+    // missing, the learner printed a wrong line instead, and waiting longer would not help.
     const submitted = this.#view.learnedValues?.submittedCount ?? 0;
     const learners = this.#nodesOf('learners').filter(({ program }) => program !== null);
     const isFull =
@@ -577,7 +573,7 @@ const externalTrafficText =
   'To allow it, add --may-leave';
 
 /**
- * Returns a multicast address and ports that no other program uses. The ports must be unique too, since some programs
+ * Returns a multicast address and ports that no other program uses. A unique address alone is not enough: some programs
  * receive every datagram sent to their port, whatever the address.
  */
 function programAddressOf(node: NodeId, own: GroupName, seed: number): ProgramAddress {

@@ -53,8 +53,8 @@ export type FaultSettings = {
   readonly seed: number;
   readonly rules: readonly FaultRule[];
   /**
-   * The sides of a network partition; empty if there is no partition. Messages between different groups are lost. A
-   * node that is in no group can reach everyone.
+   * The groups into which the network is partitioned; empty if there is no partition. Messages between different groups
+   * are lost. A node that is in no group can reach everyone.
    */
   readonly groups: readonly (readonly NodeId[])[];
 };

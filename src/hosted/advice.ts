@@ -7,8 +7,8 @@ import { truncateText } from './program-output.js';
 import { formatList, formatQuantity, formatThousands } from '../views/words/words.js';
 
 /**
- * Whether the injected faults can explain an unanswered request. A partition or a paused node can. So can a rule for
- * specific nodes, which may cut them off. Network-wide delay or partial loss cannot: a program must cope with those.
+ * Whether the injected faults may have cut off a node, which would explain an unanswered request. Network-wide delay or
+ * partial loss is no excuse: a program must cope with those.
  */
 export function mayFaultsBlockRequests(
   { rules, groups }: Pick<FaultSettings, 'rules' | 'groups'>,
@@ -24,9 +24,9 @@ export function mayFaultsBlockRequests(
 type SentMessageCounts = { count: number; readonly countByType: Map<string, number> };
 
 /**
- * A program is flooding if it sends more than this to each peer: `heartbeatsPerSecondMax` messages per second, plus
- * `messagesPerRequestMax` for each client request. Both limits are generous: some programs send many heartbeats, and a
- * leader sends each peer several messages per request.
+ * A program is flooding if it exceeds its budget of messages to each peer. The budget grows by `heartbeatsPerSecondMax`
+ * every second, and by `messagesPerRequestMax` with every client request. Both are generous: some programs send many
+ * heartbeats, and a leader sends each peer several messages per request.
  */
 const heartbeatsPerSecondMax = 500;
 const messagesPerRequestMax = 10;

@@ -124,7 +124,7 @@ export class ClientLoad {
    */
   async #waitForRecovery(): Promise<readonly NetworkParticipant[]> {
     const { run, programs, workload } = this.#options;
-    // If no request has ever succeeded, the run is inconclusive, and waiting for the nodes would not change that.
+    // If no request has ever succeeded, the run is inconclusive whether or not the nodes recover.
     if (!this.hasFulfilledRequest) return [];
     const beganMs = run.loadAdjustedTimeMs();
     for (let round = 0; ; round++) {
@@ -173,7 +173,7 @@ export class ClientLoad {
       if (hasChanged) changedMs = nowMs;
       const limitMs = answers.some(({ type }) => type === 'error') ? recoveryTimeoutMs : stableReadsDurationMs;
       if (nowMs - changedMs > limitMs || nowMs - beganMs > unstableReadsTimeoutMs) return;
-      // Tell the user once that the answers differ. Wait for the second read, since the nodes often agree by then.
+      // Report differing answers only once, and only after the second read, since the nodes often agree by then.
       if (round === 1 && !isAgreed) {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(

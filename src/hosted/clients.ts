@@ -22,9 +22,9 @@ type PendingRequest = {
   readonly target: NetworkParticipant;
   readonly timer: NodeJS.Timeout;
   readonly onAnswer: (answer: MessageBody) => void;
-  /** Number of messages that the program had sent and received before this request. */
+  /** The program's total of sent and received messages before this request. */
   readonly messageCountAtSend: number;
-  /** Whether the program, after getting this request, answered the earlier one that had timed out. */
+  /** Whether the program answered the previous, timed-out request while this request was pending. */
   isOneRequestBehind: boolean;
 };
 
@@ -68,9 +68,8 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * The id of the last timed-out request, if the program was idle while we waited. Otherwise 0, which matches no id.
-   *
-   * Some buggy programs print an answer only when their next input arrives. This id lets us recognize such an answer.
+   * The id of the last timed-out request, to detect a program that prints each answer only when its next input arrives.
+   * 0 (no request) if the program had other traffic while we waited, which would have flushed the answer.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -183,8 +182,8 @@ export class HostedClient {
   #handleTimeout(): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // A common bug: the program prints each answer only when its next input arrives. We suspect this bug only if the
-    // program has sent and received nothing since our request. Any such traffic would have flushed the answer.
+    // A common bug: the program prints each answer only when its next input arrives. Other traffic would have flushed
+    // the answer, so we suspect this bug only if our request was the program's last message, in or out.
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

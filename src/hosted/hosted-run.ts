@@ -33,7 +33,7 @@ const progressTicksMin = 5;
 
 /**
  * Waits up to `limitMs` for a program's first answer. If all CPUs are busy, keeps waiting while `processorTicks` grows.
- * The ticks include time in the run queue, since a program that is waiting for a CPU is slow, not stuck.
+ * `processorTicks` also counts time spent waiting for a CPU, since such a program is slow, not stuck.
  */
 export async function waitForStart<Answer>(
   limitMs: number,

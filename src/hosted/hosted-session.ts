@@ -252,8 +252,8 @@ class HostedSession {
     const answer = Promise.race([initialized, program.exited]);
     const first = await this.#run.waitForFirstAnswer(initTimeoutMs, program, answer);
     if (first !== undefined) return this.#startFailure(node, program, first);
-    // At the start of the run, the clients send each program the `topology` message (the list of neighbours). After a
-    // restart, we have to send it ourselves.
+    // The clients send the `topology` message (the list of neighbours) only at the start of the run. A restarted
+    // program needs it again.
     if (this.#phase !== 'starting' && this.#plan.workload === 'broadcast')
       sendFromHost(node, program, { ...this.#topology(), msg_id: 2 });
     node.isUp = true;

@@ -72,8 +72,7 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // Client messages get no burst loss: `bursts` holds indexes into `faultSettings.rules`, which do not match the
-    // rules in `#clientFaults`.
+    // Client messages get no burst loss, since `bursts` is valid only for the rules in `faultSettings`.
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,

@@ -17,10 +17,7 @@ const lineLengthMax = 2_000;
 const linesPerWindowMax = 200;
 const lineWindowMs = 100;
 const lastErrorLengthMax = 500;
-/**
- * Programs often print hints after an error message. `lastErrorLine` keeps returning the error until about this many
- * more lines have followed it.
- */
+/** Programs often print hints after an error message. `lastErrorLine` looks back over about this many lines. */
 const errorHintLinesMax = 20;
 const errorPattern = /\b(?:\w*error|\w*exception|panic\w*|fatal|not found|no such file)\b/i;
 

@@ -101,11 +101,8 @@ function createSequentialStore(random: Random): KeyValueStore {
   return {
     read(key, from) {
       const all = writes.get(key) ?? [];
-      // Writes are numbered. Pick a random write number, and read the key as it was after that write. The number is at
-      // least that of:
-      //
-      // - the last write that this reader has seen;
-      // - the oldest write to this key that we still store, if older ones may have been dropped.
+      // A stale read: returns the key's value as of a random write. We never go back before the last write that this
+      // reader has seen. If old values of the key were dropped, we also never go back before the oldest stored one.
       const knownFrom = all.length < oldValuesPerKeyMax ? 0 : (all[0]?.writeNumber ?? 0);
       const moment = Math.max(knownFrom, random.between(seen.get(from) ?? 0, now));
       seen.set(from, moment);
@@ -129,8 +126,8 @@ function createSequentialStore(random: Random): KeyValueStore {
 const storeCopyCount = 3;
 
 /**
- * Creates a store with several copies. Each copy accepts writes independently, and the copies exchange these writes by
- * gossip. The last write to a key wins.
+ * Creates a store with several copies. A write goes to one random copy, and spreads to the others by gossip. For each
+ * key, the write with the latest timestamp wins.
  */
 function createLastWriteWinsStore(random: Random): KeyValueStore {
   const stores = Array.from(

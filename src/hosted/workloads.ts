@@ -181,9 +181,7 @@ function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedW
 const objectOf = (value: unknown): { readonly [name: string]: unknown } =>
   typeof value === 'object' && value !== null ? { ...value } : {};
 
-/**
- * The final read covers the keys in use, and up to this many keys that were replaced after `writesPerKeyMax` writes.
- */
+/** A key is retired after `writesPerKeyMax` writes. `readAll` reads this many keys more than the `keyCount` in use. */
 const replacedKeysMax = 10;
 
 function createTransactionWorkload(

@@ -59,8 +59,8 @@ const udpHeaderBytes = 28;
 /**
  * Returns a function that gives the maximum datagram size for an address.
  *
- * Some networks drop IP fragments, so a datagram to another host must fit the MTU. The parameter `ways` lists our local
- * addresses towards the other hosts, and we use the smallest MTU of their interfaces.
+ * Some networks drop IP fragments, so a datagram to another host must fit the MTU. `ways` lists the local addresses
+ * from which we send to other hosts. We use the smallest MTU among those network interfaces.
  */
 export function createPathMtuLookup(ways: readonly string[]): HostAddresses['pathMtuTo'] {
   const frameBytes = Math.min(ethernetMtu, ...ways.map(interfaceMtu)) - udpHeaderBytes;

@@ -41,14 +41,14 @@ const incarnationPrefixBytes = 6;
 export const unknownIncarnationId = Buffer.alloc(incarnationIdBytes);
 /**
  * Our reply to a datagram with a different protocol version: just the magic bytes and our version. Nodes never answer
- * this reply, so two versions cannot reply to each other forever.
+ * this reply, so there can be no endless exchange.
  */
 export const versionHeader = Buffer.from([...magic, protocolVersion]);
 
 const rememberedSendersMax = 2_048;
 /**
- * To detect replays, a receiver remembers this many sequence numbers per sender. A datagram that is overtaken by this
- * many later ones may be mistaken for a replay. In practice, datagrams are not reordered that much.
+ * To detect replay attacks, a receiver remembers this many sequence numbers per sender. A datagram that arrives further
+ * out of order may be mistaken for a replay, but in practice that does not happen.
  */
 const replayWindow = 512;
 /** The nonce for a datagram's authentication tag: six zero bytes, followed by the datagram's sequence number. */
@@ -62,7 +62,7 @@ type SenderState = {
    * + 1, so that 0 can mean "empty".
    */
   readonly receivedSequenceNumbers: Float64Array;
-  /** LRU stamp: higher means heard from more recently. With too many senders, we evict the one with the lowest. */
+  /** LRU stamp, raised by each datagram from this sender. The sender with the lowest stamp is evicted first. */
   lastUsed: number;
 };
 
@@ -70,8 +70,8 @@ type VerifiedDatagram = {
   /**
    * The random id that the sending process picked at startup.
    *
-   * Datagrams from the same process share one Buffer object, so `===` works on these ids, until the sender is evicted
-   * from our LRU cache of senders.
+   * As long as the sender stays in our LRU cache, its datagrams share one Buffer object, so `===` can compare these
+   * ids.
    */
   readonly incarnationId: Buffer;
   /**
@@ -172,8 +172,7 @@ export function createMessageAuthentication(clusterKey: Uint8Array): MessageAuth
 }
 
 /**
- * Whether the bytes at offset `at` equal `start`, which holds an incarnation id. Ids are not secret, so the comparison
- * need not take constant time.
+ * Whether `bytes` contains the incarnation id `start` at offset `at`. Ids are not secret, so timing leaks are harmless.
  */
 function hasIncarnationIdAt(bytes: Buffer, at: number, start: Buffer): boolean {
   for (let index = 0; index < incarnationIdBytes; index++) if (bytes[at + index] !== start[index]) return false;
@@ -190,8 +189,8 @@ export const hasOtherProtocolVersion = (bytes: Uint8Array): boolean =>
 const hasMagic = (bytes: Uint8Array): boolean => bytes[0] === magic[0] && bytes[1] === magic[1];
 
 /**
- * Returns the sender's incarnation id if the datagram just asks for ours; otherwise null. Does not check the tag: a
- * node with the wrong key needs our answer to notice the mismatch and warn its user.
+ * If the datagram is a request for our incarnation id, returns the sender's incarnation id; otherwise null. Does not
+ * check the tag: a node with the wrong key needs our answer to notice that the keys differ and warn its user.
  */
 export function requesterIncarnationId(bytes: Buffer): Buffer | null {
   const isQuestion =

@@ -6,8 +6,8 @@
  * frame.
  *
  * Each process picks a random incarnation id when it starts. A datagram names its receiver's incarnation id, so
- * captured datagrams cannot be replayed after a restart. A node that does not know the receiver's incarnation id asks
- * for it first, and queues its datagrams until the answer arrives.
+ * captured datagrams cannot be replayed after the receiver restarts. A sender that does not know this id asks for it
+ * first, and queues outgoing datagrams until the answer arrives.
  */
 import type { Socket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
@@ -57,8 +57,8 @@ export type SealedSocketOptions = {
 export type SealedSocket = UdpSocket & {
   readonly address: string;
   /**
-   * Sends a notice: a datagram by which nodes and dashboards find each other. Callers must repeat their notices: this
-   * socket drops them until it knows the receiver's incarnation id (a random id, new at each start).
+   * Sends a notice: a datagram by which nodes and dashboards find each other. Callers must repeat their notices, since
+   * a notice is dropped if the handshake with its receiver is not complete.
    */
   notify(bytes: Uint8Array, place: number): void;
   /** Returns the recent senders that are not replicas, as indexes that `send` and `notify` accept. */
@@ -66,16 +66,13 @@ export type SealedSocket = UdpSocket & {
 };
 
 const payloadBytesOf = (datagramBytes: number): number => datagramBytes - headerBytes;
-/**
- * This value in a header's `partCount` field marks the datagram as a dashboard notice (see `onNotice`) rather than a
- * protocol message.
- */
+/** A `partCount` with this value marks a notice: a datagram by which nodes and dashboards find each other. */
 const noticePartCount = 255;
 
 /**
- * Limits of each peer's two queues. A full queue drops its oldest datagram.
- * - Waiting: outgoing datagrams, held until the peer sends us its incarnation id (a random id, new at each start).
- * - Partial: incoming datagrams that still lack some of their parts.
+ * We keep two queues for each peer. A full queue drops its oldest datagram.
+ * - `waitingDatagramsMax`: outgoing datagrams, held until the handshake gives us the peer's incarnation id.
+ * - `partialDatagramsMax`: incoming datagrams that still lack some of their parts.
  */
 const waitingDatagramsMax = 16;
 const partialDatagramsMax = 64;
@@ -197,9 +194,9 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     }
     if (sealed === 'other key') {
       refuse(sealed);
-      // The sender uses a different cluster key. If the datagram is a handshake request, we still answer it. Our answer
-      // fails authentication at the sender, which can then also report the key mismatch. Answering is safe:
-      // - The answer is no longer than the request, so it cannot amplify an attack.
+      // The peer uses a different cluster key. We still answer a handshake request, so that the peer sees our wrong tag
+      // and can report the key mismatch too. Answering is safe:
+      // - The answer is not larger than the request, so it cannot amplify an attack.
       // - The answer asks for nothing, so the two nodes cannot keep answering each other.
       const asker = requesterIncarnationId(bytes);
       if (asker !== null) greet({ ...newPeer(sender.address, sender.port), incarnationId: asker });
@@ -209,8 +206,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const peer = peers[peerIndex] as Peer;
     const { incarnationId: theirs, recipientIncarnation, sequenceNumber, partIndex, partCount, payload } = sealed;
     if (recipientIncarnation !== 'this') {
-      // Every datagram must name our incarnation id, a random id that is new at each start. This datagram does not, so
-      // we drop it and send the id to the sender.
+      // The datagram does not name our current incarnation id (a random id, new at each start). We drop it, and tell
+      // the sender which id to use.
       greet({ ...peer, incarnationId: theirs });
       if (recipientIncarnation === 'earlier') refuse('earlier start');
       return;

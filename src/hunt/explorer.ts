@@ -1,7 +1,7 @@
 /**
  * Chooses the next schedule (sequence of commands) to test, as a coverage-guided fuzzer does. Half of the schedules are
- * completely random. The others replay a prefix of an earlier schedule, and then continue at random. The prefix has a
- * random length, and ends at the latest with the last command that found new coverage.
+ * completely random. The others replay a prefix of an earlier schedule, and then continue at random. The prefix is cut
+ * at a random point, at or before the last command that found new coverage.
  */
 import { hashNumbers, seededRandom } from '../faults/random.js';
 import type { HostedRunPlan } from '../hosted/plan.js';
@@ -17,8 +17,8 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * A schedule reuses commands only from schedules whose number is lower by at least this distance. So at most this many
- * schedules run in parallel.
+ * Schedule n may reuse a prefix only from schedules up to n - `scheduleDistance`. It need not wait for the schedules in
+ * between, so this many can run in parallel.
  *
  * Parallel schedules finish in any order. Without the distance, that order would affect the search, and the same seed
  * would not always give the same result.
@@ -26,16 +26,16 @@ type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readon
 export const scheduleDistance = 16;
 
 /**
- * Maximum number of requests in a schedule. A few proposals are enough to violate agreement, but logs and transactions
- * show a bug only after many requests.
+ * Maximum number of client requests in a schedule. A bug in consensus on one value shows after a few requests, but logs
+ * and transactions need many.
  */
 const requestsMaxOf = (workload: HostedWorkloadName): number => (workload === 'consensus' ? 5 : 128);
 
 export class Explorer {
   readonly #options: ExplorerOptions;
   /**
-   * The search's measure of coverage: all behaviours seen so far. A behaviour consists of two successive commands at
-   * one node and the reactions to both, each reduced to its shape by `behaviourOf`.
+   * The search's measure of coverage: all behaviours seen so far. A behaviour is a pair of successive commands at one
+   * node, with the programs' reactions. Numbers and string values are blanked out (see `behaviourOf`).
    */
   readonly #behaviours = new Set<string>();
   readonly #beginnings: KnownBeginning[] = [];
@@ -49,8 +49,8 @@ export class Explorer {
   }
 
   /**
-   * Plans the schedule with this number. The plan may reuse the beginning of an earlier schedule, so `learn` must
-   * already have seen every schedule that is at least `scheduleDistance` older.
+   * Plans the schedule with this number. It may reuse a prefix of any schedule up to `schedule - scheduleDistance`, so
+   * first pass the results of all those schedules to `learn`.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;
@@ -67,8 +67,8 @@ export class Explorer {
   }
 
   /**
-   * Records the behaviours of a finished schedule. If any are new, saves the commands up to the last new behaviour, so
-   * that later schedules can begin with them.
+   * Adds a finished schedule to the coverage (`#behaviours`). If the coverage grew, saves the commands up to the last
+   * one that added to it, so that later schedules can begin with them.
    */
   learn(schedule: number, played: readonly PlayedCommand[]): void {
     const before = new Map<string, string>();

@@ -46,7 +46,7 @@ export type Habits = {
 
 /** The longest time that we wait for a program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
-/** Once we have measured how long a program's timers keep it quiet, we wait at most this many times as long. */
+/** After a trial run, we wait for such a message at most this many times the longest pause seen in that run. */
 const patiencePauses = 4;
 /**
  * Number of clusters for each processor. While one cluster waits for its programs, another one can use the processor.
@@ -117,7 +117,7 @@ export class Hunt {
         observeAnswer(request, answer, client);
       };
       const played: PlayedCommand[] = [];
-      // Each round plays a short random schedule, and continues on the same cluster.
+      // Plays several short random schedules in a row, without restarting the cluster.
       for (let round = 0; round < habitRounds; round++) played.push(...(await playRandomSchedule(cluster, plan, true)));
       return resultOf(cluster, played);
     });
@@ -224,7 +224,7 @@ export class Hunt {
       onReplay();
       return isFailing ? commandsOf(best) : null;
     };
-    // Tries to remove the kills from the schedule first. Restarting a program is slow, so later replays get faster.
+    // Tries to remove the kills first. Restarting a killed program is slow, so fewer kills speed up all later replays.
     const kills = commandsOf(first).filter(({ type }) => type === 'kill');
     if (kills.length > 1) await replaceBy(commandsOf(best).filter(({ type }) => type !== 'kill'));
     for (const kill of kills)

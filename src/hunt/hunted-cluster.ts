@@ -36,10 +36,7 @@ export type HuntedProgram = {
   readonly environmentMarker: string;
   /** How long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. */
   patienceMs: number;
-  /**
-   * The longest that we have waited so far for an idle program to send a message on its own. 0 until that first
-   * happens.
-   */
+  /** The longest wait so far that ended with an idle program sending a message on its own. Initially 0. */
   longestPauseMs: number;
 };
 
@@ -90,8 +87,8 @@ export class HuntedCluster {
   failure: Failure | null = null;
   runCount = 0;
   /**
-   * New answers to client requests. `playRandomSchedule` empties this list and passes each answer to the workload,
-   * which builds later requests on it.
+   * New answers to client requests. `playRandomSchedule` empties this list and passes the answers to the workload,
+   * whose later requests depend on them.
    */
   answered: { readonly client: number; readonly request: MessageBody; readonly answer: MessageBody }[] = [];
   readonly #program: HuntedProgram;

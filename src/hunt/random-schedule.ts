@@ -41,7 +41,7 @@ const retryAfterCommands = 8;
 const waitsMax = 10;
 /**
  * Wall-clock limit for one schedule, used only for programs with timers. Such programs send heartbeats forever, and
- * waiting for each one takes real time.
+ * waiting for each heartbeat takes real time.
  */
 const timedScheduleMsMax = 5_000;
 
@@ -77,8 +77,8 @@ export async function playRandomSchedule(
   const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
   const isLucky = (one: number): boolean => random.between(1, one) === 1;
   /**
-   * How slow each link is. On a link with the value n, a message waits while 2^(n-1) to 2^n other commands are played.
-   * The value is random, and fixed for the whole schedule.
+   * Each link's spread: a random number that is fixed for the whole schedule. With a spread of n, a message on the link
+   * is delayed by 2^(n-1) to 2^n commands of the schedule.
    */
   const spreads = new Map<string, number>();
   const drawDelay = ({ from, to }: InFlight): number => {
@@ -108,8 +108,8 @@ export async function playRandomSchedule(
   for (const node of names.filter((name) => !cluster.isUp(name))) await play({ type: 'restart', node });
   const hasKill = faults.includes('kill') && isLucky(2);
   /**
-   * Whether to avoid killing a node for which a client is waiting. True in three of four schedules, since otherwise few
-   * clients would get an answer.
+   * Whether to avoid killing a node for which a client is waiting. True in three of four schedules: if we always
+   * allowed such kills, few clients would get an answer.
    */
   const sparesBusyNodes = !isLucky(4);
   /**

@@ -16,9 +16,7 @@ import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promi
 /** We poll this many times without a pause to see whether the program is silent, and then once per millisecond. */
 const quickLooksMax = 3;
 const slowestAnswerMsMin = 2;
-/**
- * If a program is still busy this long after a message, we assume that it busy-polls for input and will never sleep.
- */
+/** If a program's threads are not all asleep this long after a message, we assume that it busy-polls for input. */
 const awakeMsMax = 500;
 /** A program that busy-polls never looks idle, so we assume that it handles each message within this time. */
 const awakeAnswerMs = 20;
@@ -46,9 +44,8 @@ export class SilenceDetector {
     for (let looks = 0; !hasExited(); looks++) {
       await (looks < quickLooksMax ? nextTurn() : delay(1));
       if (!this.#isSilent(sinceMs)) continue;
-      // The program is asleep, but may not be done: we may not have read all its output yet, or a full pipe may be
-      // blocking its write. So we read the pipe for two more event loop iterations, and keep waiting if more output
-      // arrives.
+      // The program's threads are asleep, but its output may still be unread, or a full pipe may be blocking its write.
+      // So we read the pipe for two more event loop iterations, and keep waiting if more output arrives.
       const readUntilMs = this.#lastOutputMs;
       await nextTurn();
       await nextTurn();
@@ -120,6 +117,6 @@ function isTreeAsleep(pid: number): boolean {
       childrenOf(pid).every(isTreeAsleep)
     );
   } catch {
-    return false; // The process has just exited. That may wake its parent, so the tree does not count as asleep.
+    return false; // The process has just exited. That may wake its parent, so the program may still be busy.
   }
 }

@@ -263,8 +263,8 @@ class AnswerFinder {
   }
 
   /**
-   * Finds the waiting request behind an `invoke` effect, and marks it as started. The match is by text, which the
-   * client node may have reworded: "hello" may become "say hello", and "add r3" may become "add 3".
+   * Moves the request that an `invoke` effect carries out from `#waiting` to `#started`. The match is by text, which
+   * the client node may have reworded: "hello" may become "say hello", and "add r3" may become "add 3".
    */
   #start(client: NodeId, { session, sequence, operation }: Effect & { type: 'invoke' }): void {
     const wasTypedAs = (text: string): boolean => [text, `say ${text}`, withNodeNumbers(text)].includes(operation);

@@ -63,7 +63,7 @@ export interface StateMachine<State = unknown> {
 export interface Protocol<Node extends ProtocolNode = ProtocolNode> {
   /** The number of nodes. Their ids are 0, 1, 2, ... */
   readonly nodes: number;
-  /** Creates a node, at its first start and after each crash. `disk` is the value that it saved last, or undefined. */
+  /** Called when a node first starts, and after each crash. `disk` is the value that it saved last, or undefined. */
   create(id: number, nodes: readonly number[], disk: unknown): Node;
   /**
    * Invariants to check after each step. Each key describes an invariant in words. The value is a function that gets
@@ -73,8 +73,8 @@ export interface Protocol<Node extends ProtocolNode = ProtocolNode> {
 }
 
 /**
- * A function `(nodes) => boolean`. The method syntax makes TypeScript check the parameter less strictly, so that you
- * can declare `nodes` with your own node class.
+ * A function `(nodes) => boolean`. It is written as a method so that TypeScript lets you declare `nodes` with your own
+ * node class (method parameters are bivariant).
  */
 type Invariant<Node> = { holds(nodes: readonly Node[]): boolean }['holds'];
 
@@ -143,8 +143,8 @@ export interface ConnectOptions extends RequestOptions {
   /** The key file, if the replicas run on several hosts. */
   readonly key?: string;
   /**
-   * The state machine that the replicas run. You need to give it only if all replicas run on other hosts. Default: the
-   * state machine of the replicas on this host, or `chat` if there are none.
+   * The application that the replicas run. Needed only if all replicas run on other hosts. Default: the same as the
+   * replicas on this host, or `chat` if there are none.
    */
   readonly app?: 'kv' | 'chat' | 'bank' | 'register' | 'custom';
 }

@@ -1,6 +1,6 @@
 /**
- * The chat log of a replica: a text file that the user can read while it grows. The state machine determines the lines.
- * After a restart, the replica writes all lines again.
+ * The chat log of a replica: a text file that the user can read while it grows. After a restart, the replica writes all
+ * lines again.
  */
 import { readFileSync, ftruncateSync, openSync } from 'node:fs';
 import { join } from 'node:path';

@@ -25,8 +25,8 @@ export type ReceiverIdentity = {
   readonly configurationDigest: number;
   readonly bugs: Bugs;
   /**
-   * Whether to tell the state machine the sender's disk id with each message, as a replicated log requires. A disk id
-   * is a random id that changes when a node loses its storage.
+   * Whether to pass the sender's disk id to the protocol with each message, as a replicated log requires. A disk id is
+   * a random id that changes when a node loses its storage.
    */
   readonly needsSenderDisk: boolean;
   /** The multicast group of a node in an atomic broadcast; null if the cluster uses unicast. */
@@ -99,8 +99,8 @@ export function createDatagramReceiver(options: {
     if (named !== null) options.reportMessageFate({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // The delay is drawn again if the user changes the speed (`pace`) while the message waits. The random numbers are
-      // seeded by the message, so a new draw cannot decide to drop the message instead.
+      // The delay is computed again if the user changes the speed (`pace`) while the message waits. The same message
+      // always gets the same random numbers, so it cannot turn into a lost message.
       else
         scheduler.hold(
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,
@@ -139,8 +139,8 @@ export function createDatagramReceiver(options: {
 const isFromSelf = (header: DatagramHeader, me: ReceiverIdentity): boolean =>
   header.from === me.node && header.disk === me.disk;
 
-// Rate-limits the trace records about refused datagrams, so that a flood of invalid datagrams cannot fill the trace.
-// The first few refusals get a record each. Further refusals are counted, and get one record per reason.
+// Rate-limits the trace records about refused datagrams, so that a flood of invalid datagrams cannot fill the trace. In
+// each time window, the first few refusals get a record each. The rest are summed up by reason when the window ends.
 
 export type RefusedDatagram = Omit<RefusedDatagramRecord, 'node' | 'incarnation' | 'sequence' | 'atMs' | 'datagrams'>;
 export type RefusalSummary = RefusedDatagram & Pick<RefusedDatagramRecord, 'datagrams'>;

@@ -5,8 +5,8 @@
 import { mkdirSync, writeSync, closeSync, openSync, readSync } from 'node:fs';
 
 /**
- * Creates a folder, but deliberately not its parents. The run's folder may be removed while this worker is still
- * starting. If the worker recreated that folder, nothing would ever remove the folder again.
+ * Creates a folder, but deliberately not its parents. One parent is the run's folder, which may be removed while this
+ * worker is still starting. If we recreated it, nothing would ever remove it again.
  */
 export function makeFolder(path: string): void {
   try {

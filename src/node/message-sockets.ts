@@ -1,7 +1,7 @@
 /**
  * A substitute for UDP sockets, for nodes that run in a test harness such as Maelstrom. Each datagram is tunnelled
- * unchanged inside one of the harness's JSON messages, so nodes accept and refuse the same datagrams as on a real
- * network. The JSON message has the same `type` as the protocol message inside, so that a dashboard can show that type.
+ * unchanged inside one of the harness's JSON messages, so it goes through the same checks as on a real network. The
+ * JSON message has the same `type` as the protocol message inside, so that a dashboard can show that type.
  */
 import { decodeHeader } from '../schema/datagram.js';
 import { createSocketDrain, type ReceivedDatagram, type UdpSocket } from './udp.js';

@@ -91,9 +91,9 @@ export function createScheduler(options: {
   /**
    * Prevents false timeouts in slow motion, after the process has stalled.
    *
-   * We have just read the replies that arrived during the stall. Slow motion delays their delivery by up to
-   * `baseDelayMaxMs`, so the overdue timers would fire before the replies are delivered. We therefore postpone each
-   * overdue timer by that long. No timer is postponed twice.
+   * Replies that arrived during the stall have only now been read from the socket. Slow motion holds them for up to
+   * `baseDelayMaxMs` more, so the overdue timers would fire first. We therefore postpone each overdue timer by that
+   * long. No timer is postponed twice.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;
@@ -188,8 +188,8 @@ export function createRealClock(): Clock {
     nowMs: machineClockMs,
     clearAlarm,
     setAlarm(atMs, ring) {
-      // The alarm is often already set for `atMs`: it follows the earliest entry in the scheduler's queue, and most new
-      // entries are due later.
+      // Often `atMs` is unchanged: it is the earliest due time in the scheduler's queue, and most new entries are due
+      // later.
       if (alarm !== null && alarmAtMs === atMs) return;
       clearAlarm();
       alarmAtMs = atMs;

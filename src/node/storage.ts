@@ -45,7 +45,7 @@ export function createLyingDisk(disk: Storage): LyingDisk {
   let owed: PersistRecord[] = [];
   let isPaying = false;
   /**
-   * An `append` that arrived while `pay` was writing to the real disk. There is at most one, since the node waits for
+   * An `append` that arrived while `owed` was being flushed to `disk`. There is at most one, since the node waits for
    * each `append` to finish.
    */
   let waiting: (() => void) | null = null;
@@ -67,8 +67,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     if (isPaying) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // A lying disk reports success, but only keeps the records in `owed`, to write them later. A checkpoint replaces
-      // all earlier records, which keeps that list short.
+      // Reports success without writing, and saves the records in `owed` for later. A checkpoint replaces all earlier
+      // records, which keeps that list short.
       owed = writing.replacesAllRecords ? [...records] : [...owed, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);
@@ -79,8 +79,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // While the disk lies, nothing reaches the file, not even half a batch. While `pay` is writing, the torn batch
-      // would go to the same file offset and overwrite the records that `pay` wrote.
+      // Skips the torn write while the disk only pretends to write (`lies`). Also skips it during the flush of `owed`
+      // (`isPaying`), since both writes would go to the same file offset.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

@@ -30,7 +30,7 @@ export type UdpSocket = {
   send(bytes: Uint8Array, port: number): void;
   /** Sends a datagram to a whole group. Only the sockets of an atomic broadcast have this function. */
   cast?(bytes: Uint8Array, group: MulticastGroup): void;
-  /** Returns the largest datagram size that reaches every replica unfragmented. Sockets with no limit omit it. */
+  /** Returns the largest datagram size that reaches every replica unfragmented. Absent if there is no limit. */
   wholeBytesMax?(): number;
   /** Reads everything that the kernel holds for the socket, and then calls `drained`. */
   drain(drained: () => void): void;

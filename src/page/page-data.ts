@@ -1,7 +1,4 @@
-/**
- * An exported web page embeds its data as lines of JSON. This type describes the first line, which says what kind of
- * page it is.
- */
+/** An exported web page embeds its data as lines of JSON. The first line is a `PageData`. */
 import type { ScenarioScript } from '../sim/play/script.js';
 
 export type PageData =

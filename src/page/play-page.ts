@@ -93,8 +93,7 @@ export class PlayPage {
   }
 
   /**
-   * Returns the diagram data for the game so far. The first playground command only sets up the game, so its events are
-   * left out of the diagram.
+   * Returns the diagram data for the commands played so far. Leaves out the first command, which only sets things up.
    */
   #storyOfTable(): RunStory {
     const [setup] = this.#state.playedCommands;

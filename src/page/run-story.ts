@@ -24,8 +24,8 @@ export type RunStory = {
   readonly diagramNames: DiagramNames;
   readonly rows: readonly DiagramRow[];
   /**
-   * `rowEvents[i]` is the number of the last event up to and including row i. Selecting row i shows the state of the
-   * nodes after that event. The numbers never decrease.
+   * Selecting row i shows the state of the nodes after event number `rowEvents[i]`, the latest event at or before that
+   * row. The numbers never decrease.
    */
   readonly rowEvents: readonly number[];
   readonly arrows: readonly Arrow[];

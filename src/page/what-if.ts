@@ -1,7 +1,7 @@
 /**
  * What-if: simulates a recorded run again with the user's changes, such as killing a node. The page bundles paxos-tui's
- * protocol code and checker, and replays the run from its preset and seed. If the unchanged replay diverges from the
- * recording, the user can branch off only before the divergence.
+ * protocol code and checker, and replays the run from its preset and seed. The user can make changes only in the part
+ * of the recording that the replay reproduces exactly.
  */
 import { createExpectation } from '../checker/expectation.js';
 import { createMachine } from '../paxos/machine.js';
@@ -38,8 +38,8 @@ const recordsAfterChangeMax = 10_000;
 export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   const [run] = recorded;
   if (run?.kind !== 'run' || run.program !== 'simulation') return null;
-  // The recording does not say which of the preset's two paces (speeds) was used. So we replay at both, and keep the
-  // pace that reproduces more of the recording.
+  // The recording does not say whether the run used the preset's `pace` or its `headlessPace`. So we replay at both
+  // speeds, and keep the one that reproduces more of the recording.
   const paces = [run.preset.headlessPace ?? 'full', run.preset.pace];
   const [best] = paces
     .map((pace) => ({ pace, equalCount: countEqualRecords(run, pace, recorded) }))
@@ -50,8 +50,7 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   return {
     lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
     branch([first, ...later]) {
-      // The replay lacks the recording's final `end` record. A branch that starts at that record therefore starts one
-      // record earlier.
+      // The replay lacks the recording's final `end` record. If the user branches off there, use the record before it.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
       return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);
     },
@@ -108,7 +107,7 @@ async function simulateBranch(
 }
 
 // The URL fragment (after `#`) encodes a point in the run and the what-if changes up to that point, so that a teacher
-// can share both as a link. Example: `event-187,kill-p2` is the run after event 187, with p2 killed.
+// can share them in a link. Example: `event-187,kill-p2` means "go to event 187, then kill p2".
 
 const requestsByVerb = {
   kill: (node: NodeId): SessionRequest => ({ type: 'kill', node }),

@@ -2,7 +2,7 @@
  * Deliberate bugs, each of which breaks exactly one rule of a protocol. A bug is off unless a node's options list it.
  * In presets and in `--quirk`, these bugs are called quirks.
  *
- * The gallery of broken versions shows what each bug breaks, and tests prove that the checker catches each one.
+ * Tests prove that the checker catches each bug.
  */
 import { type NodeId, nodeId } from './ballot.js';
 

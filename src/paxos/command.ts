@@ -28,8 +28,8 @@ export type Command = {
 export const noOp = '';
 
 /**
- * Maximum length of a batch text, in UTF-16 units. Even at three bytes for each unit, an accept, a promise or a
- * `decisions` message with one such batch fits in a datagram.
+ * Maximum length of a batch text, in UTF-16 units. An accept, a promise or a `decisions` message with one such batch
+ * fits in a datagram, even if every unit takes three bytes.
  */
 export const batchLengthMax = 16_000;
 
@@ -55,7 +55,7 @@ export function createCommandFormatter(
 ): (sequence: number, operation: string) => string {
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
-  /** `third` caches `.acknowledgedUpTo:length:`, which changes only with the length of the operation. */
+  /** `third` is the text between the sequence number and the operation. We rebuild it only when `length` changes. */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {
     if (operation.length !== length) {
@@ -162,7 +162,7 @@ export type CommandArrays = {
 
 /**
  * A batch and its parsed commands. A leader needs the parsed form twice, when the batch arrives and when the batch is
- * decided, so the result is cached.
+ * decided, so we cache it.
  */
 type CachedBatch = { text: string; commandArrays: CommandArrays };
 const cachedBatchesMax = 16;
@@ -245,7 +245,9 @@ export type Answer = { readonly sequence: number; readonly result: string };
 export const formatAnswer = (sequence: number, result: string): string =>
   formatBase36(sequence) + formatLengthAndResult(result);
 
-/** The last result and its text `:length:result`. Cached, since consecutive commands usually have the same result. */
+/**
+ * The last result and its encoding, `:length:result`. Cached, since consecutive commands usually have the same result.
+ */
 const latestFormattedResult = { result: '', tail: ':0:' };
 
 function formatLengthAndResult(result: string): string {

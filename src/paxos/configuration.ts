@@ -138,10 +138,7 @@ const decisionUnitByProtocol: { readonly [Name in Protocol]: DecisionUnit } = {
  */
 export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean => decisionUnitOf(configuration) === 'slot';
 
-/**
- * False only for a single-decree cluster with no acceptors. The other protocols always have voters, even if `acceptors`
- * is empty.
- */
+/** False only for a single-decree cluster with no acceptors. The other protocols do not depend on `acceptors`. */
 export const hasVoters = (configuration: ClusterLayout): boolean =>
   decisionUnitOf(configuration) === 'slot' || configuration.acceptors.length > 0;
 
@@ -247,9 +244,9 @@ export function layoutDigest(configuration: ClusterLayout): number {
 }
 
 /**
- * Returns a node's label on screens and in event logs. That is its name, if it has one. Otherwise it is the role's
- * first letter and the id, such as p0 or a4, with n for a node that has several roles. An atomic broadcast numbers each
- * role separately, so it has both p1 and a1.
+ * Returns a node's label on screens and in event logs: its name if it has one, otherwise its role's first letter and
+ * its id, such as p0 or a4. A node with several roles gets the letter "n". An atomic broadcast numbers each role
+ * separately, so it has both p1 and a1.
  */
 export function labelOf(configuration: ClusterLayout, node: NodeId): string {
   const name = configuration.names?.[node];
@@ -270,8 +267,7 @@ const labelNumberByProtocol: { readonly [Name in Protocol]: (node: NodeId) => nu
 };
 
 /**
- * Whether a label shows something other than the node id. That is the case if nodes have names (Ann), or if each role
- * numbers its nodes from 1 (a1, p1).
+ * Whether a label shows something other than the node id: a name (Ann), or the node's number within its role (a1, p1).
  */
 export const labelsDifferFromIds = (configuration: ClusterLayout): boolean =>
   configuration.names !== undefined || labelNumberByProtocol[protocolOf(configuration)] !== plainNodeNumber;

@@ -32,7 +32,7 @@ export function utf8LengthBound(text: string): number {
 function cachedPropertiesOf(text: string): CachedProperties {
   const known = cachedProperties[cacheIndexOf(text)];
   if (known !== undefined) return known;
-  // A string built by concatenation is slow to read character by character in V8, so it is encoded to bytes first.
+  // Hashes the text's bytes, since V8 is slow at reading a concatenated string character by character.
   const { written } = encoder.encodeInto(text, encodeBuffer);
   return cacheAsciiProperties(text, encodeBuffer, 0, written) ?? cacheProperties(text, propertiesOf(text));
 }
@@ -41,9 +41,8 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * The AND of `code | (code << 1)` over all characters: a branch-free test for control characters in ASCII text. Bit
-   * 0x40 is set if no code is below 32. Every code from 32 to 127 has bit 0x40 or bit 0x20, and the shift moves 0x20 to
-   * 0x40.
+   * For ASCII text, bit 0x40 of this field is set exactly if no character code is below 32. The field is the AND of
+   * `code | (code << 1)` over all characters, which needs no branch: every code from 32 to 127 has bit 0x20 or 0x40.
    */
   readonly andedCharacterBits: number;
 };
@@ -78,12 +77,12 @@ function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, en
 }
 
 /**
- * Number of texts in the digest cache. A replica needs the digest of a batch's text three times: when it is proposed,
- * accepted and decided. Callers nearly always pass the same string object, which compares equal without a scan.
+ * Number of texts in the digest cache. A replica needs a batch's digest three times: when the batch is proposed,
+ * accepted and decided. Lookups are fast, since callers nearly always pass the same string object.
  */
 const cachedTextsMax = 32;
 const cachedTextLengthMin = 256;
-/** The digest cache keeps only one text of this length or more. Such texts are usually snapshots, and can be huge. */
+/** Texts at least this long are usually snapshots, and can be huge. The digest cache keeps only one of them. */
 const snapshotLengthMin = 65_536;
 const cachedTexts: string[] = Array(cachedTextsMax + 1).fill('');
 type CachedProperties = { readonly digest: number; readonly isAscii: boolean; readonly isPrintableUnquoted: boolean };

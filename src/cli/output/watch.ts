@@ -48,7 +48,7 @@ export type RunResult = {
 export type WatchContext = {
   /** Whether this process exit is part of the run's final shutdown. Such exits are left out of the log. */
   readonly isTeardown: (record: ProcessRecord) => boolean;
-  /** Whether the end of the recording is missing. The caller may set this as late as after the last record. */
+  /** Whether the end of the recording is missing. The caller may find out only after the last record. */
   readonly isCutShort: boolean;
   /**
    * Whether the records come from a file. We buffer records to print them in order. A live run flushes the buffer when
@@ -75,7 +75,7 @@ export function watchSession(
       ? tracePrinter
       : createRunPrinter(options, !isRecorded);
   let preset: Preset | null = null;
-  /** Address of the cluster. Null for a simulation, which has no shutdown phase. */
+  /** Address of the cluster, or null for a simulation. */
   let url: string | null = null;
   let ownFault: string | null = null;
   let isOver = false;
@@ -96,10 +96,10 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // The recording may stop in the middle of the shutdown, which makes a successful run look unfinished. So we
-      // prefer a success from before the shutdown, unless the run failed afterwards.
+      // A recording that is cut off during the shutdown can make a successful run look unfinished. So we use the result
+      // from before the shutdown if the expectation held then and has not failed since.
       //
-      // `state(0)` evaluates the expectation as if no time had passed, so that a missed deadline is not such a failure.
+      // `state(0)` ignores the expectation's deadline, by evaluating it as if no time had passed.
       const inTime = expectation.state(0);
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -113,9 +113,8 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // Save the run's result just before the shutdown, which is a series of `ending` records, one per node. A user
-        // who stops a node in mid-run causes an `ending` record too. We cannot tell the two apart yet, so each new
-        // series overwrites `beforeEnd`.
+        // Saves the result from just before the final shutdown. An `ending` record (a request to stop a node) may also
+        // occur in mid-run, so each new series of these records overwrites `beforeEnd`.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -134,7 +133,7 @@ export function watchSession(
   return watch;
 }
 
-/** Returns the first of the two results that meets the expectation. If neither does, returns `before ?? now`. */
+/** Keeps the earlier result, if there is one, unless only the new result meets the expectation. */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 

@@ -179,7 +179,7 @@ function continueProblem(one: SeedsReportFile, other: SeedsReportFile): string |
   return `for the seeds ${one.first}..${one.last}, not ${other.first}..${other.last}`;
 }
 
-/** Returns why two reports cannot be added up, or null. The reason completes the sentence "`one` is a report ...". */
+/** Returns why `one` cannot be merged with `other`, such as "written by another version of paxos-tui", or null. */
 export function mergeProblem(one: SeedsReportFile, other: SeedsReportFile): string | null {
   if (one.command !== other.command) return `written by "${one.command}", not "${other.command}"`;
   return one.core === other.core ? null : 'written by another version of paxos-tui';
@@ -213,7 +213,7 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   const held = failed === 0 ? 'no property was violated' : `${formatThousands(failed)} FAILED`;
   const unseen = sights.filter((sight) => sightings[sight] === undefined);
   const isTame = unseen.length > 0 && seeds > seedsForFullCoverage;
-  // A few seeds miss most coverage goals. Shorten that list, or it would push the result off the screen.
+  // With only a few seeds, most coverage goals are missed. Listing them all would push the result off the screen.
   const missing = unseen.slice(0, isTame ? undefined : missingGoalsShownMax).map(describeCoverageGoal);
   const more = unseen.length > missing.length ? `, and ${unseen.length - missing.length} more` : '';
   return [

@@ -27,8 +27,8 @@ export async function replayRecording(
 /** Number of records that are printed and checked per batch. In a live run, a worker sends batches of the same size. */
 const recordsPerBatch = 500;
 /**
- * After a request to stop a node, we hold back at most this many records. The final shutdown produces fewer, so more
- * records mean that the run went on.
+ * Maximum number of records that `TeardownDetector` buffers. The final shutdown produces fewer, so more records mean
+ * that the run went on.
  */
 const heldRecordsMax = 20_000;
 /** Limit on the output that is buffered for a slow consumer. Above it, we pause reading the recording. */
@@ -71,15 +71,15 @@ async function waitForDrain(): Promise<void> {
 }
 
 /**
- * Finds the final shutdown in a recording. A request to stop a node looks the same in the shutdown as in mid-run. So
- * this class holds back the following records until it knows whether the run goes on.
+ * Finds the final shutdown in a recording. A request to stop a node may begin the shutdown, or may occur in mid-run. So
+ * this class buffers the records after each request until it knows whether the run goes on.
  */
 class TeardownDetector {
   /** Records that are ready to be printed, in order. */
   readyRecords: TraceRecord[] = [];
   #held: TraceRecord[] | null = null;
   #wasEnding = false;
-  /** Sequence number of the first record in the latest series of `ending` records. */
+  /** Sequence number of the record at which the supervisor last began to stop nodes. */
   #teardownSequence = Number.POSITIVE_INFINITY;
   #isTeardownKnown = false;
 
@@ -102,8 +102,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // Treat the last requests to stop nodes as the final shutdown, unless the recording is cut short or the run went on
-    // long after those requests.
+    // If records are still held, the run ended soon after the last stop request, so that was the final shutdown. A
+    // truncated recording does not show when the run ended.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

@@ -92,8 +92,8 @@ class DecisionSearch {
   }
 
   /**
-   * Like `fold`, but only feeds the checkers. Use this for the synthetic end record of a truncated recording. If
-   * `#finalReason` saw that record, it would mistake the last stop of a node for the run's shutdown.
+   * Passes a record to the checkers only. For the synthetic end record of a truncated recording, use this instead of
+   * `fold`, which would mistake the last stop of a node for the run's shutdown.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);

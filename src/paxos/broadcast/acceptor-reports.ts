@@ -27,8 +27,8 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
     return;
   }
   if (probe.configuration !== null) considerConfiguration(acceptor, from, probe.configuration, probe.isActive, effects);
-  // If the probe asked us to persist a configuration, the reply shows which one we have persisted. Otherwise the
-  // proposer is looking for the configuration in use.
+  // If the probe asked us to persist a configuration, we reply with the one that we have persisted. Otherwise we reply
+  // with the latest one, since the proposer is looking for the configuration in use.
   const configuration =
     probe.configuration === null ? latestConfigurationOf(acceptor) : acceptor.persistedConfiguration;
   effects.push(
@@ -45,8 +45,8 @@ const latestConfigurationOf = ({ activeConfiguration, persistedConfiguration }: 
   activeConfiguration ?? persistedConfiguration;
 
 /**
- * Creates a status message, after persisting `decidedBelow`. A new leader skips phase 1 for slots that enough acceptors
- * report as decided, and relies on these acceptors to remember the decisions even after a crash.
+ * Creates a status message. Persists `decidedBelow` first, since we must still know these decisions after a crash: a
+ * new leader skips phase 1 for slots that enough acceptors report as decided.
  */
 function createAcceptorStatus(
   acceptor: Acceptor,
@@ -79,7 +79,7 @@ function reportToLearners(acceptor: Acceptor, nonce: number, effects: Effect[]):
     );
 }
 
-/** Starts the regular status reports, unless this acceptor's id is above `acceptorsMax`. */
+/** Starts the regular status reports. Only acceptors with ids 1 to `acceptorsMax` take part. */
 export function startStatusReports(acceptor: Acceptor, effects: Effect[]): void {
   const { self, acceptorsMax } = acceptor;
   if (!mayBeMember(self, acceptorsMax)) {

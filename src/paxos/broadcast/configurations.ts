@@ -10,7 +10,7 @@
  * following must happen:
  *
  * 1. The proposer asks the acceptors to persist C. An acceptor refuses if it has already persisted an equal or higher
- *    number. It also refuses if C drops a member of the acceptor's active configuration.
+ *    number. It also refuses if C drops a member of the last configuration that it persisted as active (step 3).
  * 2. A quorum of C's members persists C. From then on, we call C "active". If C never gets this far, it has no effect.
  * 3. The proposer asks the acceptors to persist the fact that C is active. An acceptor refuses if it has meanwhile
  *    persisted a higher number.
@@ -58,8 +58,8 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
  * begins a new run. Either of two signs is enough:
  *
  * - No node has different disk ids in the two configurations.
- * - The configurations share a quorum of members, with the same disk ids. Two runs never do. This covers a proposed
- *   configuration that never became active, and that lists another disk for some node.
+ * - They share a quorum of members, with the same disk ids. We need this second sign because, within one run, a
+ *   configuration that never became active may list another disk for some node.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

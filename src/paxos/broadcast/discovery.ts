@@ -65,8 +65,8 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // An unsolicited status could be stale. So an unknown sender, or one whose disk id changed, must answer a probe
-  // first.
+  // An unsolicited status could be stale, so it may update an earlier report from the same disk, but not create one. A
+  // new acceptor or disk must answer a probe first.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -79,15 +79,15 @@ export function handleAcceptorStatus(
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // This acceptor does not know yet that a quorum has persisted its configuration. The leader's probe tells it.
+  // The acceptor does not know yet that the configuration is active. A probe from the leader carries that news.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
 }
 
 /**
- * At the leader, records for check-quorum that an acceptor still follows our ballot. An idle leader gets no votes, so
- * without these statuses it would step down for lack of a quorum.
+ * Check-quorum: the leader counts an acceptor as alive if its status shows that it follows our ballot. An idle leader
+ * gets no votes, so it would otherwise step down.
  *
  * If the acceptor has not promised our ballot yet, for example because it started late, resends the prepare.
  */
@@ -129,7 +129,7 @@ function mergeAcceptorStatus(
 
 /**
  * Advances the two-step activation of a configuration. Step 1: a quorum persists the configuration. Step 2: a quorum
- * persists that the configuration is active. After step 2, the proposer starts to use the configuration.
+ * persists it again, now marked as active. After step 2, the proposer starts to use the configuration.
  */
 function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
   const { proposedConfiguration, reports, quorum, probeCount, bugs } = proposer;
@@ -146,8 +146,7 @@ function tryActivateConfiguration(proposer: Proposer, effects: Effect[]): void {
       ({ persistedConfiguration }) => persistedConfiguration,
     );
     const isEnough = persistedBy >= quorum || (needsOneAcceptor && persistedBy > 0);
-    // The configuration could be activated as soon as a quorum has persisted it. But we wait a few probe intervals for
-    // the remaining members.
+    // A quorum is enough to activate the configuration, but we give the other members a short time to persist it too.
     if (
       isEnough &&
       (needsOneAcceptor ||
@@ -236,10 +235,10 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
   startCampaign(proposer, statuses, effects);
 }
 
-// Choosing the next configuration. We try to make every running acceptor a member. The exception is an acceptor that
-// has a member's node id but a different disk.
+// Choosing the next configuration. We try to make every running acceptor a member, unless its node id already belongs
+// to a member with a different disk id.
 //
-// A bad choice here costs only progress: the acceptors refuse an unsafe configuration (see configurations.ts).
+// A bad choice here cannot violate safety: the acceptors refuse an unsafe configuration (see configurations.ts).
 
 type ReportsByAcceptor = ReadonlyMap<NodeId, AcceptorReport>;
 type NextConfiguration = { readonly configuration: Configuration; readonly isActive: boolean };
@@ -249,8 +248,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   const { configuration, proposedConfiguration, acceptorsMax, quorum, probeCount, probesOutstanding } = proposer;
   const base = latestActiveConfiguration(proposer, answers) ?? latestLegacyConfiguration(answers);
   const members = nextMembers(proposer, base, answers);
-  // Collects the last persisted configuration of each node in `members`, skipping nodes without a recent report. A
-  // quorum of these nodes must persist the new configuration.
+  // Collects the configuration that each of `members` has on disk, according to recent reports. We need a quorum of
+  // reports to choose a configuration number that a quorum will accept.
   const persistedConfigurations = members.flatMap(({ node, disk }) => {
     const report = answers.get(node);
     return report?.disk === disk && report.answeredProbe >= Math.max(1, probeCount - probesOutstanding)
@@ -259,8 +258,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // Reuses the latest active configuration (`base`) if there is no member to add. No acceptor may have persisted a
-  // configuration newer than `base`, since that acceptor would refuse `base`.
+  // Reuses the latest active configuration (`base`) if there is no member to add and no acceptor reports a newer
+  // configuration. An acceptor with a newer one would refuse `base`.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
@@ -268,7 +267,7 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
   // Some acceptors may already have persisted a new configuration that is not active yet. We adopt it instead of
-  // competing with it, on two conditions: it has all the members of `next`, and a quorum can still persist it.
+  // competing with it, if it has all the members that we want and can still reach a quorum.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>
@@ -315,8 +314,9 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
   [...answers].filter(([node, { disk }]) => isMember(configuration, node, disk)).length;
 
 /**
- * Guesses the active configuration for disks from version 0.1.0, which did not record it. We consider the acceptors
- * that have promised or accepted something, and pick the configuration that is most common on their disks.
+ * Version 0.1.0 persisted configurations, but not which one was active. For such disks we have to guess. We consider
+ * the acceptors that have promised or accepted something, and pick the configuration that is most common on their
+ * disks.
  *
  * The guess may be wrong, so it gets the number -1, lower than any persisted configuration. `nextConfiguration` then
  * treats it as outdated, and proposes its members as a new configuration.

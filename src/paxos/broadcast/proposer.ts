@@ -35,17 +35,14 @@ export type Proposer = {
    * round, even with a new set of acceptors.
    */
   highestRoundUsed: number;
-  /**
-   * The highest round that this proposer has used, or seen from a member. Only a deliberately broken version of the
-   * protocol uses it, in place of `highestRound`.
-   */
+  /** Like `highestRound`, but ignores ballots from non-members. Only a deliberately broken version uses it. */
   highestMemberRound: number;
   /** The active configuration. Prepares go to its members, and only their promises and votes count. */
   configuration: Configuration | null;
   /**
    * The configuration that this proposer is asking the acceptors to persist.
    * - `proposedAtProbe`: the value of `probeCount` when the proposer first asked.
-   * - `isActive`: whether a quorum has persisted the configuration. If so, probes ask to persist it as active.
+   * - `isActive`: false until a quorum has persisted it. Then we ask the acceptors to mark it as active on disk.
    */
   proposedConfiguration: {
     readonly configuration: Configuration;
@@ -63,8 +60,8 @@ export type Proposer = {
   /** This proposer does not campaign until `probeCount` reaches this number. */
   backOffUntilProbe: number;
   /**
-   * The slot at which phase 1 would have started when this proposer last postponed a campaign; initially -1. The
-   * proposer postpones again only if that slot has advanced, which shows that lagging acceptors are catching up.
+   * A proposer postpones its campaign while lagging acceptors catch up. This is the first slot of phase 1 as computed
+   * at the last postponement; initially -1. We postpone again only if phase 1 can now start at a higher slot.
    */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
@@ -135,12 +132,13 @@ export type Campaign = {
   readonly type: 'candidacy';
   readonly ballot: Ballot;
   /**
-   * The first slot that phase 1 covers. All lower slots are decided, and their values can be fetched from any quorum.
+   * The first slot that phase 1 covers. All lower slots are decided, and every quorum includes an acceptor that knows
+   * their values.
    */
   readonly firstSlot: Slot;
   readonly promisingAcceptors: Set<NodeId>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
-  /** For each slot, the reported proposal with the highest ballot. A promise counts once all its parts have arrived. */
+  /** For each slot, the proposal with the highest ballot in the promises that have fully arrived. */
   readonly proposalsToAdopt: Map<Slot, Proposal>;
   /** One above the highest slot that a promise reported. */
   endSlot: Slot;
@@ -173,7 +171,7 @@ export type Leader = {
   /** Decided slots above `decidedBelow`. */
   readonly decidedAbove: Set<Slot>;
   readonly inFlight: Map<Slot, InFlightSlot>;
-  /** Maximum number of slots in flight, like TCP's congestion window. It shrinks if most of them keep timing out. */
+  /** Maximum number of slots in flight, like TCP's congestion window. Shrinks if most slots keep timing out. */
   inFlightMax: number;
   /** Number of decided slots since `inFlightMax` last changed. */
   decidedSinceWindowResize: number;
@@ -239,9 +237,9 @@ type ForwardedClient = {
    */
   resendCount: number;
   lastProbe: number;
-  /** When forwarding to the leader ends for this client. The clock is `probeCount`, the number of probes sent. */
+  /** We forward this client's values to the leader until `probeCount` reaches this number. */
   forwardUntilProbe: number;
-  /** Number of times that this proposer has tried to replace the leader because this client got no answer. */
+  /** Number of campaigns against the leader that this client's resends have triggered. */
   campaignCount: number;
 };
 
@@ -250,8 +248,8 @@ export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, di
   configuration !== null && mayVote(configuration, node, disk, bugs);
 
 /**
- * Raises `highestRound` to the round of the ballot `heard`. Ballots from non-members count, too: the sender may have
- * been a member earlier, or may join later and then reject lower ballots.
+ * Raises `highestRound` to the round of a ballot that `node` reported. Non-members count, too: `node` may have been a
+ * member earlier, or may join later and then reject lower ballots.
  */
 export function raiseHighestRound(proposer: Proposer, node: NodeId, disk: string, heard: Ballot | null): void {
   if (heard === null) return;
@@ -269,10 +267,7 @@ export function followLeader(proposer: Proposer, ballot: Ballot | null, effects:
   effects.push({ type: 'leader-changed', ballot });
 }
 
-/**
- * Steps down if ballot `by` is higher than this proposer's own, and backs off to give the other proposer time to lead.
- * A single rejection is enough.
- */
+/** Steps down if `by` is a higher ballot than our own, and backs off to give the other proposer time to lead. */
 export function stepDownIfPreempted(proposer: Proposer, by: Ballot, slot: Slot, effects: Effect[]): void {
   const { leadership } = proposer;
   if (leadership === null || compareBallots(by, leadership.ballot) <= 0) return;
@@ -317,9 +312,8 @@ export function probeAcceptors(proposer: Proposer, effects: Effect[]): void {
 }
 
 /**
- * Sends an extra probe, at most once per tick of the `acceptor-probe` or `lead` timer. The limit prevents an endless
- * loop. An answer can trigger an extra probe, and all proposers receive every answer. So two proposers could keep
- * triggering each other.
+ * Sends an extra probe, at most once per tick of the `acceptor-probe` or `lead` timer. Without that limit, two
+ * proposers could trigger each other forever: both receive every answer, and an answer can trigger an extra probe.
  */
 export function probeEarly(proposer: Proposer, effects: Effect[]): void {
   if (proposer.hasProbedEarly) return;
@@ -340,7 +334,7 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce for a probe. Rarely, the sum wraps around to 0, the nonce of an unsolicited status. That is
+ * Returns the nonce for a probe. In rare cases the result is 0, which marks a status that answers no probe. That is
  * harmless: the probe just seems unanswered.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;

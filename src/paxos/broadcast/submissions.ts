@@ -108,20 +108,20 @@ export function sendSubmitAcks(
   }
 }
 
-// Forwarding helps a client that is cut off from the leader. All proposers receive the client's messages. A non-leading
-// proposer that keeps seeing the same values relays them to the leader, and relays the leader's acks back. If the
+// Forwarding helps a client that is cut off from the leader. All proposers receive the client's messages. If the client
+// keeps resending, a non-leading proposer relays its values to the leader, and relays the leader's acks back. If the
 // resends continue even then, the proposer assumes that the leader is faulty, and tries to replace it.
 
 /**
- * After a client has resent its values this many times, a proposer forwards them to the leader. A few resends are
- * normal, because messages get lost or queued.
+ * After a client has resent its values this many times, a non-leading proposer forwards them to the leader. A few
+ * resends are normal, because messages get lost or queued.
  */
 const resendsBeforeForwarding = 5;
 /** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
 /**
- * Forwarding goes on for this many probes after the client has stopped resending. It then ends, because the client may
- * be able to reach the leader again.
+ * Once a client's resends stop, we keep forwarding its new values for this many probe intervals. Then we stop, in case
+ * the client can reach the leader directly again.
  */
 const forwardingProbesMax = 100;
 /**
@@ -228,7 +228,7 @@ function trimTexts(valueQueue: ValueQueue): void {
   valueQueue.textsHead = 0;
 }
 
-/** Whether the text contains exactly the values `first` to `last` of this session. */
+/** Whether the text holds exactly this session's values with the sequence numbers `first` to `last`. */
 function consistsOfValues(text: string, session: number, first: number, last: number): boolean {
   const place = createCommandPosition();
   let next = first;

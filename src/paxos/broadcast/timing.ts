@@ -28,33 +28,32 @@ export function probeWait(self: NodeId): TimerWait {
 /** An acceptor considers its leader gone after this many status intervals without a message from the leader. */
 export const reportsWithoutLeaderMax = 3;
 /**
- * How many probe intervals a proposer waits for all acceptors before it settles for a quorum. Applies both to forming
- * the first configuration and to activating a configuration.
+ * Once a quorum has answered, a proposer waits this many probe intervals for the other acceptors to answer too. It does
+ * so before it forms the first configuration, and before it activates any configuration.
  */
 export const configurationWaitProbes = 3;
 /** A preempted proposer waits this many probe intervals (`probeWait`) before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * One late answer raises a proposer's estimate of the round-trip time by at most this many probe intervals. Answers
- * count as recent for one estimated round trip, so an inflated estimate would let stale answers count.
- *
- * On a slow network, each answer raises the estimate further until it reaches the real delay.
+ * A proposer estimates the round-trip time of its probes, and ignores answers to probes that are older than that. One
+ * late answer raises the estimate by at most this many probe intervals, so that an outlier cannot make stale answers
+ * look recent. On a slow network, repeated raises reach the real delay.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
 /**
- * A new leader must propose again the decided slots that too few acceptors know to be decided. If there are more than
- * this many, a proposer postpones its campaign, so that the lagging acceptors can catch up.
+ * A new leader must propose a decided slot again if too few acceptors know the decision. If there are more than this
+ * many such slots, a candidate postpones its campaign, so that the lagging acceptors can catch up.
  */
 export const reportedSlotsMax = 256;
 /**
- * Timeouts in ticks of the `lead` timer, both extended on a slow network. A candidate gives up after `campaignTicksMax`
- * without an answer. A leader steps down if no quorum has answered within `checkQuorumTicks`.
+ * A candidate gives up after `campaignTicksMax` ticks of the `lead` timer without an answer. A leader steps down if no
+ * quorum has answered for `checkQuorumTicks` ticks. On a slow network, both timeouts are extended.
  */
 export const campaignTicksMax = 20;
 export const checkQuorumTicks = 12;
-/** Returns how many ticks of the `lead` timer it takes to cover `lag` intervals of `probeWait`. */
+/** Converts `lag` from probe intervals (`probeWait`) to ticks of the `lead` timer, rounding up. */
 export const ticksForProbes = (self: NodeId, lag: number): number =>
   Math.ceil((lag * probeWait(self).maxMs) / broadcastTimerWaits.lead.minMs);
 /** A leader probes the acceptors once in this many ticks of its `lead` timer. */
@@ -62,7 +61,7 @@ export const ticksPerProbe = 8;
 /**
  * A learner's timeout, in ticks of its `learn` timer. It has two uses:
  * - No proposal or vote for this long: the leader is presumably gone, so the learner drops its undecided slots.
- * - No message from a member for this long, and no decision yet: the learner looks for another cluster.
+ * - No message from its acceptors for this long, and no decision yet: the learner looks for another cluster.
  */
 export const silentTicksMax = 20;
 
@@ -115,7 +114,7 @@ export const sizeLimitsFor = (multicast: MulticastSettings): SizeLimits =>
     ? { batchLength: batchLengthMax, messageLength: messageLengthMax }
     : { batchLength: 1_200, messageLength: 1_250 };
 
-/** Returns the maximum length of a value in bytes. With its header, such a value fits in one slot. */
+/** Returns the maximum length of a value in bytes: the size of a slot, minus room for the value's header. */
 export const valueLengthMax = (multicast: MulticastSettings): number =>
   sizeLimitsFor(multicast).batchLength - (batchLengthMax - operationLengthMax);
 
