@@ -16,8 +16,8 @@ import type { MemberConfiguration } from './members.js';
 export type Timer =
   | { readonly type: 'token-resend'; readonly election: number; readonly candidate: NodeId; readonly attempt: number }
   /**
-   * Restarts the ring election (of single-decree clusters) if no election message has arrived since the timer was set.
-   * `heard` is the number of election messages that the node had received by then.
+   * Restarts the ring election (single-decree Paxos) if no election message has arrived since the timer was set.
+   * `heard` is the node's count of received election messages when it set the timer.
    */
   | { readonly type: 'election-silence'; readonly election: number; readonly heard: number }
   /** The winner of the ring election resends the `role` or `start` messages that have not been acknowledged. */
@@ -81,16 +81,13 @@ export type Input =
       /** Id of this node's disk. Absent for single decrees. */
       readonly disk?: string;
       /**
-       * Set if users start the nodes by hand, without a supervisor. If all initial members then lose their disks, they
-       * can bootstrap a second log under the same cluster id. So replicas must verify that their peers' logs stem from
+       * Set if users start the nodes by hand, without a supervisor. Initial members that have all lost their disks can
+       * then bootstrap a second log under the same cluster id. So replicas must verify that their peers' logs stem from
        * the same bootstrap as their own.
        */
       readonly byHand?: true;
     }
-  /**
-   * A message arrives. `disk` is the sender's disk id, which together with the node id identifies a member of a log.
-   * `disk` is absent in single-decree clusters.
-   */
+  /** A message arrives. `disk` is the sender's disk id. It is absent in single-decree clusters. */
   | { readonly type: 'message'; readonly from: NodeId; readonly message: Message; readonly disk?: string }
   | { readonly type: 'timer'; readonly timer: Timer }
   /**
@@ -128,10 +125,7 @@ export type Effect =
   | { readonly type: 'set-timer'; readonly timer: Timer; readonly minMs: number; readonly maxMs: number }
   /** This node won the ring election: its own token came back. */
   | { readonly type: 'elected'; readonly election: number }
-  /**
-   * The ring election has ended for this node: it received the result (a valid START message), or it won and sent the
-   * result itself.
-   */
+  /** The ring election has ended. This node has received the result (a valid START message), or has won and sent it. */
   | { readonly type: 'started'; readonly election: number; readonly leader: NodeId }
   /** `node`, the next node in the ring, did not acknowledge a token and is skipped. */
   | { readonly type: 'suspect'; readonly node: NodeId }
@@ -196,10 +190,7 @@ export type LogTimer =
   /** The leader resends accepts to members that have not voted. */
   | { readonly type: 'commander-resend'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'heartbeat'; readonly ballot: Ballot }
-  /**
-   * Starts a pre-vote if no message from a leader has arrived since the timer was set. Despite its name, `heard` is the
-   * timer's serial number. All but the latest election timer are ignored.
-   */
+  /** The election timeout, as in Raft. `heard` is the timer's serial number: only the latest timer counts. */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }
   /** A replica checks whether it is missing decided slots. */
@@ -218,7 +209,10 @@ export type LogRecord =
 export type NonCheckpointRecord =
   /** Written before a node campaigns in this round, so that it cannot reuse the round after a crash. */
   | { readonly type: 'log-round'; readonly round: number }
-  /** The acceptor promised `ballot`. In an atomic broadcast, `to` identifies the proposer's process by its disk id. */
+  /**
+   * The acceptor promised `ballot`. In an atomic broadcast, `to` is the disk id of the proposer that got the promise.
+   * It tells apart two processes that use the same proposer id.
+   */
   | { readonly type: 'log-promised'; readonly ballot: Ballot; readonly to?: string }
   /** Values accepted in consecutive slots from `first` on. This record also raises the promise to `ballot`. */
   | {
@@ -238,13 +232,13 @@ export type NonCheckpointRecord =
    * Membership configurations. In a replicated log, `configurations` holds the initial members, or the configurations
    * that a node received when it joined.
    *
-   * In an atomic broadcast, `configurations` is [latest] or [active, latest]. `latest` is the one that the acceptor
-   * persisted last, whether or not it is active yet. Version 0.1.0 always wrote a single entry.
+   * In an atomic broadcast, the last entry is the acceptor's latest configuration. If there are two entries, the first
+   * is the active configuration (persisted by a quorum). Version 0.1.0 always wrote a single entry.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**
    * A snapshot of the app, client sessions and membership after executing all slots below `slot`. `compactedBelow` is
-   * the first slot that is still in the log; records from older versions lack it.
+   * the first slot that is still in the log. Older versions did not write this field.
    */
   | {
       readonly type: 'log-snapshot';
@@ -269,7 +263,7 @@ export type LogEffect =
       readonly from: Slot;
       readonly promises: readonly NodeId[];
     }
-  /** This node follows the leader of another ballot, or no leader (null). */
+  /** This node now follows the leader of `ballot`, or no leader (null). */
   | { readonly type: 'leader-changed'; readonly ballot: Ballot | null }
   /**
    * The replica executed the slot. `digest` is the digest of the slot's value, and `history` is the digest of all

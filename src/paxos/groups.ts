@@ -27,7 +27,7 @@ export type MulticastSettings = {
 /** Exclusive upper bound of the ids within a role. */
 export const idsPerGroup = 20;
 
-/** Converts a role and an id within it (1 to `idsPerGroup - 1`), such as acceptor 2, to a node id. */
+/** Returns the node id for an id within a group (1 to `idsPerGroup - 1`), such as acceptor 2. */
 export const nodeInGroup = (group: GroupName, id: number): NodeId =>
   nodeId(groupNames.indexOf(group) * idsPerGroup + id);
 

@@ -18,8 +18,8 @@ type SendPosition = { readonly effects: Effect[]; readonly index: number; readon
 /**
  * Merges messages in `steps` that have the same type and receivers, in place.
  *
- * The merged message is sent by the last of the steps involved. In an earlier step, the checker would see content that
- * the node has not produced yet.
+ * The merged message is sent by the last of the steps involved. If an earlier step sent it, the checker would see
+ * content that the node had not produced yet.
  *
  * Merged messages stay within `wholeBytesMax`, the largest datagram size that avoids IP fragmentation. With
  * fragmentation, one lost fragment would lose the whole datagram.
@@ -50,10 +50,7 @@ export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POS
   for (const effects of thinned) removePlaceholders(effects);
 }
 
-/**
- * A placeholder for a send that was merged into a later one. Placeholders are removed only at the end, so that the
- * indexes of the other effects stay valid until then.
- */
+/** Replaces a send that was merged into a later one, so that effect indexes stay valid while `joinSends` runs. */
 const joinedSendPlaceholder: Effect = { type: 'leader-changed', ballot: null };
 
 function removePlaceholders(effects: Effect[]): void {
@@ -103,8 +100,8 @@ function payloadBytes(message: LogMessage): number {
 }
 
 /**
- * Returns the payload limit of a merged message, in the unit of `payloadBytes`: bytes for `slot-accept`, characters for
- * other messages. Both limits keep the message within one datagram, even at three bytes per character.
+ * Returns the largest payload of a merged message that is sure to fit in one datagram. Like `payloadBytes`, it counts
+ * bytes for `slot-accept` and characters for other messages.
  */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;

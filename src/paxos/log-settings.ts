@@ -4,7 +4,7 @@ import type { QuorumSizes } from './quorum.js';
 import type { AppName } from './app.js';
 
 export type LogSettings = {
-  /** The initial members, in ascending order. The first one, called the seed, bootstraps the cluster. */
+  /** The initial members, in ascending order. The first one (the seed node) bootstraps the cluster. */
   readonly members: readonly NodeId[];
   /**
    * Replicas that start as non-voters, in ascending order. They follow the log, and can vote once a membership change
@@ -34,16 +34,16 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
  * Serializes the settings on which all nodes must agree. The text is used in digests and cluster ids. It includes
  * `log.window`, which determines the slot at which a membership change takes effect.
  *
- * Version 0.1.0 also included the batch size and snapshot interval, on which nodes need not agree. The constants 64 and
- * 1000 fill those two places, to stay compatible with that version's disks and nodes.
+ * The constants 64 and 1000 keep the text compatible with the disks and nodes of version 0.1.0, which put the batch
+ * size and snapshot interval there.
  */
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 
 /**
  * Serializes the broadcast settings on which all nodes must agree. The text is used in digests and cluster ids.
  *
- * Version 0.1.0 also included the window, batch size and snapshot interval, on which nodes need not agree. Constants
- * fill those three places, to stay compatible with that version.
+ * The three constants keep the text compatible with version 0.1.0, which put the window, batch size and snapshot
+ * interval there.
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

@@ -17,8 +17,8 @@ export type ClientTask = {
   /** Selects the proposer that the client asks first: an index into the list of proposers, modulo its length. */
   readonly proposerIndex: number;
   /**
-   * The client's initial delay in milliseconds, not counting slow motion. In single-decree Paxos, the delay begins when
-   * the client receives the result of the ring election (the `start` message).
+   * How long the client waits before it starts, in milliseconds at full speed. In single-decree Paxos, the wait begins
+   * when the client receives the result of the leader election (the `start` message).
    */
   readonly afterMs: number;
   /** The workload, for a client of a replicated log. `value` is then null. */
@@ -54,7 +54,7 @@ export type StateDump = {
 export type Machine = {
   /** Handles one input and returns the effects. The caller may keep or change the returned array. */
   step(input: Input): Effect[];
-  /** Dumps the current state. All clients lack this method, and so do nodes of single-decree Paxos. */
+  /** Dumps the current state. Absent in clients and in nodes of single-decree Paxos. */
   dumpState?(): StateDump;
   /**
    * Describes the node's unfinished work, one sentence per item. The list must become empty once all requests are

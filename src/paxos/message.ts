@@ -21,8 +21,8 @@ export type LogMessage =
   /** Replica to client: this replica is not the leader. `leader` names the leader, or is null if none is known. */
   | { readonly type: 'redirect'; readonly session: number; readonly leader: NodeId | null }
   /**
-   * Phase 1a, for all slots starting at `from`. In an atomic broadcast, the message carries the proposer's active
-   * configuration, and only the acceptors in that configuration answer.
+   * Phase 1a, for slot `from` and all later slots. In an atomic broadcast, only the acceptors in `configuration`
+   * answer.
    */
   | {
       readonly type: 'slot-prepare';
@@ -72,8 +72,8 @@ export type LogMessage =
    */
   | { readonly type: 'slot-rejected'; readonly ballot: Ballot; readonly promised: Ballot; readonly slot: Slot }
   /**
-   * The leader sends this to all replicas, with a new `nonce` each round. A reply with this nonce proves that, when the
-   * round began, the replica had not promised any ballot above `ballot`.
+   * The leader sends this to all replicas, with a new `nonce` each time. A reply with this nonce proves that, when the
+   * heartbeat was sent, the replica had not promised any ballot above `ballot`.
    */
   | { readonly type: 'heartbeat'; readonly ballot: Ballot; readonly nonce: number; readonly decided: Slot }
   /** Reply to a heartbeat. A replica also sends it unasked to announce a new snapshot; `nonce` is then 0. */
@@ -84,13 +84,13 @@ export type LogMessage =
       /** The sender has applied all slots below this one. */
       readonly applied: Slot;
       /**
-       * The sender has all slots below this one in a snapshot on disk. Acceptors may compact slots that enough members
-       * have stored in this way.
+       * The sender's snapshot on disk covers all slots below `durable`. Acceptors may compact slots that the snapshots
+       * of enough members cover.
        */
       readonly durable: Slot;
       /** One above the highest slot that the sender accepted or learned. */
       readonly endSlot: Slot;
-      /** Only when announcing a snapshot: the hash of all values that the snapshot covers, to detect divergence. */
+      /** The hash of all values that the announced snapshot covers, to detect divergence. Absent in other statuses. */
       readonly history?: number;
     }
   /** Pre-vote: asks whether the receiver still hears from a leader. No node's ballot changes. */
@@ -129,13 +129,13 @@ export type LogMessage =
     }
   /**
    * Asks who the members are. A joining node sends this message, but does not become a member by doing so. Other
-   * replicas send it to find out a peer's log identity (see bootstrap.ts).
+   * replicas send it to check that a peer's log comes from the same bootstrap as theirs (see bootstrap.ts).
    */
   | { readonly type: 'join' }
   /**
-   * Asks an initial member whether it already knows a configuration. The node that creates the cluster first asks all
-   * of them, at least twice; `round` counts these passes. `start` is a random number that the sender draws at boot, so
-   * that it can ignore replies from before a restart.
+   * Asks an initial member whether it already knows a configuration. Before a node creates the cluster, it asks all
+   * other initial members at least twice; `round` counts these passes. `start` is a random number that the sender draws
+   * at boot, so that it can ignore replies from before a restart.
    */
   | { readonly type: 'bootstrap-probe'; readonly start: number; readonly round: number }
   /** Reply to `bootstrap-probe`: "I know no members". A replica that knows the members sends `join-reply` instead. */
@@ -147,16 +147,16 @@ export type LogMessage =
   | { readonly type: 'join-reply'; readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
 /**
- * A long promise is sent in parts, and only parts with the same `stateVersion` are combined. At a restart, an
- * acceptor's `stateVersion` jumps to a new multiple of this constant, so that new parts are never combined with parts
- * from before the restart. The versions wrap around after 2,048 restarts.
+ * A long promise is sent in parts, which are combined only if they have the same `stateVersion` (the version of the
+ * acceptor's state). At a restart, `stateVersion` jumps to a new multiple of this constant, so that old and new parts
+ * are never combined. The versions wrap around after 2,048 restarts.
  */
 export const stateVersionsPerStart = 1 << 20;
 
-// Messages of the atomic broadcast. The broadcast also uses these messages of the replicated log: slot-prepare,
-// slot-promise, slot-accept, slot-rejected, heartbeat, catch-up and decisions. Each message goes to a whole multicast
-// group, since nodes do not know each other beforehand. For the same reason, configurations identify an acceptor by the
-// random disk id that it chooses at its first start.
+// Messages that only the atomic broadcast uses. It shares these with the replicated log: slot-prepare, slot-promise,
+// slot-accept, slot-rejected, heartbeat, catch-up and decisions. Nodes do not know each other beforehand, so each
+// message goes to a whole multicast group. Configurations identify an acceptor by the random disk id that it chooses at
+// its first start.
 
 export type BroadcastMessage =
   /**
@@ -207,8 +207,8 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * The active configuration (persisted by a quorum). If the acceptor knows none, or if the `acceptor-probe`
-       * contained a configuration, this is instead the configuration that the acceptor persisted last.
+       * Normally the active configuration (persisted by a quorum). The acceptor sends the configuration that it
+       * persisted last if it knows no active one, or if the `acceptor-probe` contained a configuration.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;
@@ -433,7 +433,7 @@ export function ballotOf(message: Message): Ballot | null {
 
 /**
  * Whether the type belongs to phase 1 or 2 of single-decree Paxos. A node ignores such a message if the sender's disk
- * was replaced, because the sender has then forgotten its promises.
+ * was replaced, because the sender has then forgotten its ballots, promises and votes.
  */
 export function countsAsVote(type: MessageType): boolean {
   return type === 'prepare' || type === 'promise' || type === 'accept' || type === 'accepted' || type === 'rejected';

@@ -1,16 +1,16 @@
 /**
  * Retry delays in milliseconds. Each delay is longer than a round trip, so that nothing is resent too early.
  *
- * This must also hold in slow motion, which stretches timers and delays messages (src/faults/pace.ts). For example, at
- * the pace "normal", timers take 20 times as long and a round trip takes up to 900 ms. So a delay here must exceed 900
- * / 20 = 45 ms.
+ * This must also hold in slow motion, which stretches timers and delays messages (src/faults/pace.ts). For example, the
+ * slow-motion pace "normal" stretches timers 20 times, and a round trip takes up to 900 ms. So a delay here must exceed
+ * 900/20 = 45 ms.
  */
 
 /** The delay range of a timer, and how it grows with each attempt. */
 export type TimerWait = {
   readonly minMs: number;
   readonly maxMs: number;
-  /** Growth from one attempt to the next, in percent. Integer arithmetic gives the same result on every machine. */
+  /** Each delay as a percentage of the previous one. An integer, so that every machine computes the same delays. */
   readonly growthPercent: number;
   readonly ceilingMs: number;
 };

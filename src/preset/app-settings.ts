@@ -5,7 +5,7 @@ import { customApp } from '../paxos/log/apps/custom.js';
 /**
  * Returns the `--set` overrides that make a preset run `app`. For a user's own state machine (`custom`), they also:
  * - replace the clients' commands, which were written for a built-in app;
- * - make snapshots frequent, so that diverging replicas are found early.
+ * - make snapshots frequent, because replicas check for divergence at each snapshot.
  */
 export function appSettings(app: AppName | undefined): readonly string[] {
   if (app === undefined) return [];

@@ -14,7 +14,7 @@ import type { MulticastShape } from './shape.js';
  */
 const placeholderGroupAddress = { address: '0.0.0.0', port: 0 };
 
-/** Number of slots between snapshots. The number is so high that no learner ever takes a snapshot. */
+/** Number of slots between snapshots. It is so high that snapshots are in effect turned off. */
 const snapshotEvery = 1_000_000_000;
 
 /** Returns the nodes and settings of a checked preset. */

@@ -109,8 +109,8 @@ function expandShortName(data: unknown, { path, value }: PathAndValue): PathAndV
   const isCount = key === 'clients' && rest.length === 0 && typeof value === 'number' && value >= 0 && value <= 1_000;
   if (!isCount || !Number.isInteger(value)) return { path, value };
   const clients = expandClientCounts(data);
-  // `clients=N` copies the preset's clients until there are N. If the preset has no client to copy, we leave the number
-  // in place, and the preset check rejects it later.
+  // `clients=N` copies the preset's clients until there are N. If the preset has no client to copy, we return N
+  // unchanged, and the preset check rejects it later.
   if (clients.length === 0 && value > 0) return { path, value };
   return { path, value: Array.from({ length: value }, (_, index) => clients[index % clients.length]) };
 }
@@ -126,7 +126,7 @@ function expandClientCounts(data: unknown): readonly unknown[] {
   });
 }
 
-/** `f` and `nodes.replicas` both define the number of replicas. If `path` sets one of these keys, removes the other. */
+/** `f` (tolerated failures) and `nodes.replicas` both set the cluster size. Overriding one removes the other. */
 function withoutConflictingKey(data: unknown, path: DataPath): unknown {
   if (typeof data !== 'object' || data === null || Array.isArray(data)) return data;
   if (path.join('.') === 'nodes.replicas') {

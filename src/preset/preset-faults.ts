@@ -56,7 +56,7 @@ function textOrSectionShape<Shape extends v.GenericSchema>(
   return v.pipe(either, v.description(about));
 }
 
-/** The shape of a partition: at least two groups of nodes that do not overlap. */
+/** The shape of a partition: at least two disjoint groups of nodes. */
 export const partitionShape = (naming: NodeNaming, about: string) =>
   textOrSectionShape(
     partitionListShape(naming, about),

@@ -9,10 +9,7 @@ import { recordsPerBatch, endRecordAfter, type OpenedRecording, recordedSession 
  */
 const inMemoryBytesMax = 32 * 1024 * 1024;
 
-/**
- * Opens a recording. Resolves after `waitMs` at the latest. The rest of a long file is read while the dashboard is
- * open.
- */
+/** Opens a recording. Resolves after `waitMs` at the latest. Reading then continues in the background. */
 export async function openRecording(
   path: string,
   { waitMs = 300, inMemoryMax = inMemoryBytesMax }: { readonly waitMs?: number; readonly inMemoryMax?: number } = {},

@@ -13,7 +13,7 @@ export type ByteReader = {
   readonly bytes: Uint8Array;
   /** Position of the next byte. A read past the end still advances it, which is how truncated input is detected. */
   offset: number;
-  /** The first decoding error. Truncation is not stored: `faultSoFar` sees that `offset` is past the end. */
+  /** The first decoding error, unless the input was merely cut short. Use `faultSoFar`, which covers that case too. */
   fault: ByteFault | null;
 };
 
@@ -29,7 +29,7 @@ export const faultSoFar = ({ bytes, offset, fault }: ByteReader): ByteFault | nu
 export const faultAtEnd = (reader: ByteReader): ByteFault | null =>
   faultSoFar(reader) ?? (reader.offset < reader.bytes.length ? 'over-long' : null);
 
-/** Marks the input as invalid, for example if a decoded number is out of range. Only the first fault is kept. */
+/** Records a decoding error, such as a number that is out of range. Only the first error is kept. */
 export function recordFault(reader: ByteReader, fault: ByteFault): void {
   reader.fault = faultSoFar(reader) ?? fault;
 }
@@ -98,14 +98,14 @@ function readUtf8(reader: ByteReader, length: number, bytesMax: number): string 
   }
 }
 
-// Writes values. If a value does not fit into its field, throws a RangeError, since the value could not be read back.
+// Writing. A value that does not fit into its field causes a RangeError.
 
 export type ByteWriter = { bytes: Uint8Array; length: number };
 
 const uint32Max = 0xffff_ffff;
 /**
- * Size of the buffer that writers reuse. The longest datagram fits, even at three bytes per character. If a writer
- * outgrows this size, its enlarged buffer is not reused.
+ * Size of the buffer that writers reuse. The longest datagram fits, even if its text takes three bytes per character.
+ * If a writer outgrows this size, its enlarged buffer is not reused.
  */
 const spareBufferBytesMax = 0x4_0000;
 /**

@@ -9,12 +9,12 @@ import type { ByteReader, ByteWriter } from './bytes.js';
 export type Encoding<Value> = {
   /** Writes a value. If the value is too large to be read back, throws a RangeError that names the offending number. */
   readonly write: (writer: ByteWriter, value: Value) => void;
-  /** Reads a value. Never throws. If the reader reports a fault afterwards, ignore the result. */
+  /** Reads a value. Never throws: a decoding error is recorded in `reader`, and the result is then meaningless. */
   readonly read: (reader: ByteReader) => Value;
   readonly shape: RecordedShape;
 };
 
-/** The type of a value in recordings. trace-parser.ts uses it to validate the values that it reads. */
+/** The JSON type of a field in recordings. trace-parser.ts uses it to validate what it reads. */
 export type RecordedShape =
   | 'uint32'
   | 'count'
@@ -81,7 +81,7 @@ export type LayoutTable<Value extends WithType> = {
 type LayoutWithCode<Value extends WithType> = ObjectEncoding<Value> & {
   readonly type: Value['type'];
   readonly code: number;
-  /** The optional field that this layout adds to the type's previous layout. Null in the type's first layout. */
+  /** A type gets a new wire layout when it gains an optional field. This is that field, or null in the first layout. */
   readonly newFieldName: string | null;
 };
 

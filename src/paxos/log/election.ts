@@ -11,8 +11,7 @@
  *    else is elected, it may resume without a new phase 1 (see `resumeIfUnopposed`).
  *
  * Vocabulary: a scout runs phase 1 of a ballot, and a commander runs phase 2 of one slot (Paxos Made Moderately
- * Complex). A member is identified by node id and disk id, because a node whose disk was wiped has forgotten its
- * promises.
+ * Complex).
  */
 import {
   type Ballot,
@@ -48,8 +47,8 @@ import { update } from '../update.js';
 
 /** Handles a heartbeat, which restarts the election timeout. */
 export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effect[]): void {
-  // Resets the election timeout to normal. A slow network delays pre-vote replies, but it does not widen the gaps
-  // between heartbeats, so a follower needs no longer timeout.
+  // Resets the backoff of the election timeout. A follower does not need it: a slow network delays heartbeats, but does
+  // not widen the gaps between them.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
   resetElectionTimer(replica, effects);
@@ -99,7 +98,7 @@ export function handleElectionTimeout(replica: Replica, heard: number, effects: 
     forgetLeader(replica, effects);
     if (!resumeIfUnopposed(replica, effects)) startPreVote(replica, effects);
   } else {
-    resetElectionTimer(replica, effects); // A candidate starts no new pre-vote until `scout-resend` gives up.
+    resetElectionTimer(replica, effects); // A candidate starts no new pre-vote while its phase 1 runs.
   }
 }
 
@@ -114,8 +113,8 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
-  // Only members start a pre-vote, with one exception: a leader that was removed from the members and then suspended.
-  // It cannot campaign, but the replies may let it lead again with its old ballot (`resumeIfUnopposed`).
+  // A non-member starts a pre-vote only if it is a former leader that stepped down for lack of replies. Its pre-vote
+  // cannot start a campaign, but can let it resume with its old ballot (`resumeIfUnopposed`).
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -156,7 +155,7 @@ export function handlePreVoteReply(
   const member = configuration === null ? null : memberOf(configuration, from, disk);
   const { preVote, suspendedLeader } = leadership;
   if (preVote === null || member === null) return;
-  // A reply to an earlier pre-vote shows that replies are slow. A longer election timeout gives them more time.
+  // If the reply belongs to a pre-vote before the current one, replies are slow. So we lengthen the election timeout.
   if ((preVote.nonce - nonce) >>> 0 < preVoteReplyAgeMax && preVote.nonce !== nonce)
     leadership.electionBackoff = preVote.electionBackoff + 1;
   if (preVote.nonce !== nonce) return;
@@ -168,7 +167,7 @@ export function handlePreVoteReply(
   campaignIfPreVoteWon(replica, effects);
 }
 
-/** A pre-vote reply that is this many pre-votes old, or older, is not taken as a sign of a slow network. */
+/** A late reply lengthens the election timeout only if it answers one of the last `preVoteReplyAgeMax` pre-votes. */
 const preVoteReplyAgeMax = 100;
 
 /**
@@ -198,7 +197,7 @@ function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
 // - A long promise is split into several messages (parts). The promise counts once all parts have arrived with the same
 //   `stateVersion`, which shows that the acceptor's state did not change between them.
 // - A promise covers all slots from a given slot on, except those that the acceptor has compacted.
-// - The members can change from slot to slot. To propose in a slot, a leader needs promises from a quorum of them.
+// - To propose in a slot, a leader needs promises from a quorum of the configuration that is active in that slot.
 
 /**
  * Starts phase 1. The caller must persist the ballot's round in the same step, so that the round is on disk before the
@@ -246,7 +245,7 @@ type PromiseMessage = LogMessage & { type: 'slot-promise' };
 /**
  * Records one message (part) of a promise that may span several messages. Returns:
  * - false if parts are still missing, or if this part is ignored;
- * - the higher ballot, if the complete promise reports a proposal with a ballot above ours (we are then preempted);
+ * - the ballot that preempts us, if the complete promise reports a proposal with a ballot above ours;
  * - true for any other complete promise.
  */
 export function recordPromisePart(
@@ -293,8 +292,8 @@ export function recordPromisePart(
 }
 
 /**
- * Returns the first slot without a proposal from this leader. Values that a late promise reports for earlier slots are
- * ignored, because a proposal must not change within a ballot.
+ * Returns the first slot without a proposal from this leader. A late promise must not affect the slots below it,
+ * because a proposal must not change within a ballot.
  */
 const firstUnproposedSlot = ({ leader, learner }: Replica): Slot => leader?.nextSlot ?? learner.appliedBelow;
 
@@ -321,8 +320,8 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised. The promises may start at different slots, so we ask about a very high slot
- * that they all cover. We subtract 1 because `hasPromisesFor` uses `MAX_SAFE_INTEGER` to mean "no quorum".
+ * Whether a phase-1 quorum has promised, no matter from which slot on. Asks about the highest slot that a promise can
+ * cover: `hasPromisesFor` reserves `MAX_SAFE_INTEGER` itself for "no quorum".
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
@@ -436,8 +435,8 @@ export function stepDownIfPreempted(replica: Replica, by: Ballot, slot: Slot, ef
 
 /**
  * Steps down if another replica sends a decision with a higher ballot. Safety depends on this, because the decided
- * value may differ from the value that this leader proposed in the slot. If the leader went on, its heartbeat would
- * announce the slot as decided. Followers would then apply this leader's value instead of the decided value.
+ * value may differ from this leader's proposal. A heartbeat carries no values: if it announced the slot as decided,
+ * followers would apply the proposal that they had accepted from this leader.
  */
 export function stepDownIfDecisionsPreempt(
   replica: Replica,
@@ -535,8 +534,8 @@ function resumeLeadership(replica: Replica, { scout, leader }: SuspendedLeader, 
   }
   leader.ackedRoundAtLastCheck = null;
   leader.appliedAtLastCheck = null;
-  // Drops a pending membership change, which its client will resend. The new members may have gone down since this
-  // replica stepped down, so the check that they are alive must start over.
+  // Drops a pending membership change, which its client will resend. Heartbeat replies from before the step-down do not
+  // prove that the new members are still running.
   leader.pendingChange = null;
   effects.push({
     type: 'adopted',

@@ -72,8 +72,8 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
 export function proposeNext(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner, logSettings } = replica;
   if (leader === null || scout === null || membership === null) return;
-  // An acceptor has compacted slots that this leader has not applied. Those slots are already decided, so the leader
-  // must install a snapshot of them before it proposes.
+  // The leader has not applied some slots that an acceptor has already compacted. Those slots are decided, so the
+  // leader must install a snapshot of them before it proposes.
   if (learner.appliedBelow < scout.compactedBelow) {
     deferChange(leader);
     return;
@@ -88,8 +88,8 @@ export function proposeNext(replica: Replica, effects: Effect[]): void {
     // slot (s - window) has been applied.
     const configuration = configurationAt(membership, slot, learner.appliedBelow);
     if (configuration === null) break;
-    // The leader must wait for promises from a quorum of this slot's members. Without them it could miss a value that
-    // was already chosen in this slot.
+    // Waits for promises from a quorum of `configuration`. Otherwise the leader could miss a value that was already
+    // chosen in this slot.
     if (!hasPromisesFor(scout, configuration, slot) && !replica.bugs.has('fills-holes-early')) break;
     if (isSkippedOnPurpose(replica, leader, scout, slot)) {
       leader.skippedSlot = slot;
@@ -136,7 +136,7 @@ function valueForSlot(
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
   if (batch !== null) return { value: batch, adoptedFrom: null };
-  // No batch is ready. Fills the slots with no-ops until the latest membership change takes effect.
+  // No batch is ready. If a membership change takes effect at a later slot, no-ops fill the log up to that slot.
   const last = replica.membership?.configurations.at(-1)?.from ?? 0;
   return slot < last ? { value: noOp, adoptedFrom: null } : null;
 }
@@ -151,9 +151,9 @@ function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Sco
 }
 
 /**
- * Fills a skipped slot, which keeps later slots from being applied. If the slot is still empty at two heartbeats in a
- * row, the leader proposes the next batch in it, or a no-op if no command is queued. That is safe, because the leader
- * has proposed nothing else in that slot at this ballot.
+ * Fills a hole in the log, so that later slots can be applied. If the slot is still empty at two heartbeats in a row,
+ * the leader proposes the next batch in it, or a no-op if no command is queued. That is safe, because the leader has
+ * proposed nothing else in that slot at this ballot.
  */
 export function fillHole(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner } = replica;
@@ -225,7 +225,7 @@ export function countVotes(
   return decides;
 }
 
-/** On the resend timer, resends accepts to members that have not voted. New slots first wait one full interval. */
+/** Resends the `slot-accept` of each slot that has waited a full timer interval, to members that have not voted. */
 export function resendAccepts(replica: Replica, leader: Leader, attempt: number, effects: Effect[]): void {
   const { commanders, ballot } = leader;
   if (commanders.size === 0) {

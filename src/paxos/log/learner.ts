@@ -86,8 +86,8 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Writes to disk that all applied slots are decided, so that this replica still knows the decisions after a crash. The
- * leader relies on this write when it tells a client that removed members may be switched off.
+ * Writes to disk that all applied slots are decided, so that this replica still knows the decisions after a crash.
+ * After a membership change, this copy may be needed in place of the removed members' copies.
  *
  * Call this only in a step that writes to disk or sends a reply anyway, because an extra write would delay clients.
  */
@@ -98,8 +98,8 @@ export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Eff
     if (learner.persistedDecisionSlots.delete(durableBelow)) continue;
     const decided = learner.decided.get(durableBelow);
     if (decided === undefined) break;
-    // After a restart, the replica normally restores a decision from its own vote on disk. If that vote is missing or
-    // has a lower ballot than the decision, the decision itself must be written.
+    // A restart normally restores a decision from the replica's own vote on disk. If that vote is missing or predates
+    // the ballot that decided the slot, the decision itself must be written.
     if (!isRecoverableFromVote(acceptor, durableBelow, decided)) notRecoverable.set(durableBelow, decided);
   }
   if (durableBelow === learner.durableBelow) return;
@@ -128,7 +128,7 @@ export function applyDecided(replica: Replica, effects: Effect[]): boolean {
     applySlot(replica, slot, proposal.value, answers, effects);
     learner.historyHash = history;
     learner.appliedBelow = slotPlus(slot, 1);
-    // Stops phase 2 for this slot. We may have learned the decision from a peer, and may never get a quorum of votes.
+    // Stops phase 2 for this slot, which is still running if we learned the decision from a peer.
     replica.leader?.commanders.delete(slot);
     effects.push({ type: 'applied', decree: slot, digest, history: learner.historyHash });
     takeSnapshotIfDue(replica, effects);
@@ -221,8 +221,7 @@ export function handleCatchUpTimer(replica: Replica, attempt: number, effects: E
     const asked = isFollower && attempt % 2 === 0 ? known : others[turn % others.length];
     if (asked !== undefined) {
       effects.push(send([asked], { type: 'catch-up', from: learner.appliedBelow }));
-      // To apply decisions, this replica also needs configuration 0, which `join` asks for. A snapshot would do as
-      // well, but a peer that has compacted nothing sends no snapshot.
+      // To apply decisions from slot 0 on, this replica also needs the initial members. `join` asks for them.
       if (!hasMembers(replica)) effects.push(send([asked], { type: 'join' }));
     }
     next = attempt + 1;

@@ -60,8 +60,8 @@ function replayRecord(replica: Replica, record: PersistRecord): void {
       learner.endSlot = maxSlot(learner.endSlot, slotPlus(record.first, record.proposals.length));
       break;
     case 'log-members':
-      // Even if a snapshot has already restored the membership, `recordInitialConfiguration` needs this record: the
-      // disk ids in configuration 0 identify the log.
+      // Even if a snapshot has already restored the membership, we still record the initial members: their disk ids
+      // identify the log.
       if (!hasMembers(replica))
         replica.membership = createMembership(replica.logSettings.window, record.configurations);
       recordInitialConfiguration(replica, record.configurations);

@@ -76,8 +76,8 @@ import { createMembership } from './membership/membership.js';
 export type LogNode = { readonly replica: Replica; readonly bootstrap: Bootstrap };
 
 /**
- * A replica's state and its step function, exposed separately. The state explorer (a model checker) needs this, because
- * it keeps many states of one replica.
+ * A replica's state and its step function, exposed separately so that the model checker can keep and step many states
+ * of one replica.
  */
 export type LogNodeFunctions = {
   create(self: NodeId, log: LogSettings, bugs: Bugs): LogNode;
@@ -398,8 +398,7 @@ function handleAccept(
   } else if (outcome === 'refused') {
     replica.learner.peersDecidedBelow = maxSlot(replica.learner.peersDecidedBelow, decided);
   }
-  // The accept includes slots that we have compacted, and we cannot vote on those. The sender may have missed their
-  // decisions, so we send it a snapshot.
+  // We cannot vote on slots that we have compacted. The sender may have missed their decisions, so we help it catch up.
   if (isForgotten && outcome !== 'refused') sendDecisions(replica, from, first, effects);
   requestCatchUpIfBehind(replica, from, effects);
 }
@@ -449,8 +448,8 @@ function handleLeaderHeartbeat(
   const { acceptor, learner, snapshots } = replica;
   learner.peersDecidedBelow = maxSlot(learner.peersDecidedBelow, decided);
   if (!ownsBallot(replica, from, disk, ballot)) {
-    // We cannot confirm that the ballot is the sender's, so we do not follow the sender as leader. We may still catch
-    // up: decisions are final, no matter which node reports them.
+    // The heartbeat's ballot may belong to another node or disk, so we do not follow the sender as leader. We may still
+    // catch up: decisions are final, no matter which node reports them.
     requestCatchUpIfBehind(replica, from, effects);
     return;
   }
@@ -539,8 +538,8 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether this replica needs the configurations in a `join-reply`. It does if it knows no members at all. It also does
- * if it cannot apply slots for lack of configuration 0, and the reply contains that configuration.
+ * Whether this replica needs the configurations in a `join-reply`: either it knows no members at all, or it is still
+ * waiting for the initial configuration (number 0) and the reply contains it.
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

@@ -22,8 +22,8 @@ type SessionState = {
   /** The client has received all results up to this sequence number. Commands up to this number are ignored. */
   acknowledgedUpTo: number;
   /**
-   * Results of the executed commands that the client has not acknowledged yet. The client's window of sequence numbers
-   * limits how many there can be.
+   * Results of the executed commands that the client has not acknowledged yet. The client limits their number
+   * (`sequenceWindowMax`).
    */
   readonly results: ResultsBySequence;
 };
@@ -56,7 +56,7 @@ type CommandInText = {
   readonly text: string;
   start: number;
   end: number;
-  /** Whether `text` contains only printable ASCII characters and no quotes. The app can then use its fast path. */
+  /** Whether `text` is all printable ASCII, without quotes. The app can then parse it faster. */
   readonly isPrintableUnquoted: boolean;
 };
 
@@ -332,8 +332,8 @@ export function loadExecutor(app: AppName, text: string, bugs: Bugs = noBugs): E
   };
 }
 
-// Results of one session by sequence number. Results with consecutive numbers are stored in a growing ring buffer,
-// which is faster than a Map. The few results that do not fit in the ring are stored in a Map.
+// Storage for the results of one session. Results with consecutive sequence numbers go into a ring buffer, which is
+// faster than a Map. The few with distant numbers go into a Map.
 
 /** The subset of Map's methods that is needed to store results. */
 type ResultsBySequence = {
@@ -348,13 +348,13 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * `ResultRing` grows when two sequence numbers map to the same index. But if its length already exceeds this many times
- * the number of results in it, the new result goes into `#outliers` instead. This keeps the ring from growing sparse.
+ * `ResultRing` grows when two sequence numbers map to the same index, unless it already has more than this many places
+ * per stored result. In that case, the new result goes into `#outliers`.
  */
 const ringLengthPerResult = 4;
 
 export class ResultRing implements ResultsBySequence {
-  /** Ring buffer: sequence number n is at index n % length, and 0 marks a free index. The length is a power of two. */
+  /** Ring buffer: sequence number n is at index n % length. Free places hold 0. The length is a power of two. */
   #sequences: number[] = [];
   #results: string[] = [];
   #count = 0;

@@ -98,7 +98,7 @@ export type Learner = {
   firstRetainedSlot: Slot;
   /** All slots below this one are applied. */
   appliedBelow: Slot;
-  /** All slots below this one are decided, and this replica can restore these decisions from disk. */
+  /** All slots below this one are decided, and this replica can restore their values from disk. */
   durableBelow: Slot;
   /** Slots beyond the contiguous prefix (`durableBelow`) whose decision came from a peer and is already on disk. */
   readonly persistedDecisionSlots: Set<Slot>;
@@ -161,7 +161,7 @@ type Leadership = {
   electionBackoff: number;
 };
 
-/** The state that a leader keeps after failing check-quorum, so that it can resume without an election. */
+/** The state that a leader keeps when it steps down for lack of replies, so that it can resume without an election. */
 export type SuspendedLeader = { readonly scout: Scout; readonly leader: Leader };
 
 /** A pre-vote that this replica has started. */
@@ -169,13 +169,13 @@ type PreVote = {
   readonly nonce: number;
   /** The value of `electionBackoff` when the pre-vote started. */
   readonly electionBackoff: number;
-  /** True until the pre-vote times out. Used only to list unfinished work: replies count even after the timeout. */
+  /** True until the pre-vote times out. Used only for diagnostics (`pendingWork`). Later replies still count. */
   isAwaitingReplies: boolean;
   /** Members that replied. */
   readonly preVoteRepliers: Set<NodeId>;
-  /** The members that granted the pre-vote, because they do not hear from a leader. */
+  /** The members that granted the pre-vote by replying that they hear from no leader. */
   readonly preVoteGranters: Set<NodeId>;
-  /** The members that hear from no leader and have promised no ballot above that of `suspendedLeader`. */
+  /** The members that let `suspendedLeader` resume: they hear from no leader and have promised no higher ballot. */
   readonly resumeGranters: Set<NodeId>;
 };
 
@@ -195,12 +195,12 @@ export type Scout = {
   readonly ballot: Ballot;
   /** The prepare asks about all slots from this one on. */
   prepareFromSlot: Slot;
-  /** For each member id, the lowest slot that the member's promise covers. Set once all its parts have arrived. */
+  /** For each member id, the lowest slot that the member's promise covers. Set once the whole promise has arrived. */
   readonly promiseStartByMember: Map<NodeId, Slot>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
   /**
-   * For each slot, the highest-ballot proposal in the promises that have fully arrived. Removed when the leader
-   * proposes there.
+   * For each slot, the highest-ballot proposal that a complete promise reported. The entry is removed when the leader
+   * proposes in that slot.
    */
   readonly highestAccepted: Map<Slot, Proposal>;
   /** One above the highest slot that a promise reported. */
@@ -210,9 +210,7 @@ export type Scout = {
    * does not propose in these slots; it fetches a snapshot instead.
    */
   compactedBelow: Slot;
-  /**
-   * Cache for `hasPromisesFor`, by configuration number: a phase-1 quorum has promised for all slots from this one on.
-   */
+  /** Cache for `hasPromisesFor`: by configuration number, the lowest slot covered by a phase-1 quorum of promises. */
   readonly promiseStartByConfiguration: Map<number, Slot>;
 };
 
@@ -256,9 +254,9 @@ export type Leader = {
   /** A copy of `ackedRound` from the previous run of `checkQuorum`; null before the first run. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /**
-   * After a membership change, the leader needs promises from a quorum of the new members. While they are missing,
-   * `checkQuorum` stores the configuration's number here. If they are still missing at its next run, the leader steps
-   * down. Null if no promises were missing.
+   * After a membership change, the leader needs promises from a quorum of the new members. If `checkQuorum` finds too
+   * few, it stores the configuration's number here, otherwise null. If it finds too few twice in a row, the leader
+   * steps down.
    */
   unpromisedConfigurationNumber: number | null;
   /** The learner's `appliedBelow` at the previous run of `checkQuorum`; null before the first run. */
@@ -312,7 +310,7 @@ export type PendingRead = {
   readonly replyTo: NodeId;
   /** All slots below this one must be applied before the read is answered. */
   readonly readIndex: Slot;
-  /** The read waits for replies to this round of heartbeats, which started after the read arrived. */
+  /** The nonce of the first heartbeat sent after the read arrived. The read waits for replies to that heartbeat. */
   readonly nonce: number;
 };
 
@@ -363,8 +361,8 @@ export type ExecutedCommand = {
  */
 type RedirectedClients = {
   /**
-   * The number of times that the catch-up timer has fired. We count at most one redirect per client and tick, because a
-   * client may send many requests before our first redirect reaches it.
+   * The number of ticks of the catch-up timer so far. A client's redirects count once per tick, because the client may
+   * send many requests before our first redirect reaches it.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */
@@ -386,8 +384,8 @@ type SnapshotState = {
   readonly durableSnapshots: DurableSnapshots;
   readonly stateHashes: StateHashes;
   /**
-   * For each peer's disk id, whether that peer shares our log identity (see bootstrap.ts). Null if a supervisor starts
-   * the nodes: only nodes that are started by hand can create a second log with the same cluster id.
+   * For each peer's disk id, whether that peer's log comes from the same bootstrap as ours (see bootstrap.ts). Null if
+   * a supervisor starts the nodes, because a second bootstrap cannot happen then.
    */
   sameLogByDisk: SameLogByDisk | null;
   /**
@@ -455,8 +453,8 @@ function latestMember(replica: Replica, node: NodeId, disk: string): Member | nu
 }
 
 /**
- * Returns the member ids of this node and disk, latest first. A node gets a new member id each time it is added. Its
- * replies count for all of its ids, because a configuration that lists an older id may still be active.
+ * Returns all member ids that `node` has had with `disk`, latest first. A node gets a new member id each time it is
+ * added. Its replies count for all of these ids, because a configuration that lists an older id may still be active.
  */
 export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): readonly NodeId[] {
   const memberIds: NodeId[] = [];
@@ -467,7 +465,7 @@ export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): re
   return memberIds;
 }
 
-/** Like `memberOf`, but with the deliberate bugs that let non-members vote. */
+/** Like `memberOf`, unless a deliberate bug that lets non-members vote is enabled. */
 export function memberInConfiguration(
   { bugs }: Replica,
   configuration: MemberConfiguration,
@@ -485,9 +483,8 @@ export const ownMember = (replica: Replica): Member | null => latestMember(repli
  * Whether this ballot belongs to the sender. A ballot contains a member id, which stands for one node with one disk. So
  * a node with a new disk does not own its old ballots.
  *
- * If no known configuration lists the member id, we cannot check the disk: the member may be from a configuration that
- * we have dropped or not yet learned. We then trust the sender. That is safe, because member ids are never reused, and
- * a replica puts only its own id in its ballots.
+ * If no configuration that we know lists the member id, we cannot check the disk, and trust the sender. That is safe: a
+ * replica creates ballots only with its own member id, and a new disk never gets an old member id.
  */
 export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: string, ballot: Ballot): boolean {
   if (membership === null || nodeOfMemberId(ballot.node) !== from) return false;
@@ -510,7 +507,7 @@ export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration,
     const promiseStarts = members
       .flatMap(({ seat }) => scout.promiseStartByMember.get(seat) ?? [])
       .sort((a, b) => a - b);
-    // Each promise covers its start slot and all later slots. We want the lowest slot that a quorum of promises covers.
+    // Each promise covers all slots from some slot on. Finds the first slot that is covered by `phase1` promises.
     // `MAX_SAFE_INTEGER` means that no quorum has promised.
     from = promiseStarts[quorums.phase1 - 1] ?? (Number.MAX_SAFE_INTEGER as Slot);
     scout.promiseStartByConfiguration.set(number, from);

@@ -29,9 +29,9 @@ export function createClient({ task, proposers, learners }: Pick<Client, 'task' 
 }
 
 /**
- * Submits the client's planned value after `afterMs`. Called when the startup election ends or a new decree is opened.
+ * Submits `client.task.value` after `afterMs`. Called when the leader election ends or a new decree is opened.
  *
- * If `asks` is true, the client also polls for the decision. Pass false if a learner on the same node already polls.
+ * If `asks` is true, the client also keeps asking for the decision. Pass false if a learner on the same node does that.
  */
 export function startDecree(client: Client, decree: Decree, afterMs: number, asks: boolean): Effect[] {
   const { value } = client.task;

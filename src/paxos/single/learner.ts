@@ -95,8 +95,8 @@ export function handleLearnerTimer(
   const attempt = timer.attempt + 1;
   if (timer.type === 'learn-query') {
     if (learning.decided !== null) return [];
-    // Asking only the acceptors is not enough. If one of them has lost its disk, the remaining votes may fall short of
-    // a quorum. A proposer or another learner may still know the decision, so we ask them too.
+    // Asks proposers and other learners for the decision, too. The acceptors alone are not enough: if one has lost its
+    // disk, the votes of the others may fall short of a quorum.
     //
     // If this node is an acceptor, its own vote may complete the quorum, so the node also asks itself.
     const { acceptors, learners, proposers, self, bugs } = learner;
@@ -144,8 +144,8 @@ function countVote(
 }
 
 /**
- * Learns a decision from another node. Proposers send decisions only to learners, so a decision from a proposer is
- * passed on to all `decisionReceivers`. If the sender is a learner, the sender has done that already.
+ * Learns a decision from another node. Proposers send decisions only to learners, so we forward a proposer's decision
+ * to all `decisionReceivers`. A learner's decision needs no forwarding.
  */
 function handleDecision(
   learner: Learner,

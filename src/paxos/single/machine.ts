@@ -136,7 +136,7 @@ function handleBoot(node: SingleDecreeNode, input: Input & { type: 'boot' }): Ef
 function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): Effect[] {
   switch (message.type) {
     case 'token':
-      // This token arrived after the election ended, so its candidate may have missed the result. We send the result.
+      // The election is over, but the token's candidate may have missed the result. We send that candidate the result.
       if (node.announcement.electionResult !== null) {
         const acknowledgement = node.ring === null ? [] : stepRing(node.ring, from, message).slice(0, 1);
         return [...acknowledgement, ...stepAnnouncement(node.announcement, message.candidate, { type: 'start-query' })];
@@ -170,8 +170,8 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
 }
 
 /**
- * These two functions ignore the messages and timers of the other protocols. Their parameter types allow nothing else,
- * so a call from a `default` branch fails to compile if the switch misses a single-decree message or timer.
+ * These two functions ignore the messages and timers of the other protocols. They also make the calling `switch`
+ * exhaustive: a single-decree type that reaches its `default` branch does not match their parameters.
  */
 const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
   { type: 'ignored', from, reason: `${type}: this cluster has no log` },
@@ -250,8 +250,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
       if (ring === null || announcement.electionResult !== null) return [];
       return announceIfElected(node, handleTokenTimer(ring, timer));
     case 'election-silence':
-      // Restarts a stalled election, unless the election is over or this node has won it. A winner retries with its
-      // `announce-resend` timer instead.
+      // Restarts a stalled election, unless the election is over or this node has won it. A winner resends its
+      // announcement instead (`announce-resend`).
       if (ring === null || announcement.electionResult !== null || announcement.currentAnnouncement !== null) return [];
       return announceIfElected(node, handleSilenceTimer(ring, timer));
     case 'announce-resend':
@@ -273,9 +273,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
 const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => decree <= node.decree - activeDecreesMax;
 
 /**
- * Handles a timer of a decree older than the latest `activeDecreesMax`. Retries stop for such a decree, so that it
- * cannot cause traffic forever. A proposer saves its timer, to handle it when a node next asks for the decision. Other
- * timers are dropped.
+ * Handles a timer of an old decree (see `activeDecreesMax`). Retries stop for such a decree, so that it cannot cause
+ * traffic forever. A proposer's timer is postponed until a node asks for the decision. Other timers are dropped.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';

@@ -31,7 +31,7 @@ type ProposerState = {
    * Number of ballots that this proposer has started only to find out whether a value was chosen (see `handleQuery`).
    */
   queryBallotCount: number;
-  /** The number of queries from each node since `handleQuery` last started a ballot. */
+  /** How often each node has asked for the decision since `handleQuery` last started a ballot to find it. */
   readonly queriesByNode: Map<NodeId, number>;
   readonly promisedBy: Set<NodeId>;
   /** The highest-numbered proposal that the promises of this ballot reported. */
@@ -44,13 +44,13 @@ type ProposerState = {
   readonly acceptedBy: Set<NodeId>;
   preemptionCount: number;
   /**
-   * Timers that fired after this decree became inactive (see `activeDecreesMax`). They are handled when a node next
-   * asks for the decision.
+   * Retry timers that are postponed because this decree is old (see `activeDecreesMax`). They are handled when a node
+   * next asks for the decision.
    */
   postponedTimers: readonly ProposerTimer[];
   /**
-   * If this decree is inactive, the number of timers that are still handled normally before timers go to
-   * `postponedTimers`. A query or request for the decree resets this number to `timersAfterQueryMax`.
+   * Once this decree is old (see `activeDecreesMax`): how many more retry timers may run before the rest are postponed.
+   * A query or request for the decree resets this number to `timersAfterQueryMax`.
    */
   timersBeforePostponing: number;
   decided: Proposal | null;
@@ -150,8 +150,8 @@ export function handleProposerTimer(proposer: Proposer, timer: ProposerTimer): E
 }
 
 /**
- * Handles a timer of an inactive decree (see `activeDecreesMax`). The timer is saved in `postponedTimers`, unless a
- * node has recently asked about that decree.
+ * Handles a timer of an old decree (see `activeDecreesMax`). If a node has recently asked about the decree, the timer
+ * runs normally. Otherwise it is saved in `postponedTimers`.
  */
 export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer): Effect[] {
   const proposing = stateOf(proposer, timer.decree);
@@ -164,14 +164,13 @@ export function postponeProposerTimer(proposer: Proposer, timer: ProposerTimer):
   return [];
 }
 
-/** Allows a few more retries for an inactive decree (see `activeDecreesMax`), because a node has asked about it. */
+/** Allows a few more retries for an old decree (see `activeDecreesMax`), because a node has asked about it. */
 export function reactivateDecree(proposer: Proposer, decree: Decree): void {
   stateOf(proposer, decree).timersBeforePostponing = timersAfterQueryMax;
 }
 
 /**
- * Continues an unfinished ballot, by handling the timers that fired while the decree was inactive. The ballot stays the
- * same, so late replies still count.
+ * Continues an unfinished ballot by handling its postponed timers. The ballot stays the same, so late replies count.
  */
 function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Effect[] {
   const { postponedTimers } = proposing;
@@ -183,11 +182,8 @@ function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Ef
  * Handles a `query` when this proposer does not know the decision. The nodes that knew the decision may have forgotten
  * it, so the proposer runs a ballot to find out whether a value was chosen (Paxos Made Simple, section 2.3).
  *
- * Another proposer may still be working on the decree, so the ballot starts only after one node has asked several
- * times. After a restart, the first query is enough.
- *
- * If no value was chosen yet, later queries start another ballot. Each ballot doubles the number of queries needed, up
- * to `queriesBeforeBallotMax`.
+ * Another proposer may still be working on the decree, so the ballot starts only after one node has asked several times
+ * (see `queriesBeforeBallot`). A restarted proposer skips this wait for its first such ballot.
  */
 function handleQuery(proposer: Proposer, from: NodeId, decree: Decree, proposing: ProposerState): Effect[] {
   if (proposing.phase !== 'idle') return resumePostponedTimers(proposer, proposing);
@@ -252,8 +248,8 @@ function handlePromise(
   const isOfOurs = compareBallots(message.ballot, ballot) === 0 || bugs.has('counts-late-promises');
   if (!isOfOurs) return []; // The promise is a late reply to one of our earlier ballots.
   if (report !== null && compareBallots(report.ballot, ballot) > 0) {
-    // A correct acceptor would have rejected our prepare instead of reporting a higher ballot. Treat the promise as a
-    // rejection: back off, and do not adopt the reported proposal.
+    // The promise reports a proposal with a ballot above ours. A correct acceptor would have rejected our prepare, so
+    // we treat the promise as a rejection: we back off, and do not adopt the proposal.
     return startBackOff(decree, proposing, report.ballot);
   }
   if (report !== null && bugs.has('takes-report-for-decision')) return recordChosenProposal(decree, proposing, report);
@@ -266,8 +262,8 @@ function handlePromise(
     ? (ownValue ?? highestAccepted?.value ?? null)
     : (highestAccepted?.value ?? ownValue);
   if (value === null) {
-    // The proposer has no value of its own: it ran this ballot only to find out whether a value was chosen. No promise
-    // of the quorum contains a proposal, so no value was chosen.
+    // The proposer has no value of its own: it ran this ballot only to find out whether a value was chosen. A quorum
+    // has promised without reporting a proposal, so no value was chosen.
     proposing.phase = 'idle';
     return [];
   }
@@ -336,7 +332,7 @@ function recordChosenProposal(decree: Decree, proposing: ProposerState, proposal
   return [{ type: 'chosen', decree, proposal }, resendTimer(decree, proposing.ballot, 'decision')];
 }
 
-/** Gives up the current ballot as soon as one acceptor rejects it. Other rejections only raise `highestRound`. */
+/** Gives up the current ballot at its first rejection. Every rejection, even a stale one, updates `highestRound`. */
 function handleRejected(
   proposer: Proposer,
   from: NodeId,

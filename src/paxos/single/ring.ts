@@ -128,13 +128,12 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Every node sends its own token, even after seeing a higher one. The highest node may be able to send but not
-  // receive, and then cannot win. The ring skips that node, so the token of the next highest node gets all the way
-  // round.
+  // Sends our own token even if this token's candidate has a higher id. That candidate may be able to send but not
+  // receive, and then cannot win. The ring skips it, so that the token with the next highest id gets all the way round.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
-  // A running candidate takes its token off the ring. If a token has circled twice, the ring is skipping its candidate.
+  // A token normally ends at its candidate. If it has circled twice, that node is being skipped, so we drop the token.
   if (token.hops >= 2 * ring.nodes.length) return effects;
   return [...effects, ...sendTokenToNext(ring, { ...token, hops: token.hops + 1 })];
 }
@@ -260,7 +259,7 @@ export function handleAnnouncementTimer(
   if (unacknowledgedNodes(announcement).length === 0) return [];
   const sendsMax = currentAnnouncement.phase === 'role' ? roleMessageSendsMax : startMessageSendsMax;
   if (attempt < sendsMax) return sendAnnouncement(announcement, attempt);
-  // Gives up on nodes that have not acknowledged. They will ask for the election result themselves.
+  // Stops resending the announcement. Nodes that have not acknowledged it will ask for the election result.
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 

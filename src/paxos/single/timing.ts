@@ -27,8 +27,8 @@ export const singleDecreeTimerWaits = {
 /** Number of times that a token is sent to one neighbour before this neighbour is skipped. */
 export const tokenSendsMax = 4;
 /**
- * Maximum number of times that the election's winner sends a node its role. After that, the winner stops waiting for an
- * acknowledgement and broadcasts the election result.
+ * How often the election's winner sends the `role` message to one node at most. After that, the winner stops waiting
+ * for an acknowledgement and broadcasts the election result.
  */
 export const roleMessageSendsMax = 3;
 /** Number of times that the election result (START) is sent to one node. After that, the node has to ask for it. */
@@ -36,11 +36,11 @@ export const startMessageSendsMax = 6;
 /** Number of times that a decision is sent to one node. After that the node has to ask for it. */
 export const decisionSendsMax = 6;
 /**
- * A node that lacks the decision keeps asking for it. After the same node has asked this many times, an idle proposer
+ * A node that lacks the decision keeps asking for it. After any one node has asked this many times, an idle proposer
  * runs a ballot to find out whether a value was chosen.
  *
  * Each such ballot doubles the threshold, up to `queriesBeforeBallotMax`. A node asks at least every 3 seconds
- * (`learnQuery`), so the next ballot starts within a minute.
+ * (`learnQuery`), so even 16 queries take less than a minute.
  */
 export const queriesBeforeBallot = 4;
 export const queriesBeforeBallotMax = 16;
@@ -53,7 +53,7 @@ export const requestSendsMax = 2;
  */
 export const activeDecreesMax = 8;
 /**
- * After a query or request for an inactive decree, a proposer handles this many more timers of that decree. That is
- * enough to resend some lost messages and to start one higher ballot.
+ * After a query or request for an old decree (see `activeDecreesMax`), a proposer lets this many of its retry timers
+ * run. That is enough to resend some lost messages and to start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

@@ -99,7 +99,7 @@ function replicaLineMistake(
     return `this line has ${here}, but line ${first.lineNumber} has ${there}. Give an id on every line, or on no line`;
   }
   if (!isLocalReplica(replica) && remoteHostAdvice !== null) {
-    // If several lines name a remote host, only the first of them is reported.
+    // Remote hosts are not allowed here. Only the first line that names one gets an error.
     return before.every(isLocalReplica) ? `${remoteHostAdvice}, not "${host}"` : null;
   }
   if (host === '0.0.0.0')

@@ -98,7 +98,7 @@ const configFileAdvice = (exampleLine: string): string =>
  */
 const otherPaxosConfigPattern = /^[ \t]*(?:acceptor|proposer|replica)(?:\.\d+[ \t]*=|[ \t]+\d+[ \t]+[\w-]+[:.]).*/im;
 
-/** Returns advice on what to do instead if the file is Python code or a notebook. Returns null for other files. */
+/** Returns an error text with advice if the file is Python code or a notebook. Returns null for other files. */
 function unsupportedProgramReason(file: string, text: string): string | null {
   if (/\.ipynb$/i.test(file))
     return `${file}: paxos-tui cannot open Jupyter notebooks. To try out Paxos step by step, run "paxos-tui play"`;

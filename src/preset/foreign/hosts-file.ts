@@ -75,7 +75,7 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   if (nodes === seats) return null;
   const roles = `${formatQuantity(proposers, 'proposer')}, ${formatQuantity(acceptors, 'acceptor')}`;
   const sum = `${roles} and ${formatQuantity(learners, 'learner')} make ${seats} nodes`;
-  // Points to the first node beyond the sum of the role counts, or to the last node if there are too few.
+  // The error points at the first surplus node, or at the last node if the file lists too few.
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
   return {
     lineNumber,

@@ -274,8 +274,8 @@ class ScriptInterpreter {
   /**
    * Updates our copy of hosts.txt if a shell command writes to that file.
    *
-   * Returns false if we cannot tell what hosts.txt will contain. That is the case if the command writes an unknown
-   * variable to it, or writes host addresses to another file, which the script might later use as hosts.txt.
+   * Returns false if we cannot tell what hosts.txt will contain, because the command writes either an unknown variable
+   * to hosts.txt, or host addresses to another file. The script might later use that other file as hosts.txt.
    */
   #writeHostsLines(
     printed: readonly string[],

@@ -177,7 +177,7 @@ function matchAt(pattern: RegExp, text: string, offset: number): RegExpExecArray
   return pattern.exec(text);
 }
 
-// Expansion of words: variables of the script, sums of whole numbers, and sequences. Nothing is executed.
+// Shell expansion: the script's variables, sums of whole numbers, and number sequences. Nothing is executed.
 
 /** Stands in for text that we cannot know without running the script, such as an unknown variable's value. */
 export const unknownValueMarker = '\0';

@@ -31,8 +31,8 @@ export type Lifeline = {
 };
 
 /**
- * An event of a node, drawn as a point on its lifeline. Moments are sorted by time, and a cause comes before its
- * effect.
+ * A moment is an event of a node, drawn as a point on its lifeline. Moments are sorted by time, and a cause comes
+ * before its effect.
  */
 export type Moment = {
   readonly node: NodeId;
@@ -153,10 +153,7 @@ class DiagramBuilder {
     return withoutEmptyMoments(this.#moments, this.#arrows);
   }
 
-  /**
-   * Adds a node's event to the diagram. `rules` become its `clusterNotes`: texts that announce, for example, that this
-   * event got a value chosen.
-   */
+  /** Adds a node's event to the diagram. `rules` are notes on its cluster-wide consequences, such as a chosen value. */
   addEvent(happening: NodeEvent, rules: readonly string[]): void {
     const { node, atMs, record } = happening;
     if (atMs > this.selection.toMs || !isSelected(this.selection, node)) return;
@@ -222,7 +219,7 @@ class DiagramBuilder {
   }
 }
 
-/** Removes the points on the lifelines that have nothing to draw: no text and no arrow. */
+/** Removes the moments that have nothing to draw: no text and no arrow. */
 function withoutEmptyMoments(
   moments: readonly Moment[],
   arrows: readonly Arrow[],
@@ -250,7 +247,7 @@ function withoutEmptyMoments(
 
 type NodeEvent = { readonly node: NodeId; readonly atMs: number; readonly record: NodeRecord | ProcessRecord };
 
-/** The diagram puts each receipt at least this long after its send. The value is the resolution of the clock. */
+/** A message is drawn as arriving at least this long after it was sent: one unit of the trace's clock. */
 const receiptDelayMinMs = 0.001;
 
 function nodeEventsOf(records: readonly TraceRecord[]): readonly NodeEvent[] {
@@ -290,7 +287,7 @@ const stepKeyText = ({ from, incarnation, step }: Omit<MessageKey, 'part'>): str
 // The part of a recording that a diagram shows.
 
 export type DiagramSelection = {
-  /** Start of the time window, in milliseconds since the start of the run. Both ends are included. */
+  /** Start of the time window, in milliseconds since the start of the run. The window includes `fromMs` and `toMs`. */
   readonly fromMs: number;
   readonly toMs: number;
   /** The nodes to show. Null selects every node that does something in the time window. */
@@ -350,8 +347,8 @@ export class TimeWindowRecords {
     const gone = this.keptRecords.slice(0, recent);
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // Each node's last old record is kept. The causal sort then starts from that record, and does not wait for the
-    // earlier records that we drop here.
+    // Keeps each node's last record from `gone`. It shows the causal sort that the node is past the dropped steps, so
+    // a receipt does not wait for a send that we drop here.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }

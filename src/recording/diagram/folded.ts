@@ -8,10 +8,7 @@ import { foldedColumns } from '../../views/diagram/drawing.js';
 import type { Arrow, Diagram, Lifeline, Moment } from './diagram.js';
 import type { Mark } from './marks.js';
 
-/**
- * When several nodes are drawn as one vertical line, their events may be merged into one point if they are at most this
- * far apart.
- */
+/** When several nodes share one lifeline, events at most this many milliseconds apart may be drawn as one point. */
 const momentMergeWindowMs = 5;
 
 export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayout): Diagram {
@@ -47,7 +44,7 @@ export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayo
   return { ...diagram, lifelines: [...new Set(lifelineOf.values())], moments, arrows: withoutRepeatedArrows(arrows) };
 }
 
-/** Merges events that are close in time on a lifeline that several nodes share. Also returns each event's new index. */
+/** On each lifeline that several nodes share, merges nearly simultaneous events. Also returns the new indexes. */
 function mergeMoments(
   { moments, arrows }: Diagram,
   lifelineOf: ReadonlyMap<NodeId, Lifeline>,
@@ -71,7 +68,7 @@ function mergeMoments(
       place !== undefined &&
       earlier !== undefined &&
       moment.atMs - earlier.first.atMs <= momentMergeWindowMs &&
-      // Arrows must point downward, so an arrival may only join a row below the row where the message was sent.
+      // Arrows must point downward, so a message must arrive in a lower row than it was sent in.
       (sentBefore.get(index) ?? []).every((sent) => (newIndexes[sent] ?? 0) < place);
     if (isJoined) earlier.members.push(moment);
     else newest.set(node, joined.push({ first: { ...moment, node }, members: [moment] }) - 1);

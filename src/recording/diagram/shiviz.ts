@@ -2,8 +2,8 @@
  * Formats a recording as a log for ShiViz. The first line is the regular expression with which ShiViz parses the log.
  * The second line, the delimiter between executions, is empty because the log has only one execution.
  *
- * Vector clocks are computed from the sends and receipts in the trace. A step that is left out of the log does not
- * increment its node's clock. Messages sent in such a step still carry the node's clock, so causality is preserved.
+ * Vector clocks are computed from the sends and receipts in the trace. The output omits some steps, and these do not
+ * increment their node's clock. Messages sent in such a step still carry the node's clock, so causality is preserved.
  */
 import { CausalOrder } from '../../checker/verdict/causal.js';
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
@@ -62,7 +62,7 @@ function mergeClock(clock: VectorClock, other: VectorClock | undefined): void {
   for (const [node, count] of other ?? []) clock.set(node, Math.max(count, clock.get(node) ?? 0));
 }
 
-/** Returns the text of a step, or null if the log omits the step. */
+/** Returns the text of a step, or null if the ShiViz output omits the step. */
 function eventTextOf(
   record: StepRecord,
   selection: DiagramSelection,

@@ -113,7 +113,10 @@ function labelOf(message: Message, ballotText: BallotFormatter): string {
   return message.type === 'replica-status' ? 'answer to the heartbeat' : messageWords(message, ballotText);
 }
 
-/** Puts the arrow in the last row with the same label, or in a new row if that would reorder a node's events. */
+/**
+ * Puts the arrow in the last row with the same label, provided that each node's events stay in order. Otherwise starts
+ * a new row.
+ */
 function placeArrow(rows: SlideRow[], arrow: SlideArrow): SlideRow {
   const at = rows.findLastIndex(({ arrows }) => arrows[0]?.label === arrow.label);
   const same = rows[at];

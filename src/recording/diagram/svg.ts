@@ -297,10 +297,7 @@ const legendArrow = (x: number, y: number, end: Arrow['deliveryOutcome']): strin
 // Boxes on the lifelines.
 
 const boxCharactersMax = 22;
-/**
- * A box on a lifeline takes the colour of its most important mark (line of text). This list ranks the types of marks,
- * most important first.
- */
+/** A box takes the colour of its most important line of text (`Mark`). The most important type comes first. */
 const markTypesByImportance: readonly MarkType[] = [
   'crash',
   'decide',

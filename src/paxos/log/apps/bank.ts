@@ -1,6 +1,6 @@
 /**
- * Bank. The total amount of money never changes: it starts in the account `vault`, and each operation only moves some
- * of it. So the balances of all accounts, including the vault, always add up to `bankTotal`, and none is negative.
+ * Bank. All money starts in the account `vault`, and operations only move money between accounts. So the balances of
+ * all accounts, including the vault, always add up to `bankTotal`, and none is negative.
  *
  * Operations: `open ACCOUNT`, `balance ACCOUNT`, `deposit ACCOUNT AMOUNT` (from the vault), `withdraw ACCOUNT AMOUNT`
  * (to the vault), `transfer FROM TO AMOUNT`, and `total` (the sum of all balances).

@@ -50,10 +50,7 @@ export const chat: App<Chat> = {
   chatLines: ({ lines }) => lines,
 };
 
-/**
- * Returns the messages after message `number`, oldest first. Stops when the result is full, but never before the first
- * message.
- */
+/** Returns the messages after message `number`, oldest first: as many as fit, but at least one if any exist. */
 function messagesAfter(lines: readonly string[], number: number): string {
   let row = '';
   for (let index = number; index < lines.length; index++) {

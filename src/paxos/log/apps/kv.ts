@@ -43,8 +43,8 @@ export const kv: App<KeyValueStore> = {
   isRead: (operation) => operation.startsWith('get '),
   read: (store, operation) => (kv.isRead(operation) ? kv.execute(store, operation) : usage),
   save(store) {
-    // A value may be a substring of a large batch of commands, which keeps V8 from freeing that batch. `save` runs for
-    // a snapshot, after which the log can drop its batches. So this is the time to replace the values with copies.
+    // A value may be a substring of a large batch of commands, which keeps V8 from freeing that batch. The log can drop
+    // its batches after this snapshot, so we replace the values with copies.
     for (const [key, value] of store) store.set(key, detachedCopy(value));
     return [...store.keys()]
       .sort()

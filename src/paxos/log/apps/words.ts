@@ -9,7 +9,7 @@ export type Word = string | null;
 const missingValueText = '(none)';
 const parseProblem = 'not understood: an operation is one line; words with spaces go in "double quotes"';
 
-/** Maximum length of a value, in UTF-16 units. Such a value fits in a result even after `quoteWord` escapes it. */
+/** Maximum length of a value, in UTF-16 units. Even after `quoteWord`, the value fits in an operation's result. */
 export const valueLengthMax = 7_900;
 
 /** Control characters are forbidden, because they would break lines on the screen and in log files. */

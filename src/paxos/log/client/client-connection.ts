@@ -8,7 +8,7 @@ import type { TimerWait } from '../../timing.js';
 import { batchLengthMax, createCommandFormatter } from '../../command.js';
 
 /**
- * The delay of the resend timer. Each firing is a tick. The client waits two ticks before it resends an operation,
+ * The interval between two ticks of the resend timer. The client waits two ticks before it resends an operation,
  * because after one tick the result could still be on its way.
  */
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
@@ -121,8 +121,8 @@ function startRetryTimer(connection: Connection, effects: Effect[]): void {
 }
 
 /**
- * Treats `from` as the leader, because it sent a result. If `from` is a follower that forwards for this client, its
- * redirects will point the client to the real leader.
+ * Treats `from` as the leader, because it sent a result. If `from` is a follower that only forwarded the result, its
+ * next redirect corrects this.
  */
 export function recordReply(connection: Connection, from: NodeId): void {
   connection.leader = from;
@@ -251,8 +251,8 @@ export type OutstandingOperations = {
 const initialRingCapacity = 64;
 
 /**
- * How far new sequence numbers may run ahead of the oldest unanswered operation. Replicas must store the result of that
- * operation and of all later commands, so this limit bounds their memory.
+ * How far new sequence numbers may run ahead of the oldest unanswered operation. Replicas store the session's results
+ * from that operation on, so this limit bounds their memory.
  */
 const sequenceWindowMax = 16_384;
 

@@ -1,6 +1,6 @@
 /**
- * Client of a replicated log. It has one session. Each operation (a command or a read) gets a sequence number and is
- * resent until it is answered. The operations come from its workload and from users.
+ * Client of a replicated log. Operations (commands and reads) come from a workload or from users. Each operation gets a
+ * sequence number in the client's session and is resent until it is answered.
  */
 import type { NodeId } from '../../ballot.js';
 import { type Effect, type Input, unreachable } from '../../effect.js';
@@ -137,8 +137,8 @@ function scheduleLane(client: LogClient, lane: number, afterMs: number): Effect[
 }
 
 /**
- * Starts the next operation of a lane (a scripted list of operations) when the lane's pause ends. A timer left over
- * from a previous script is harmless: it only ends a pause early.
+ * Ends the pause of a lane (a scripted list of operations) and starts its next operation. A stale timer is harmless: at
+ * worst it ends a pause early.
  */
 function handleLaneTimer(client: LogClient, lane: number): Effect[] {
   const laneState = client.lanes[lane];
@@ -160,7 +160,7 @@ function unknownNodeToAdd(operation: string, replicas: readonly NodeId[]): NodeI
 
 /**
  * Escapes a chat message that only looks like a membership change: "members are welcome" becomes "say members are
- * welcome". Escaping in the client ensures that old and new replicas execute the message alike.
+ * welcome". The client does this, so that replicas of all versions execute the message alike.
  */
 function asChatMessage({ options }: LogClient, operation: string): string {
   const isText = options.app === 'chat' && isMembersOperation(operation) && !parseMembershipChange(operation).ok;
@@ -168,7 +168,7 @@ function asChatMessage({ options }: LogClient, operation: string): string {
 }
 
 function addUserRequest(client: LogClient, text: string, replica: NodeId | null): Effect[] {
-  // Operations are single lines of UTF-8, so control characters and unpaired surrogates are replaced by spaces.
+  // Control characters could break the line, and unpaired surrogates have no UTF-8 encoding. Both become spaces.
   const forbiddenCharacters = client.options.app === 'chat' ? /[^\P{Cc}\t]|\p{Surrogate}/gu : /[\p{Cc}\p{Surrogate}]/gu;
   const operation = asChatMessage(client, withNodeNumbers(text.replace(forbiddenCharacters, ' ').trim()));
   const refusal = (reason: string): Effect[] => [{ type: 'ignored', from: client.options.self, reason }];
@@ -342,7 +342,7 @@ export function generateOperation(
   }
 }
 
-/** Caches the fixed beginnings of generated operations, for the most recently used session only. */
+/** Caches the prefixes of generated operations (`put k0 TAG`, ...) for the most recently used session. */
 let cachedOperationParts = { session: Number.NaN, tag: '', puts: [''] };
 
 function operationPartsOf(session: number): typeof cachedOperationParts {

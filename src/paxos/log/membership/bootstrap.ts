@@ -6,7 +6,7 @@
  * The seed must never create a second log beside an existing one. So it checks that there was a moment when all initial
  * members had empty disks. The seed probes these members in two rounds, and each member must answer `bootstrap-empty`
  * both times with the same disk id. A used disk never becomes empty again, so all disks were empty at the moment
- * between the two rounds. A `join` would not prove an empty disk, because the message may be old.
+ * between the two rounds. (A `join` from a member cannot replace these answers, because it may be an old message.)
  *
  * If the seed is the only initial member, replicas that joined later (`joiners` in the settings) may still have the
  * log. The seed sends them `join` twice, and creates the cluster only if none of them answers in time.
@@ -46,8 +46,8 @@ export type Bootstrap = {
   /** The disk id of this replica; null before the first input. */
   ownDiskId: string | null;
   /**
-   * Whether this node may create the cluster. True only at the initial member with the lowest id. A sign of an existing
-   * cluster clears the flag, but only while this node does not know the members.
+   * Whether this node may create the cluster. True only at the initial member with the lowest id. Cleared if, during
+   * bootstrap, a message shows that the cluster already exists.
    */
   mayBootstrap: boolean;
   /** The latest known disk id of each other replica. The leader needs the disk id to add a replica as a member. */
@@ -71,10 +71,10 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
 
 /**
  * Called at each start of the replica, before anything else. A replica that does not know the members sends `join` to
- * the other replicas, if there are any. Even the seed (the node that is to create the cluster) does so, because a
- * cluster may exist already.
+ * the other replicas, if there are any. A cluster may exist already, so the seed node (which is to create the cluster)
+ * sends `join`, too.
  *
- * `canVote` is false if the seed is known to have lost its disk. Such a seed must not create a second cluster, so it
+ * `canVote` is false if the seed node is known to have lost its disk. It must then not create a second cluster, so it
  * behaves like any joining node.
  */
 export function startBootstrap(
@@ -111,7 +111,7 @@ export function handleBootstrapProbe(
 
 /**
  * Handles the reply "my disk is empty". Once all other initial members have sent it, starts another round of probes. If
- * two rounds in a row report the same disks, all were empty at the same moment, and we create the cluster.
+ * two rounds in a row report the same disks, all were empty between those rounds, and we create the cluster.
  */
 export function handleBootstrapEmpty(
   bootstrap: Bootstrap,
@@ -153,8 +153,8 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // `handleBootstrapEmpty` reports the members that have not answered only in the first round of probes. In later
-  // rounds, we report them here, when the resend timer fires.
+  // From the second round of probes on, this timer reports the members that have not answered. In the first round,
+  // `handleBootstrapEmpty` reports them.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -246,7 +246,7 @@ function sendJoin(bootstrap: Bootstrap, attempt: number): Effect[] {
   ];
 }
 
-/** Sends a `bootstrap-probe` to each of `nodes` that has not answered in this round. */
+/** Sends a `bootstrap-probe` to each of `nodes` that has not answered in this round of probes. */
 function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
   const { startNonce, round } = bootstrap.probe;
   const asked = membersWithoutReply(bootstrap).filter((node) => nodes.includes(node));
@@ -257,7 +257,7 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 
 /**
  * Reports which nodes this replica is waiting for. The replica that creates the cluster waits for every initial member
- * that has not answered. Any other replica needs just one answer, and names the first other node as an example.
+ * that has not answered. Any other replica needs an answer from any one peer, and lists only the first peer.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -280,8 +280,8 @@ const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configuratio
 export const differentLogReason = 'the log of another run of this cluster';
 
 /**
- * Message types that are accepted only from a replica known to share our log identity. `join` and `join-reply` must
- * stay off this list, because replicas use them to compare identities.
+ * Message types that are handled only if the sender's log is known to come from the same bootstrap as ours. `join` and
+ * `join-reply` must stay off this list, because replicas use them to find that out.
  */
 const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
   'slot-prepare',
@@ -296,8 +296,8 @@ const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Whether the message may be handled. For `typesRequiringSameLog`, the sender must share our log identity. If the
- * sender's identity is unknown, we ask for it with `join` and drop the message, which will be resent.
+ * Returns false for a message in `typesRequiringSameLog`, unless the sender's log comes from the same bootstrap as
+ * ours. If that is still unknown, we ask the sender with `join`. The dropped message will be resent.
  */
 export function isFromSameLog(
   { snapshots, bugs, membership, self }: Replica,
@@ -318,7 +318,7 @@ export function isFromSameLog(
 }
 
 /**
- * Sends `join` to all other replicas, because each `join-reply` shows its sender's log identity. Called as soon as we
+ * Asks all other replicas which bootstrap their log comes from: the reply to a `join` shows that. Called as soon as we
  * know the members, so that the replies can arrive before our first campaign.
  */
 export function requestLogIdentities({ snapshots, replicas, self }: Replica, effects: Effect[]): void {
@@ -327,8 +327,8 @@ export function requestLogIdentities({ snapshots, replicas, self }: Replica, eff
 }
 
 /**
- * Records whether the sender of a `join-reply` shares our log identity. If so, and if we dropped messages from that
- * sender while its identity was unknown, asks it for the decisions that we may have missed.
+ * Records whether the log of a `join-reply`'s sender comes from the same bootstrap as ours. Until now we may have
+ * dropped that sender's messages, so we may also need to ask for missed decisions.
  */
 export function handleLogIdentity(
   replica: Replica,
@@ -353,11 +353,11 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether a peer shares our log identity: configurations with the same `number` must have the same members.
+ * Whether a peer has the same log as we do: configurations with the same `number` must have the same members.
  *
- * A disk from version 0.1.0 may lack the earliest configurations, so the two lists may have no `number` in common:
- * - If all of the peer's configurations are later than ours, we assume the same identity.
- * - Otherwise we return null (unknown). The peer is then behind us, so we need no decisions from it.
+ * We may have no `number` in common with the peer, because a disk from version 0.1.0 may lack early configurations.
+ * - If the peer has only later configurations, we may need its decisions, and return true without proof.
+ * - If it has earlier ones, it is behind us and we can do without its decisions. We return null (unknown).
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -385,8 +385,8 @@ export function recordInitialConfiguration(
 }
 
 /**
- * Returns the configurations for a `join-reply`. If the nodes are started by hand, the list includes configuration 0
- * (if known), because its disk ids are the log identity that the receiver checks.
+ * Returns the configurations for a `join-reply`. If the nodes are started by hand, the list includes the initial
+ * configuration (if known). The receiver uses its disk ids to check that we have the same log.
  */
 export function configurationsToSend({ snapshots, membership }: Replica): readonly MemberConfiguration[] | null {
   const { sameLogByDisk, initialConfiguration } = snapshots;
@@ -399,9 +399,9 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 /**
  * Whether this replica may take its first list of members from this `join-reply`.
  *
- * An initial member that was started by hand trusts only a sender that the reply lists as a member. Suppose that all
- * members lose their disks, while a replica that was never a member still has the old log. If the restarted nodes
- * joined that log, they would be stuck, since nobody can vote in it any more.
+ * An initial member that was started by hand refuses a reply from a non-member. The reason: if all members have lost
+ * their disks, a non-member may still have the old log. Nobody can vote in that log any more, so the restarted members
+ * would be stuck if they joined it.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,
@@ -425,8 +425,8 @@ export function mayAcceptJoinReply(
 }
 
 /**
- * Returns the disk ids that `members add` may use. Replicas with a different log identity are left out, because they
- * would never vote in our log. Our own disk is included: a removed leader keeps leading, and may add itself back.
+ * Returns the disk ids that `members add` may use. Replicas with a log from another bootstrap are left out, because
+ * they would never vote in ours. Our own disk is included, so that a leader that was removed can add itself back.
  */
 export function disksOfSameLog(replica: Replica, disks: ReadonlyMap<NodeId, string>): ReadonlyMap<NodeId, string> {
   const { sameLogByDisk } = replica.snapshots;

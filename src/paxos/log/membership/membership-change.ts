@@ -1,6 +1,6 @@
 /**
- * The leader's checks around a membership change. "New members" are all members of the resulting configuration. The
- * check before proposing is described here, and the check before answering the client further down.
+ * The leader's checks around a membership change. "New members" are all members of the resulting configuration,
+ * including those that stay.
  *
  * Once a change takes effect, only the new members vote. If too few of them are running, the cluster can never decide
  * again, not even to undo the change. So before it proposes, the leader needs heartbeat replies from enough new members
@@ -25,15 +25,15 @@ import {
 } from './membership.js';
 import type { ExecutedCommand, Leader, Replica, Scout } from '../state.js';
 
-/** Number of heartbeats that a member may leave unanswered and still count as active. */
+/** Number of heartbeats that a member may leave unanswered and still count as running. */
 const missedHeartbeatsMax = 4;
 
 /**
- * Before the leader proposes a membership change, it waits for the members to answer a heartbeat. During that wait, a
- * member may miss this many heartbeats. The limit is generous, because packet loss or a slow disk can delay a reply for
- * a long time. With a tight limit, the leader would give up on the change again and again.
+ * Number of heartbeats that a member may miss while the leader waits for its reply before a membership change. The
+ * limit is generous, because packet loss or a slow disk can delay a reply for a long time. With a tight limit, the
+ * leader would give up on the change again and again.
  *
- * With a `window` of 1, the wait blocks all other commands, so the lower `missedHeartbeatsMax` applies instead.
+ * Not used if only one slot may be in flight (`window` is 1), because the waiting change then blocks all commands.
  */
 const missedHeartbeatsMaxInChange = 20;
 
@@ -56,7 +56,7 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
   // Allows only one membership change at a time: a second change could depend on members that the first one removes.
-  // `hasChangeInProgress` is slow, so we skip it while waiting for the new members to answer a heartbeat.
+  // `hasChangeInProgress` is slow, so it runs only before we wait for heartbeat replies and again before we propose.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
@@ -127,14 +127,14 @@ function hasChangeInProgress(
   const isChange = ({ value }: { readonly value: string }): boolean =>
     commandsOf(value)?.some(({ operation }) => isMembersOperation(operation)) === true;
   if ([...commanders.values()].some(isChange)) return true;
-  // The change may also be decided but not applied, because an earlier slot is missing.
+  // Looks for a change that is decided but not yet applied, because an earlier slot is missing.
   if ([...learner.decided].some(([slot, proposal]) => slot >= learner.appliedBelow && isChange(proposal))) return true;
   return [...highestAccepted].some(([slot, proposal]) => slot >= nextSlot && isChange(proposal));
 }
 
 /**
- * Returns the members for which `holds` is false. Returns an empty list if the remaining members are enough for both a
- * phase-1 and a phase-2 quorum.
+ * Checks whether the members that satisfy `holds` form both a phase-1 and a phase-2 quorum. If so, returns an empty
+ * list. If not, returns the members that fail `holds`.
  */
 function membersMissingForQuorum(
   { members, quorums }: MemberConfiguration,
@@ -169,8 +169,8 @@ export function recordFollowerStatus(
 }
 
 /**
- * Adds the result of a membership change to `answers` if a quorum of the new members has applied all slots before the
- * change takes effect. Otherwise keeps the result in `incompleteChanges`, to be sent later.
+ * Adds the result of a membership change to `answers` if a quorum of the new members has applied all slots that the old
+ * members voted on. Otherwise keeps the result in `incompleteChanges`, to be sent later.
  */
 export function answerChangeWhenSafe(
   replica: Replica,
@@ -182,8 +182,8 @@ export function answerChangeWhenSafe(
   if (fromSlot === null || membersLackingLog(replica, leader, fromSlot).length === 0) {
     addAnswer(answers, session, sequence, result);
   } else if (!leader.incompleteChanges.some((kept) => kept.session === session && kept.sequence === sequence)) {
-    // Reads the removed nodes from the command's text, because a leader that started from a snapshot may not know the
-    // previous configuration.
+    // `removedNodes` comes from the command's text. Comparing configurations would not work: a leader that started from
+    // a snapshot may not know the previous one.
     leader.incompleteChanges.push({
       session,
       sequence,
@@ -212,8 +212,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Returns the new members that have not yet applied all slots below `below`. Returns an empty list if the other members
- * already form both a phase-1 and a phase-2 quorum.
+ * Checks whether enough new members for both quorums have applied all slots below `below`. If so, returns an empty
+ * list. If not, returns the new members that are behind.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);
@@ -222,8 +222,8 @@ function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot)
 }
 
 /**
- * Emits a `blocked` effect: a membership change is waiting for `nodes` to catch up. The effect also names the `removed`
- * members, from which `nodes` may still need slots. The same effect is never emitted twice in a row.
+ * Emits a `blocked` effect: a membership change is waiting for `nodes` to catch up, and the `removed` members must keep
+ * running until then. The same effect is never emitted twice in a row.
  */
 function reportMembersLackingLog(
   leader: Leader,

@@ -8,9 +8,9 @@ import { majorityQuorums, type QuorumSizes } from '../../quorum.js';
 import { type Member, type MemberConfiguration, nodeOfMemberId, memberIdStride } from '../../members.js';
 
 export type Membership = {
-  /** A membership change takes effect this many slots after the slot of its command (Lamport's alpha). */
+  /** A membership change that is decided in slot s takes effect at slot s + `slotWindow` (Lamport's alpha). */
   readonly slotWindow: number;
-  /** Quorum sizes of the first configuration. Null if this configuration is not known yet. */
+  /** Quorum sizes of the first configuration, or null while they are unknown. */
   readonly initialQuorums: QuorumSizes | null;
   /**
    * The known configurations, sorted by `from`. The first is the oldest that is still needed, and the last may not be
@@ -316,9 +316,8 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
  * Fills in the disk ids of the added nodes: `add 3` becomes `add 3:DISK`. The leader does this before it proposes the
  * command, because all replicas must execute the same text.
  *
- * If the leader has never heard from the node, it proposes the command without a disk id, and execution fails. The
- * leader must not report that failure without proposing: the node could appear later, and a resent copy of the "failed"
- * command would then succeed.
+ * If the leader has never heard from the node, the command gets no disk id and fails when executed. It must still go
+ * through the log, which makes the failure final. Otherwise a resent copy could succeed after the client saw it fail.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {

@@ -79,8 +79,8 @@ export function addSnapshot(source: StoredSnapshots, snapshot: Snapshot): void {
 }
 
 /**
- * Returns the requested part of a snapshot. If that snapshot is not stored, returns the first part of our latest
- * snapshot, provided that it is newer than the requested one. Returns null if there is nothing to send.
+ * Returns the requested part of a snapshot. If we do not have that snapshot but have a newer one, returns the first
+ * part of our latest snapshot. Returns null if there is nothing to send.
  */
 export function snapshotPartFor(
   source: StoredSnapshots,
@@ -173,7 +173,7 @@ export function recordSnapshotPart(
 
 /**
  * Requests the missing parts of a snapshot again. `timer.part` is a count, not an index: the number of parts received
- * when the timer was set. If more have arrived since, the transfer is making progress.
+ * when the timer was set. If more have arrived since, the count of attempts starts over.
  */
 export function resendSnapshotRequest(
   fetch: SnapshotFetch | null,

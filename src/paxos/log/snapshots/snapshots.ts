@@ -71,10 +71,7 @@ function storeSnapshot(
 
 // Fetching and installing a snapshot.
 
-/**
- * Handles a part of a snapshot. Returns true if this part completed the snapshot and the snapshot was installed. The
- * members may then have changed.
- */
+/** Handles a part of a snapshot. Returns true if the snapshot is now installed, which may have changed the members. */
 export function handleSnapshotPart(
   replica: Replica,
   from: NodeId,
@@ -204,9 +201,9 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // This checkpoint will replace everything on the disk, so it must include the decisions that the disk holds beyond
-  // the snapshot. Usually there are none. But after a restart with a different snapshot interval, the replica may take
-  // a snapshot halfway through replaying its log.
+  // The `checkpoint` record replaces everything on the disk, so it must repeat the persisted decisions from `slot` on.
+  // Usually there are none. They exist if the snapshot is taken halfway through replaying the log, which can happen
+  // after a restart with a different snapshot interval.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -267,8 +264,8 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
 }
 
 /**
- * Lowers `compactedBelow` to the lowest slot whose vote is still on disk, because the default in `recoverSnapshot` may
- * be too high. Call this after a restart, once all records are restored.
+ * Lowers `compactedBelow` to the lowest slot whose vote is still on disk. For disks of older versions,
+ * `recoverSnapshot` can only give an upper bound. Call this after a restart, once all records are restored.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
@@ -324,7 +321,7 @@ function dropDecisionsBelow({ learner }: Replica, below: Slot): void {
   learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, below);
 }
 
-/** Records that a node has a snapshot of all slots below `durableBelow`. For a given disk, that slot only rises. */
+/** Records that a node has a snapshot of all slots below `durableBelow`. Ignores older reports from the same disk. */
 export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, disk: string, durableBelow: Slot): void {
   const known = reports.get(node);
   if (known?.disk === disk && known.durableBelow >= durableBelow) return;
@@ -334,7 +331,7 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 /**
  * Returns the slot below which the log may be compacted.
  *
- * A future leader that lacks the dropped slots must be able to fetch a snapshot from a member that elected it. So every
+ * A future leader that lacks the dropped slots must be able to fetch a snapshot from one of its voters. So every
  * phase-1 quorum must contain a member whose snapshot on disk covers those slots. This must hold in the current
  * configuration and in all later ones.
  */
@@ -354,9 +351,9 @@ function quorumDurableBelow(reports: DurableSnapshots, { members, quorums }: Mem
   return (durableBelow[members.length - quorums.phase1] ?? 0) as Slot;
 }
 
-// Divergence check. The history hash covers all applied values, so replicas that have applied the same slots must have
-// the same hash. Each replica sends its hash to all others whenever it takes a snapshot. A replica stops if its hash is
-// in the minority.
+// Divergence check. `historyHash` covers all applied values, so replicas that have applied the same slots must have the
+// same hash. Each replica sends its hash to all others whenever it takes a snapshot. A replica stops if its hash is in
+// the minority.
 
 const stateHashSlotsMax = 8;
 
