@@ -163,9 +163,9 @@ type PendingQuorum = {
 
 /**
  * At most this many applied slots can wait for their votes to appear in the trace. While the limit is reached, further
- * slots with missing votes get no quorum check.
+ * slots with missing votes get no quorum check, and the verdict becomes unknown.
  */
-const pendingQuorumsMax = 10_000;
+export const pendingQuorumsMax = 10_000;
 
 export class PendingQuorums {
   readonly #pending = new Map<number, PendingQuorum>();
@@ -208,7 +208,11 @@ export class PendingQuorums {
     origin: EvidenceRecord,
     isCausal: boolean,
   ): void {
-    if (this.#pending.has(history.slot) || this.#pending.size >= pendingQuorumsMax) return;
+    if (this.#pending.has(history.slot)) return;
+    if (this.#pending.size >= pendingQuorumsMax) {
+      this.violations.addUnknownReason('some slots were not checked, because too many votes were reported late');
+      return;
+    }
     const claim: PendingQuorum = { history, digest, node, origin };
     this.#pending.set(history.slot, claim);
     if (isCausal) this.#judgeQuorum(claim, true);
