@@ -181,7 +181,7 @@ function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedW
 const objectOf = (value: unknown): { readonly [name: string]: unknown } =>
   typeof value === 'object' && value !== null ? { ...value } : {};
 
-/** A key is retired after `writesPerKeyMax` writes. `readAll` reads this many keys more than the `keyCount` in use. */
+/** A new key replaces one that has had `writesPerKeyMax` writes. `readAll` reads the newest `keyCount` + this many. */
 const replacedKeysMax = 10;
 
 function createTransactionWorkload(

@@ -58,8 +58,8 @@ type SenderState = {
   readonly incarnationId: Buffer;
   readonly key: Uint8Array;
   /**
-   * A ring buffer of the most recently received sequence numbers. Number n goes to index `n % replayWindow`. We store n
-   * + 1, so that 0 can mean "empty".
+   * A ring buffer of the most recently received sequence numbers. Number n goes to index `n % replayWindow`.
+   * We store n + 1, so that 0 can mean "empty".
    */
   readonly receivedSequenceNumbers: Float64Array;
   /** LRU stamp, raised by each datagram from this sender. The sender with the lowest stamp is evicted first. */

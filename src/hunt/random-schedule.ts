@@ -97,7 +97,8 @@ export async function playRandomSchedule(
     };
     planned.push({ due, command });
   };
-  // At least half of the schedules have just two requests, which is enough to expose most consensus bugs.
+  // At least half of the schedules have just two requests. Two are enough to expose most consensus bugs, and further
+  // requests can hide those bugs.
   const requestCount = 2 + random.between(0, 1) * random.between(0, requestsMax - 2);
   for (let count = 0, due = 0; count < requestCount; count++) {
     // The first requests, one per client, come at about the same time. Each later request follows after a random gap.

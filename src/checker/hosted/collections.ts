@@ -196,8 +196,8 @@ export class CounterChecker extends FinalReadChecker {
   #last: HostedOperation | null = null;
   readonly #open = new Map<HostedOperation, number>();
   /**
-   * The lowest and the highest value that the counter can have. Requests to add 5, -2 and 3 give the bounds -2 and 5 +
-   * 3, whether or not they were acknowledged.
+   * The lowest and the highest value that the counter can have. Requests to add 5, -2 and 3 give the bounds -2 and 8,
+   * whether or not they were acknowledged.
    */
   #lowest = 0;
   #highest = 0;

@@ -2,7 +2,8 @@
  * Compares the requests and answers of clients with the decided log.
  *
  * - Validity: each decided command was requested by a client.
- * - Executed-once: if a command is decided in several slots, the client gets the result from the first one.
+ * - Executed-once: the client gets the result that its command has in the log. If the command is decided in several
+ *   slots, only the first one counts.
  * - Acknowledged-not-lost: each answered command is in the log.
  * - Linearizability: the order of operations in the log agrees with real time. A read that bypasses the log is ordered
  *   after the last slot that the serving replica had applied.

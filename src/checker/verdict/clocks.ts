@@ -35,7 +35,7 @@ export class Clocks {
   fold(record: TraceRecord): void {
     if (record.kind === 'run') {
       if (record.clock !== undefined) this.#runClock = { name: record.clock, isMonotonic: true };
-      // `url` is the dashboard's address, which is null only in a simulation.
+      // A run with no `clock` and no `url` is a simulation or a hunt. All its timestamps come from one clock.
       else this.#runClock = record.url === null ? virtualClock : trustedWallClock;
     } else if (record.kind === 'process' && record.event.type === 'reporting' && this.#runClock !== trustedWallClock) {
       const { clock } = record.event;

@@ -212,8 +212,8 @@ export type ReplicaOutput = {
 const slotsPerHistoryHash = 2;
 
 /**
- * Each `join` from a replica makes us send it a `bootstrap-probe`. Older versions ignore the probe, so we warn after
- * this many probes without a reply.
+ * While this replica is forming the cluster, it answers a `join` with a `bootstrap-probe`. Version 0.1.0 ignores the
+ * probe, so we warn after this many probes without a reply.
  */
 const unansweredJoinsMax = 5;
 
@@ -334,8 +334,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 }
 
 /**
- * Returns the line that lists the members. `isTold` is true if this replica did not help to form the cluster just now,
- * but got the list from its disk or from another replica. The line then omits "all members are running".
+ * Returns the line that lists the members. `isTold` is true if this replica read the list from its disk, or is not a
+ * voting member. It then cannot know whether all members are running, so the line does not say so.
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;
