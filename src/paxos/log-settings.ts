@@ -35,7 +35,7 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
  * `log.window`, which determines the slot at which a membership change takes effect.
  *
  * The constants 64 and 1000 keep the text compatible with the disks and nodes of version 0.1.0, which put the batch
- * size and snapshot interval there.
+ * size and snapshot interval there. Nodes need not agree on those two settings.
  */
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 
@@ -43,7 +43,7 @@ export const logSettingsText = (log: LogSettings): string => `${commonSettingsTe
  * Serializes the broadcast settings on which all nodes must agree. The text is used in digests and cluster ids.
  *
  * The three constants keep the text compatible with version 0.1.0, which put the window, batch size and snapshot
- * interval there.
+ * interval there. Nodes need not agree on those three settings.
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

@@ -58,8 +58,8 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
  * begins a new run. Either of two signs is enough:
  *
  * - No node has different disk ids in the two configurations.
- * - They share a quorum of members, with the same disk ids. We need this second sign because, within one run, a
- *   configuration that never became active may list another disk for some node.
+ * - They share a quorum of members, with the same disk ids. Two different runs never do. We need this second sign
+ *   because, within one run, a configuration that never became active may list another disk for some node.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

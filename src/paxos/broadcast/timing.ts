@@ -28,8 +28,9 @@ export function probeWait(self: NodeId): TimerWait {
 /** An acceptor considers its leader gone after this many status intervals without a message from the leader. */
 export const reportsWithoutLeaderMax = 3;
 /**
- * Once a quorum has answered, a proposer waits this many probe intervals for the other acceptors to answer too. It does
- * so before it forms the first configuration, and before it activates any configuration.
+ * How many probe intervals a proposer waits for all acceptors before it settles for a quorum. There are two such waits:
+ * - Before it forms the first configuration. This wait begins once a quorum has answered.
+ * - Before it activates any configuration. This wait begins when it proposes the configuration.
  */
 export const configurationWaitProbes = 3;
 /** A preempted proposer waits this many probe intervals (`probeWait`) before it may campaign again. */

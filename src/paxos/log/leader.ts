@@ -225,7 +225,10 @@ export function countVotes(
   return decides;
 }
 
-/** Resends the `slot-accept` of each slot that has waited a full timer interval, to members that have not voted. */
+/**
+ * Resends the accepts of slots that have waited a full timer interval, to members that have not voted. Sends at most
+ * `resentDatagramsMax` messages per call.
+ */
 export function resendAccepts(replica: Replica, leader: Leader, attempt: number, effects: Effect[]): void {
   const { commanders, ballot } = leader;
   if (commanders.size === 0) {

@@ -145,7 +145,7 @@ function countVote(
 
 /**
  * Learns a decision from another node. Proposers send decisions only to learners, so we forward a proposer's decision
- * to all `decisionReceivers`. A learner's decision needs no forwarding.
+ * to all `decisionReceivers`. If the sender is a learner, it has sent the decision to them already.
  */
 function handleDecision(
   learner: Learner,

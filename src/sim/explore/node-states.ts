@@ -30,9 +30,9 @@ import {
 
 type NodeState = {
   readonly id: NodeId;
-  /** Pending timers that the search may still fire (see `isExploredTimer`). */
+  /** The node's data in this state. It is never modified: each step works on a copy. */
   readonly node: SingleDecreeNode;
-  /** Timers that may still fire within the bounds. */
+  /** Pending timers that the search may still fire (see `isExploredTimer`). */
   readonly timers: readonly Timer[];
   readonly disk: Disk;
   readonly history: NodeHistory;

@@ -111,7 +111,7 @@ class TraceReader {
     if (isTimer && !isGathered) this.#addCommand({ type: 'timer', node, timer: input.timer }, opens);
     for (const effect of effects) {
       if (effect.type === 'invoke') {
-        // A request typed by a user names its proposer. Otherwise `proposer` is null, and the client picks one.
+        // A user's request may name its proposer. Otherwise `proposer` is null, and the client picks one.
         const proposer = input.type === 'propose' ? input.proposer : null;
         this.#addCommand({ type: 'propose', client: node, value: effect.operation, proposer }, null);
       }

@@ -206,8 +206,9 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // The read is still waiting at the leader. Add `leaver` again, and deliver only some of the heartbeat replies: enough
-  // for the membership change, but too few for the read.
+  // The read is still waiting at the leader. Add `leaver` again, and deliver heartbeat replies from only `phase1`
+  // nodes. That is enough for the membership change, but too few for the read: the removal set the phase-1 quorum to 1,
+  // so the read needs a reply from every remaining member.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));

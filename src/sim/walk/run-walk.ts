@@ -321,7 +321,7 @@ const quiescenceCheckIntervalMs = 50;
  * Runs until all nodes are quiescent. Returns null on success. On a timeout, returns a description of the unfinished
  * work.
  * - `ask`: sends more client requests at the start.
- * - `gone`: the nodes that stay down. To make the recovery harder, a random subset of the other nodes is restarted.
+ * - `gone`: the nodes that stay down. If there are any, a random subset of the other nodes is restarted.
  * - `lacks`: an extra condition. The run continues as long as `lacks` reports something missing.
  */
 function runUntilQuiescent(

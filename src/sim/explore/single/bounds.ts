@@ -86,8 +86,8 @@ export type StateLayout = {
   /** Number of proposers and learners. Their states come first in the state vector. */
   readonly proposerLearnerCount: number;
   /**
-   * Index of the entry for the messages in flight among proposers and learners. A message to or from an acceptor is
-   * stored with that acceptor instead.
+   * Index of the entry for the messages in flight to proposers and learners, including the initial client requests. A
+   * message to or from an acceptor is stored with that acceptor instead.
    */
   readonly linksIndex: number;
   /** Index of the entry that counts the crashes and duplicates that are still allowed (see `faultBudgetOf`). */

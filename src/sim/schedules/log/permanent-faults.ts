@@ -148,7 +148,7 @@ const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random
   return new Set([...healthyNodes].filter((node) => !gone.includes(node)));
 };
 
-/** Picks one member as the hub, whose links keep working. Cuts other links between replicas at random, one way each. */
+/** Picks one member as the hub, whose links keep working. Between other replicas, cuts each direction at random. */
 const keepLinksToHub: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
   const replicas = replicasOf(logSettings).filter((node) => healthyNodes.has(node));
