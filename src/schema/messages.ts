@@ -138,9 +138,7 @@ export function writeMessage(writer: ByteWriter, message: Message): void {
   if (message.type === 'json')
     throw new Error('cannot send a JSON message as a datagram: only the built-in Paxos messages have a binary format');
   if (isPartOutOfRange(message))
-    throw new RangeError(
-      `a message is split into parts 0 to ${message.parts - 1}, so it cannot have a part ${message.part}`,
-    );
+    throw new RangeError(`a message of ${message.parts} parts (numbered from 0) cannot have a part ${message.part}`);
   const layout = codec.layoutOf(message);
   writeUint8(writer, layout.code);
   layout.write(writer, message);
