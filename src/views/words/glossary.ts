@@ -47,7 +47,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'ballot',
     text:
       'A numbered attempt to get a value accepted (many books say "proposal number"). Ballot 2.p1 has two parts: ' +
-      'round 2, and proposer p1, who alone may use it. Ballots are ordered by round, then by node number: ' +
+      'round 2, and proposer p1, who alone may use it; ballots are ordered by round, then by node number: ' +
       '1.p1 < 2.p0 < 2.p1.',
     screenLocation: 'the "ballot" column of the node table',
     searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number, round or term',
@@ -87,7 +87,7 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'accept',
     text:
-      'In phase 2, a proposer asks the acceptors to accept (vote for) a value. They do so unless they have ' +
+      'In phase 2, a proposer asks the acceptors to accept (vote for) a value, and they do so unless they have ' +
       'promised a higher ballot. If the promises reported accepted values, the proposer must use the one from the ' +
       'highest ballot; otherwise any value will do.',
     screenLocation: 'the "accepted" column of the node table',
@@ -96,7 +96,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'quorum, majority',
     text:
       'Enough acceptors to choose a value: usually a majority (more than half), such as 2 of 3 or 3 of 5. ' +
-      "Any two quorums share an acceptor. So the next proposer's quorum includes an acceptor that voted for the " +
+      "Any two quorums share an acceptor, so the next proposer's quorum includes an acceptor that voted for the " +
       'chosen value.',
     screenLocation: 'certificate of a decision (press y)',
     searchWords: 'how many votes are needed with five servers',
@@ -190,8 +190,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'slot',
     text:
-      'A numbered place for one command in a replicated log. Each slot has its own instance of Paxos, which may need ' +
-      'several ballots to choose the command. Replicas execute the slots in order.',
+      'A numbered place for one command in a replicated log; replicas execute the slots in order. Each slot has its ' +
+      'own instance of Paxos, which may need several ballots to choose the command.',
     screenLocation: 'run a replicated log, and press 4 for the list of slots',
     searchWords: 'difference between a ballot and a slot',
   },
@@ -291,8 +291,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'p1a p1b p2a p2b',
     text:
-      'Short names of the messages of Paxos. Phase 1 has p1a (prepare) and p1b (promise). ' +
-      'Phase 2 has p2a (accept) and p2b (accepted).',
+      'Short names of the messages of Paxos. Phase 1 has p1a (prepare) and p1b (promise); ' +
+      'phase 2 has p2a (accept) and p2b (accepted).',
     screenLocation: 'recordings of replicated logs',
   },
 ];
