@@ -243,7 +243,9 @@ describe('gaps', () => {
     const { state, unknown, pending, violations } = verdictOf(cut);
     expect({ state, pending, violations }).toEqual({ state: 'unknown', pending: 0, violations: [] });
     expect(unknown).toEqual([
-      expect.stringMatching(/^\d+ recorded events were caused by events that are missing from the recording$/),
+      expect.stringMatching(
+        /^the recording has gaps: \d+ events are recorded, but the steps that led to them are missing$/,
+      ),
     ]);
   });
 

@@ -173,8 +173,8 @@ describe('rules for proposers', () => {
     expect(violation).toMatchObject({
       property: 'safe-at',
       text:
-        'p1 proposes y in ballot 2.p1, but a promise reported another accepted value. ' +
-        'p1 must propose the reported value with the highest ballot',
+        'p1 proposes y in ballot 2.p1, but a promise reported a vote for a different value. ' +
+        'p1 must adopt the value with the highest ballot among all reported votes',
       evidence: [
         {
           text:
@@ -192,9 +192,7 @@ describe('rules for proposers', () => {
     const [violation] = verdictOf(script.records).violations;
     expect(violation).toMatchObject({
       property: 'safe-at',
-      text:
-        'a proposer proposes y in ballot 2.p1, ' +
-        'although x was chosen in the lower ballot 1.p0 of the same Paxos instance (decree 0)',
+      text: 'in decree 0, a proposer proposes y in ballot 2.p1, although x was chosen in the lower ballot 1.p0',
     });
   });
 
@@ -258,9 +256,7 @@ describe('rules for chosen values', () => {
     expect(verdictOf(script.records).violations).toMatchObject([
       {
         property: 'chosen-means-quorum',
-        text:
-          'p0 treats x as chosen in ballot 1.p0, but only 1 acceptor accepted it in that ballot, ' +
-          'and a quorum needs 2',
+        text: 'p0 treats x as chosen in ballot 1.p0, but only 1 acceptor accepted it in that ballot. A quorum needs 2',
         evidence: [{ text: 'a2 had accepted x in ballot 1.p0' }, { text: 'p0 treats x as chosen in ballot 1.p0' }],
       },
     ]);

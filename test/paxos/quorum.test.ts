@@ -14,7 +14,7 @@ test.each([1, 2, 3, 4, 5, 6, 7])('two majorities of %i acceptors overlap, and sm
 });
 
 test('majorityQuorums() throws for zero acceptors', () => {
-  expect(() => majorityQuorums(0)).toThrow('a quorum of 0 acceptors');
+  expect(() => majorityQuorums(0)).toThrow('the number of acceptors must be a whole number of at least 1, but is 0');
 });
 
 test('ballots are ordered as numbers, by round and then by node', () => {

@@ -110,7 +110,8 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'ids from 1',
     '1 localhost 21000\n2 localhost 21001\n3 localhost 21002',
     1,
-    ':3: expected a replica id from 0 to 2, found 3. Correct this id, or remove the ids from all lines',
+    ':3: expected a replica id from 0 to 2, found 3. Correct the id. Or remove the id from every line: ' +
+      'the replicas are then numbered in order',
   ],
   [
     'an id twice',
@@ -122,7 +123,7 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'an id in only one line',
     config.replace('localhost 21001', '1 localhost 21001'),
     1,
-    ':2: only some lines have an id (compare line 1); give an id on every line or on none',
+    ':2: this line has an id, but line 1 has none. Give an id on every line, or on no line',
   ],
   ['no port', config.replace(' 21001', ''), 1, ':2: expected a line such as "localhost 10000", found "localhost"'],
 ];
@@ -144,8 +145,9 @@ describe('a mistake is reported in one sentence with its line number', () => {
     expect(await byHand(text, 1)).toEqual({
       ok: false,
       reason:
-        'config.txt:2: replicas on other hosts need a shared secret key: create one with "paxos-tui key FILE" ' +
-        'and add --key FILE. Without a key, the host must be localhost or 127.0.0.1, not "example.org"',
+        'config.txt:2: replicas on other hosts need a shared secret key: ' +
+        'create one with "paxos-tui key FILE" and add --key FILE. Or run all replicas on this host: ' +
+        'write localhost or 127.0.0.1 in the config file, not "example.org"',
     });
     const withKey = (hosts: string) =>
       written(hosts, (file) =>
@@ -154,14 +156,14 @@ describe('a mistake is reported in one sentence with its line number', () => {
     expect(await withKey(text)).toEqual({
       ok: false,
       reason:
-        'config.txt:2: the file mixes local and network addresses, and other computers cannot reach ' +
-        'localhost in line 1. Replace that address with one that all the computers can reach',
+        'config.txt:2: the file mixes network addresses with the local address localhost in line 1, ' +
+        'which other computers cannot reach. Give every replica the network address of its computer',
     });
     for (const [host, reason] of [
       [
         '127.0.1.1',
-        'the file mixes local and network addresses, and other computers cannot reach 127.0.1.1. ' +
-          'Replace that address with one that all the computers can reach',
+        'the file mixes network addresses with the local address 127.0.1.1, which other computers cannot reach. ' +
+          'Give every replica the network address of its computer',
       ],
       [
         '0.0.0.0',

@@ -71,7 +71,7 @@ describe('a file that is loaded as a preset', () => {
     [
       'paxos.conf',
       'port1 = "127.0.0.1@5001"\n',
-      /^paxos.conf: paxos-tui does not recognise this file, which begins with "port1 =.*Give a preset in YAML/,
+      /^paxos.conf: paxos-tui does not recognise this file, which begins with "port1 =.*Expected a preset \(a YAML/,
     ],
     ['mine', 'title: [\n', /^mine:2: this is not valid YAML: /],
     ['paxos.conf', conf, 'taken'],
@@ -112,7 +112,7 @@ describe('a file that is given to nodes that are started by hand', () => {
       'config.txt',
       replicas,
       groups,
-      /^config.txt: .* it lists the replicas of a log. To start a replica, run: paxos-tui replica --id 0 --config /,
+      /^config.txt: .* it lists the addresses of replicas. To start a replica, run: paxos-tui replica --id 0 --config /,
     ],
     [
       'hosts.txt',

@@ -101,14 +101,14 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'nodes of both kinds',
     { nodes: { replicas: 3, acceptors: 3 } },
-    'nodes: a preset cannot have both "replicas" and "acceptors": ' +
-      'each replica is already proposer, acceptor and learner',
+    'nodes: a preset cannot have both "replicas" and "acceptors", because each replica is already proposer, ' +
+      'acceptor and learner. Remove one of the two settings',
   ],
   [
     'a log without replicas',
     { nodes: { proposers: 1, acceptors: 3, learners: 1 }, log: {} },
-    'log: this setting works only with replicas, but this preset has proposers. ' +
-      'Remove the setting, or use "replicas" under "nodes"',
+    'log: this setting needs a cluster of replicas, but this preset has proposers. Remove the setting, ' +
+      'or change "nodes" to something like "nodes: {replicas: 3}"',
   ],
   [
     'no number of replicas',
@@ -136,8 +136,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'malformed quorums',
     { f: 1, log: { quorums: 'all' } },
-    'log.quorums: expected two quorum sizes, found "all". ' +
-      'For example, write {phase1: 4, phase2: 2} or its short form "4+2"',
+    'log.quorums: expected two quorum sizes, found "all". For 4 replicas in phase 1 and 2 in phase 2, ' +
+      'write {phase1: 4, phase2: 2} or "4+2"',
   ],
   [
     'a quorum larger than the cluster',
@@ -159,8 +159,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a pause without lanes',
     { f: 1, clients: [{ pause: '1s' }] },
-    'clients[0]: "keys", "times" and "pause" work only if you list the operations to send. ' +
-      'Add a line such as "lanes: [[put A 9, get A]]"',
+    'clients[0]: the settings "keys", "times" and "pause" work only for a client with a list of operations. ' +
+      'Add one, as in "lanes: [[put A 9, get A]]"',
   ],
   [
     'an empty lane',
@@ -180,14 +180,14 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'operations after the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
-    'clients[0].lanes: "end-session" may be sent only once, as the last operation of its list. ' +
-      'After this operation, the client can send nothing more',
+    'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
+      'Note that the settings "times" and "keys" repeat the whole list',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
-    'clients[0].lanes: "end-session" may be sent only once, as the last operation of its list. ' +
-      'After this operation, the client can send nothing more',
+    'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
+      'Note that the settings "times" and "keys" repeat the whole list',
   ],
   [
     'too many operations',
@@ -202,7 +202,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'half a percent',
     { f: 1, clients: [{ load: { reads: 0.005 } }] },
-    'clients[0].load.reads: expected a whole percentage, such as 25% or 0.25, found 0.005',
+    'clients[0].load.reads: expected a whole number of percent, such as 25% (or 0.25), found 0.005',
   ],
   ['a client with a value', { f: 1, clients: [{ value: '55' }] }, 'clients[0].value: unknown key'],
   [
@@ -218,8 +218,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'too few ports',
     { f: 1, clients: [{}, {}], transport: { ports: [1, 2, 3, 4] } },
-    'transport.ports: expected 5 ports (one for each replica and each client) ' +
-      'or 3 (for the replicas only), found 4',
+    'transport.ports: expected 5 ports (one for each replica and each client) or 3 ports (one for each replica), ' +
+      'found 4',
   ],
 ];
 

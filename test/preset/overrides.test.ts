@@ -78,16 +78,15 @@ const refusals: readonly [override: string, reason: string][] = [
   ['=3', '--set =3: expected key=value, such as loss=20%'],
   [
     'a b=2',
-    '--set a b=2: expected the name of a setting before "=", ' +
-      'such as "loss", "nodes.acceptors" or "clients.0.value"',
+    '--set a b=2: expected the name of a setting (such as "loss", "nodes.acceptors" or "clients.0.value") before "="',
   ],
   [
     '__proto__.x=1',
-    '--set __proto__.x=1: expected the name of a setting before "=", ' +
-      'such as "loss", "nodes.acceptors" or "clients.0.value"',
+    '--set __proto__.x=1: expected the name of a setting (such as "loss", ' +
+      '"nodes.acceptors" or "clients.0.value") before "="',
   ],
   ['rules=[{', '--set rules=[{: the value after "=" is not valid YAML; check its brackets and quotation marks'],
-  ['clients[3].value=x', '--set clients[3].value=x: clients[3]: this index is too high; the next free index is 2'],
+  ['clients[3].value=x', '--set clients[3].value=x: clients[3]: this index is too high. To add an item, use index 2'],
   [
     'faults=[{at: 1s}]',
     expect.stringMatching(
@@ -96,7 +95,8 @@ const refusals: readonly [override: string, reason: string][] = [
   ],
   [
     'faults=[{at: 1s, kill: 1, wipe: true}]',
-    '--set faults=[{at: 1s, kill: 1, wipe: true}]: faults[0]: "wipe" can only be used with "restart"',
+    '--set faults=[{at: 1s, kill: 1, wipe: true}]: faults[0]: "wipe" works only together with "restart". ' +
+      'Add "restart" and the node to this fault, or remove "wipe"',
   ],
   [
     'faults=[{at: 1s, kill: 9}]',
@@ -113,8 +113,8 @@ const refusals: readonly [override: string, reason: string][] = [
   ],
   [
     'rules=[{delay: 20ms-10ms}]',
-    '--set rules=[{delay: 20ms-10ms}]: rules[0].delay: this delay is longer than an hour, or its range is ' +
-      'backwards. Write the shorter time first, as in 80ms-120ms',
+    '--set rules=[{delay: 20ms-10ms}]: rules[0].delay: expected a delay of at most an hour. In a range, ' +
+      'write the shorter time first, as in 80ms-120ms',
   ],
   [
     'transport.ports=65530',
@@ -123,7 +123,8 @@ const refusals: readonly [override: string, reason: string][] = [
   ],
   [
     'transport.ports=[1, 2]',
-    '--set transport.ports=[1, 2]: transport.ports: expected 8 ports (one for each node and each client), found 2',
+    '--set transport.ports=[1, 2]: transport.ports: expected 8 ports (one port for each node, ' +
+      'including the clients), found 2',
   ],
   [
     'transport.ports=[1,2,3,4,5,6,7,1]',

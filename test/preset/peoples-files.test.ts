@@ -230,7 +230,8 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'counts that do not add up',
     'ACCEPTORS 1',
     'ACCEPTORS 3',
-    ':10: 1 proposer, 3 acceptors and 1 learner make 5 nodes, but 3 lines end in "con"',
+    ':10: 1 proposer, 3 acceptors and 1 learner make 5 nodes, but the file lists 3. ' +
+      'Each node needs one line that ends in "con" (consensus node)',
   ],
   [
     'a hosts.txt that is overwritten halfway',
@@ -306,20 +307,22 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'one node too few',
     'localhost 10002 con\n',
     '',
-    ':5: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but 2 lines end in "con"',
+    ':5: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but the file lists 2. ' +
+      'Each node needs one line that ends in "con" (consensus node)',
   ],
   [
     'one node too many',
     'localhost 10003 cli',
     'localhost 10003 con',
-    ':7: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but 4 lines end in "con"',
+    ':7: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but the file lists 4. ' +
+      'Each node needs one line that ends in "con" (consensus node)',
   ],
   ['no acceptors', 'ACCEPTORS 1', 'ACCEPTORS 0', ':2: the number of ACCEPTORS must be at least 1, found 0'],
   [
     'a count twice',
     'ACCEPTORS 1',
     'PROPOSERS 1',
-    ':2: there is already a PROPOSERS line. Replace this second one with a line such as "ACCEPTORS 3"',
+    ':2: the number of proposers is given twice. Expected the number of acceptors here, as in "ACCEPTORS 3"',
   ],
   [
     'a count that is no number',

@@ -137,7 +137,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'a label with the wrong role',
     'restart: 2',
     'restart: p2',
-    '13: faults[0].restart: node 2 is called a2 in this cluster, not p2',
+    '13: faults[0].restart: this cluster has no node p2. Did you mean a2?',
   ],
   [
     'a label of a node that is not there',
@@ -157,7 +157,13 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'learner: 1',
     '3: nodes.learner: unknown key; did you mean learners?',
   ],
-  ['wipe without restart', 'restart: 2', 'kill: 2', '12: faults[0]: "wipe" can only be used with "restart"'],
+  [
+    'wipe without restart',
+    'restart: 2',
+    'kill: 2',
+    '12: faults[0]: "wipe" works only together with "restart". Add "restart" and the node to this fault, ' +
+      'or remove "wipe"',
+  ],
   [
     'a value that is not a boolean',
     'wipe: true',
@@ -189,13 +195,14 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'an alias',
     'Something',
     '&a x\nlesson: *a',
-    '3: *a is a YAML alias, which presets cannot use. Write the value itself, or put the text in quotes',
+    '3: YAML reads *a as an alias (a reference to another value), and presets cannot use aliases. ' +
+      'Write out that value. If you meant plain text, put it in quotes',
   ],
   [
     'a lone surrogate',
     'Something',
     '"\\ud800 x"',
-    '2: this text has a \\u code that is only half of a character. Type the character instead of its code',
+    '2: this text has a \\u escape that is not a complete Unicode character. Type the character itself instead',
   ],
   ['a tab', '  ports: 21000', '\tports: 21000', '10: this is not valid YAML: Tabs are not allowed as indentation'],
   [
@@ -227,7 +234,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'a list of too few ports',
     '21000',
     '[1, 2]',
-    '10: transport.ports: expected 7 ports (one for each node and each client), found 2',
+    '10: transport.ports: expected 7 ports (one port for each node, including the clients), found 2',
   ],
   ['a port twice', '21000', '[1, 2, 3, 4, 5, 6, 2]', '10: transport.ports[6]: port 2 is listed twice'],
 ];

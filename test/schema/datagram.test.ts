@@ -278,7 +278,9 @@ describe('decoding refuses values that the encoder never writes', () => {
     const bytes = encodeDatagram(header, message);
     bytes.set([0, part, 0, parts], headerBytes + 8);
     expect(decodeMessage(bytes)).toEqual({ ok: false, reason: 'garbage' });
-    expect(() => encodeDatagram(header, { ...message, part, parts })).toThrow(`part ${part} of ${parts}`);
+    expect(() => encodeDatagram(header, { ...message, part, parts })).toThrow(
+      `${parts} parts (numbered from 0) cannot have a part ${part}`,
+    );
   });
 
   test('more configurations or members than a cluster has are over-long', () => {

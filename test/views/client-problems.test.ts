@@ -59,10 +59,10 @@ test('a load is allowed only for clients of a log, with at least one pending ope
   expect(problem(ofLog, 3, null)).toBeNull();
   expect(problem(ofLog, 0, load)).toBe('r0 is not a client');
   expect(problem(ofLog, null, { ...load, outstanding: 0 })).toBe(
-    'the clients would send nothing: allow each client at least 1 operation at a time',
+    'the clients would send nothing: set "outstanding" (parallel operations per client) to 1 or more',
   );
   expect(problem(ofDecrees, null, load)).toBe(
-    'only clients of a replicated log can send a stream of requests, but this cluster decides single values',
+    'a stream of requests needs a replicated log, but this cluster runs basic Paxos',
   );
 });
 

@@ -23,7 +23,7 @@ describe('faults that the user sets', () => {
 
   test.each([
     ['before-persist', 'a2 will crash on receiving the 2nd prepare message from now, before writing to disk'],
-    ['torn-persist', 'a2 will crash halfway through the disk write for the 2nd prepare message from now'],
+    ['torn-persist', 'a2 will crash on receiving the 2nd prepare message from now, halfway through writing to disk'],
     [
       'after-persist',
       'a2 will crash on receiving the 2nd prepare message from now, after writing to disk but before replying',
@@ -40,8 +40,8 @@ describe('faults that the user sets', () => {
     script.process(a2, { type: 'disk-lies', lies: true }).process(a2, { type: 'disk-lies', lies: false });
     expect(logOf(script).slice(-3)).toEqual([
       'a2 will not crash: the planned crash is cancelled',
-      'a2 has a lying disk now: a crash erases data that it reported as saved',
-      'a2 has an honest disk again: data that it reports as saved survives a crash',
+      'a2 has a lying disk now: a crash erases data that the disk reported as saved',
+      'a2 has an honest disk again: saved data survives a crash',
     ]);
   });
 });

@@ -144,7 +144,7 @@ describe('the outcome of a message', () => {
     script.records.push({ ...envelope, kind: 'refused', reason, bytes: 9, address: '127.0.0.1:1', datagrams: 1 });
     expect([fate, delayMs]).toEqual(['lost', 0]);
     expect(fold(script.records).messages).toMatchObject([
-      { state: 'refused', stateDetail: 'meant for another node or disk' },
+      { state: 'refused', stateDetail: 'not meant for this receiver' },
     ]);
   });
 
@@ -170,7 +170,7 @@ describe('late messages', () => {
       fold(script.records).messages.find(({ to, message }) => to === p0 && message.type === 'promise'),
     ).toMatchObject({
       state: 'late',
-      stateDetail: 'receiver moved on to 2.p0',
+      stateDetail: 'ballot 1.p0 was given up',
     });
   });
 
@@ -257,7 +257,7 @@ describe('messages of a log', () => {
     script.hears(r0, late);
     expect(seen(script, 'slot-accepted')).toEqual([
       ['delivered', ''],
-      ['late', 'receiver moved on to 3.r0'],
+      ['late', 'ballot 1.r0 was given up'],
     ]);
   });
 

@@ -30,7 +30,7 @@ test.each(['kv', 'bank', 'register'] as const)('the list of operations of %s is 
 
 test('the number of a refused read is named as a request', () => {
   expect(plainIgnoredReason('read 4: "put A 9" is not a read')).toBe(
-    'request 4 was sent as a read, but "put A 9" is not a read-only command',
+    'request 4 is marked as read-only, but its command "put A 9" is not a read',
   );
 });
 

@@ -81,8 +81,8 @@ describe('why nothing is decided', () => {
 
   test('no client has a value', () => {
     const preset = presetOf(small, { clients: [{ node: c6, value: null, proposerIndex: 0, afterMs: 0 }] });
-    expect(stuck(started(preset))).toBe('no client has a value: press p to propose one');
-    expect(stuck(started(preset).exits(c6))).toBe('no client has a value: c6 is down');
+    expect(stuck(started(preset))).toBe('no client has a value to submit: press p to propose one');
+    expect(stuck(started(preset).exits(c6))).toBe('no client has a value to submit: c6 is down');
     expect(stuck(started())).toBeNull(); // Its client is about to submit a value.
   });
 
@@ -201,7 +201,7 @@ describe('partitions and cut links', () => {
     [
       'the clients are cut off',
       { groups: [[p0, p1, a2, a3, a4, l5], [c6]] },
-      'because of the partition, only p0 and p1 can reach a quorum, and no client can reach those proposers',
+      'because of the partition, no client can reach p0 and p1, and no other proposer can reach a quorum',
     ],
     ['one link cut one way', { rules: [cut(p0, a2)] }, null],
     [

@@ -55,8 +55,8 @@ describe('why a log makes no progress', () => {
     [
       'a partition leaves no member with a quorum',
       (script) => void script.supervisor(cut([[r0], [r1], [r2]])),
-      'slot 1: because of the partition, no member can reach a quorum (2 of 3 members): r0 reaches ' +
-        'nobody, r1 reaches nobody, r2 reaches nobody',
+      'slot 1: because of the partition, no member can reach a quorum (2 of 3 members). r0 reaches nobody, ' +
+        'r1 reaches nobody and r2 reaches nobody',
     ],
     [
       'cut links keep a client from every replica',
@@ -160,9 +160,8 @@ describe('why a log makes no progress', () => {
       expect(obstaclesIn(script.records).reasonText()).toBeNull();
       script.exits(r2);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 5: r1 is unable to vote (disk lost), r2 is down. That leaves ' +
-          '1 of 3 members, but a quorum ' +
-          'needs 2 votes, so r2 must come back',
+        'slot 5: r1 is unable to vote (disk lost), r2 is down. That leaves 1 of 3 members, ' +
+          'but a quorum needs 2 votes. To continue, bring back r2',
       );
     });
 
@@ -254,7 +253,7 @@ test('the expectation "answered" waits until the replica that answered has repor
     return expectation.state(0).text;
   };
   expect(stateOf(script.records.filter(({ node }, index) => index < told || node !== r0))).toBe(
-    'every operation is answered, but r0 must still report how much of the log is applied',
+    'every operation is answered; waiting for a status report from r0',
   );
   expect(stateOf(script.records)).toBe(
     'every operation is answered, but r1 and r2 have not yet applied the log up to slot 1',

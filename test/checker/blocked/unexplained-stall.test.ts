@@ -28,7 +28,7 @@ function judgedAfter(script: LogScript, seconds: number, everyS = 1): Verdict {
   return judge.verdict();
 }
 
-const unexplained = 'no cause of this delay was found, so it may be a bug in paxos-tui';
+const unexplained = 'no cause was found, so paxos-tui itself may have a bug';
 
 describe('a client waits and nothing happens', () => {
   test('with a running quorum, progress is violated after 100 s, but not after 80 s', () => {
@@ -65,7 +65,7 @@ describe('a client waits and nothing happens', () => {
     const script = up().process(r1, { type: 'disk-lies', lies: true }).exits(r2) as LogScript;
     script.invokes(2, 'put a 2');
     const { violations, stuck } = judgedAfter(script, 200);
-    expect(stuck).toBe('the disk of r1 lost data that it claimed to have saved, and the cluster may need that data');
+    expect(stuck).toBe('the disk of r1 reported data as saved but then lost it; the cluster may need that data');
     expect(violations).toEqual([]);
   });
 

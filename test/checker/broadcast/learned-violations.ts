@@ -14,7 +14,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'validity',
     rule: 'the decided value differs from the submitted one',
     levels: steps,
-    text: 'slot 2 contains "x", but the client submitted "z"',
+    text: 'slot 2 contains "x", but the client had submitted "z"',
     breaks: (script) => {
       script.submits(c1, 2, 'z');
       script.decides(2, x, []);
@@ -31,7 +31,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'executed-once',
     rule: 'a learner repeats a line that it had printed',
     levels: steps,
-    text: 'l1 had printed 2 lines, but then went back and repeated line 1',
+    text: 'l1 had printed 2 lines, but then started printing again from line 1',
     breaks: (script) => script.acts(l1, { type: 'chat-log', from: 0, lines: ['7'] }),
   },
   {

@@ -87,7 +87,7 @@ export const logViolations: readonly Case[] = [
     levels: both,
     text:
       ' for slot 2 in ballot 1.p1, but is not a member of the cluster, so it must not vote. ' +
-      'Either a2 was never added, or it got a new disk and was not added again',
+      'Either a2 was never added, or it lost its disk and was not added again',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.exits(a2);
@@ -114,7 +114,7 @@ export const logViolations: readonly Case[] = [
     rule: 'a configuration is used before a quorum of its members has persisted it',
     levels: steps,
     text:
-      'a list of acceptors (configuration 1) is used before a quorum has stored it: a1, ' +
+      'a node uses a list of acceptors (configuration 1) before a quorum has stored it: a1, ' +
       'a2 and a3 had not stored the list',
     breaks: (script) => script.acts(p1, { type: 'configured', configuration: { ...founded, number: 1 } }),
   },
@@ -124,8 +124,8 @@ export const logViolations: readonly Case[] = [
     levels: both,
     text:
       'the list of acceptors (configuration 1) is invalid: it conflicts with configuration 0. ' +
-      'Acceptors must never be removed, ' +
-      "but configuration 1 removes a3. Replacing an acceptor's disk also counts as a removal",
+      'Configuration 1 removes a3, but an atomic broadcast may only add acceptors. ' +
+      "Replacing an acceptor's disk counts as removing the acceptor",
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
   {
@@ -134,8 +134,8 @@ export const logViolations: readonly Case[] = [
     levels: both,
     text:
       'the list of acceptors (configuration 1) is invalid: it conflicts with configuration 0. ' +
-      'Acceptors must never be removed, ' +
-      "but configuration 1 removes a3. Replacing an acceptor's disk also counts as a removal",
+      'Configuration 1 removes a3, but an atomic broadcast may only add acceptors. ' +
+      "Replacing an acceptor's disk counts as removing the acceptor",
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
       script.founds({ ...founded, number: 1, members }, [a1, a2]);
@@ -146,16 +146,15 @@ export const logViolations: readonly Case[] = [
     rule: 'the quorums of a configuration are smaller than a majority',
     levels: both,
     text:
-      'its quorums are too small (a decision needs only 1 promise and 1 vote). ' +
-      'Each quorum must contain more than half of the 3 acceptors, ' +
-      'or else two quorums might have no acceptor in common',
+      'its quorums are too small (1 promise and 1 vote). ' +
+      'Each quorum must contain more than half of the 3 acceptors, so that any two quorums overlap',
     breaks: (script) => script.founds(tableOf([a1, a2, a3], { number: 1, quorums: { phase1: 1, phase2: 1 } })),
   },
   {
     property: 'membership',
     rule: 'an acceptor persists a configuration that lacks earlier members',
     levels: steps,
-    text: 'a1 replaces its list of acceptors (configuration 0) with a list (configuration 1) that leaves out a2 and a3',
+    text: 'a1 replaces its list of acceptors (configuration 0) with configuration 1, which leaves out a2 and a3',
     breaks: (script) => {
       const other = tableOf([a1], { number: 1 });
       script.acts(a1, persist({ type: 'log-members', configurations: [other] }));
@@ -227,8 +226,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a leader ignores the votes that promises report',
     levels: steps,
     text:
-      'p2 proposes "x" for slot 0 in ballot 2.p2, ' +
-      'but a promise reported another accepted value. p2 must propose the reported value with the highest ballot',
+      'p2 proposes "x" for slot 0 in ballot 2.p2, but a promise reported a vote for a different value. ' +
+      'p2 must adopt the value with the highest ballot among all reported votes',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.leads('2.22', [

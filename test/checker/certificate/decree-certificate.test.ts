@@ -84,9 +84,9 @@ describe('the certificate of an uncontested value', () => {
   test('is formatted as plain sentences', () => {
     expect(sentencesOf(TraceScript.decided())).toEqual([
       [
-        'x was chosen in decree 0 at 0.008 s: by then a quorum (2 of 3 acceptors) had accepted it in ballot 1.p0.',
-        'a2 accepted x in ballot 1.p0 at 0.007 s; a2 had promised 1.p0 and no higher ballot.',
-        'a3 accepted x in ballot 1.p0 at 0.008 s; a3 had promised 1.p0 and no higher ballot.',
+        'x was chosen in decree 0 at 0.008 s. By then, a quorum (2 of 3 acceptors) had accepted it in ballot 1.p0.',
+        'a2 accepted x in ballot 1.p0 at 0.007 s; a2 had promised ballot 1.p0 and nothing higher.',
+        'a3 accepted x in ballot 1.p0 at 0.008 s; a3 had promised ballot 1.p0 and nothing higher.',
         'a4 did not accept the value in ballot 1.p0.',
         'Ballot 1.p0: p0 proposed x at 0.006 s with promises from a2 and a3. ' +
           'No promise reported a vote, so p0 was free to propose any value.',
@@ -127,7 +127,7 @@ describe('the certificate of an adopted value', () => {
           /^Ballot 2\.p1: p1 proposed x .* because a3 reported a vote for x in ballot 1\.p0\. .* from a3 and a4\.$/,
         ),
         expect.stringMatching(/^Ballot 1\.p0 \(earlier\): p0 proposed x .* so p0 was free to propose any value\.$/),
-        expect.stringMatching(/^a4 accepted x in ballot 2\.p1 .*; a4 had promised 2\.p1 and no higher ballot\.$/),
+        expect.stringMatching(/^a4 accepted x in ballot 2\.p1 .*; a4 had promised ballot 2\.p1 and nothing higher\.$/),
       ]),
     );
   });
@@ -161,7 +161,7 @@ test('a chain of three ballots also shows the lower reported votes that were not
   expect(certificate?.chain.map(({ ballot }) => ballot)).toEqual([b('3.0'), b('2.1'), b('1.0')]);
   expect(sentencesOf(script)[0]).toContainEqual(
     expect.stringMatching(
-      /because a4 reported a vote for x in ballot 2\.p1; a3 reported .* ballot 1\.p0, but only the highest/,
+      /because a4 reported a vote for x in ballot 2\.p1; a3 reported .* ballot 1\.p0, but only .* the highest/,
     ),
   );
 });
@@ -192,7 +192,7 @@ describe('certificates of broken or incomplete runs', () => {
     const { script } = interrupted(a2);
     script.acts(l5, { type: 'decide', decree, proposal: proposal('1.0', 'x'), counted: true });
     expect(sentencesOf(script)[0]?.[0]).toBe(
-      'x was reported as decided in decree 0, but only 1 of 3 acceptors accepted this value in ballot 1.p0. ' +
+      'A node treated x as decided in decree 0, but only 1 of 3 acceptors accepted this value in ballot 1.p0. ' +
         'A quorum needs 2 votes.',
     );
   });
@@ -214,8 +214,8 @@ describe('certificates of broken or incomplete runs', () => {
     if (certificate === undefined) throw new Error('no certificate');
     const chain = [{ ballot: b('2.1'), atMs: 6, promises: [], adoptedFrom: b('1.0') }];
     expect(certificateParts({ ...certificate, chain }, small).flatMap(({ sentences }) => sentences)).toContain(
-      'Ballot 2.p1: p1 proposed x at 0.006 s because a promise reported a vote for this value in ballot 1.p0. ' +
-        'That promise is missing from the recording.',
+      'Ballot 2.p1: p1 proposed x at 0.006 s because an acceptor reported accepting this value in ballot 1.p0. ' +
+        'The recording does not show which acceptor.',
     );
   });
 
@@ -241,7 +241,7 @@ describe('certificates of broken or incomplete runs', () => {
     expect(sentences?.[0]).toMatch(/^x was chosen in decree 0 before \d.* in ballot 1\.p0\.$/);
     expect(sentences).toContainEqual(
       expect.stringMatching(
-        /^a3 accepted x in ballot 1\.p0 at some time before .* a3 found the vote on its disk when it restarted\.$/,
+        /^a3 accepted x in ballot 1\.p0 at some time before .* a3 found it on its disk after a restart\.$/,
       ),
     );
   });
@@ -263,8 +263,8 @@ describe('certificates of broken or incomplete runs', () => {
   test('a value that a quorum accepted is described as chosen before any node knows it', () => {
     const { script } = interrupted(a2, a3);
     expect(progressSentence(certify(script.records).progressOf(decree), small)).toBe(
-      'the highest ballot is 1.p0, and 2 of 3 acceptors accepted x in that ballot; so the value is chosen, ' +
-        'but nobody knows this yet',
+      'the highest ballot is 1.p0, and 2 of 3 acceptors accepted x in that ballot. That is a quorum, ' +
+        'so the value is chosen, but no node knows this yet',
     );
   });
 

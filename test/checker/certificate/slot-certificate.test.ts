@@ -30,11 +30,11 @@ test('a command that a second leader adopted is traced back to its client', () =
   const proposal = { ballot: b('2.1'), value: command(2, 'put a 2') };
   script.hears(r1, vote, { type: 'decide', decree: slot(1), proposal, counted: true });
   expect(linesFor(script, 1).map((line) => line.replace(/\d\.\d{3} s/g, 'T'))).toEqual([
-    '"put a 2" was chosen in slot 1 at T: by then a quorum (2 of 3 acceptors) had accepted it in ballot 2.r1.',
+    '"put a 2" was chosen in slot 1 at T. By then, a quorum (2 of 3 acceptors) had accepted it in ballot 2.r1.',
     '',
-    'Who accepted the value, and what each had promised',
-    '  r1 accepted "put a 2" in ballot 2.r1 at T; r1 had promised 2.r1 and no higher ballot.',
-    '  r2 accepted "put a 2" in ballot 2.r1 at T; r2 had promised 2.r1 and no higher ballot.',
+    'Who voted, and what each voter had promised',
+    '  r1 accepted "put a 2" in ballot 2.r1 at T; r1 had promised ballot 2.r1 and nothing higher.',
+    '  r2 accepted "put a 2" in ballot 2.r1 at T; r2 had promised ballot 2.r1 and nothing higher.',
     '  r0 did not accept the value in ballot 2.r1.',
     '',
     'Where the value comes from, ballot by ballot',

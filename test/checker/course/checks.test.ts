@@ -154,7 +154,7 @@ const controls: readonly Control[] = [
     what: 'a last line that is cut off in the middle of a value',
     learn2: `${lines(...whole.slice(0, 6))}1`,
     found: {
-      'same-order': ['line 7: learn1 has "12", learn2 has "1"; that line of learn2 is incomplete'],
+      'same-order': ['line 7: learn1 has "12", learn2 has "1"; line 7 of learn2 is cut short'],
       'only-proposed': ['learn2, line 7: "1" was never proposed; this line has no line break, so it may be incomplete'],
       'all-learned': ['learn2 lacks "12" (prop1, line 4)'],
       'as-often': [],

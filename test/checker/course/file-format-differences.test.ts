@@ -9,7 +9,7 @@ test.each([
   ['5\r\n7\r\n', /^learn1 has Windows line endings, /],
   ['\u00ef\u00bb\u00bf5\n7\n', /^learn1 begins with an invisible byte-order mark \(BOM\), /],
   ['\u00ff\u00fe5\0\n\0', /^learn1 is encoded in UTF-16\. /],
-  ["b'5'\nb'7'\n", /^learn1 has Python bytes objects, such as b'1' instead of 1\. /],
+  ["b'5'\nb'7'\n", /^learn1 has lines such as b'1' instead of 1\. In Python, /],
   ['"5"\n"7"\n', /^learn1 has quotes around the values\. /],
   [' 5\n 7\n', /^learn1 has spaces around the values\. /],
 ])('%j', (bytes, sentence) => {

@@ -63,7 +63,7 @@ test('counts how often clients found a lower committed offset than before', () =
   const judge = createJudge();
   for (const record of traceOf('kafka', [commit(4), nothing, committed(null)])) judge.fold(record);
   expect(judge.verdict().limits).toEqual([
-    "on 1 occasion, a client's saved reading position (committed offset) moved backwards, " +
+    "on 1 occasion, a client's committed offset (how far it has read a log) moved backwards, " +
       'so some messages might be read twice',
   ]);
 });
@@ -72,8 +72,7 @@ describe('wrong answers', () => {
   test.each<[readonly Exchange[], string]>([
     [
       [send(1, 5), send(2, 5)],
-      'unique-offsets: in log "k", two messages share position 5: ' +
-        'n1 has the value 1 there, but n2 has the value 2',
+      'unique-offsets: in log "k", two entries share position 5: n1 reported 1 there, but n2 reported 2',
     ],
     [
       [
@@ -85,12 +84,12 @@ describe('wrong answers', () => {
           [7, 2],
         ]),
       ],
-      'nothing-skipped: log "k" has lost a message. n1 confirmed storing the value 3 at position 6. ' +
+      'nothing-skipped: log "k" has lost an entry. n1 confirmed storing 3 at position 6. ' +
         'But when a client read the log, n2 skipped ahead to position 7',
     ],
     [
       [send(2, 7), poll(5, [[7, 2]]), send(3, 6)],
-      'nothing-skipped: log "k" has lost a message. n1 confirmed storing the value 3 at position 6. ' +
+      'nothing-skipped: log "k" has lost an entry. n1 confirmed storing 3 at position 6. ' +
         'But when a client read the log, n2 skipped ahead to position 7',
     ],
     [
@@ -106,22 +105,22 @@ describe('wrong answers', () => {
     ],
     [
       [send(1, 5), poll(6, [[5, 1]])],
-      'growing-offsets: n2 was asked for log "k" from position 6 on, but it returned a message from position 5',
+      'growing-offsets: n2 was asked to read log "k" starting at position 6, but its answer starts at position 5',
     ],
     [
       [poll(0, [[5, 1]])],
-      'nothing-invented: n1 says that log "k" has the value 1 at position 5. ' +
-        'But in this run, no client had sent that value to this log',
+      'nothing-invented: n1 says that log "k" has the entry 1 at position 5. ' +
+        'But no client had added that entry in this run',
     ],
     [
       [commit(4), commit(2), committed(6)],
-      'committed-offsets: n1 says that log "k" is marked as read up to position 6. ' +
-        'But no client had marked anything past position 4 as read',
+      'committed-offsets: n1 says that the clients\' saved reading position in log "k" is 6. ' +
+        'But no client had saved a position higher than 4',
     ],
     [
       [committed(1)],
-      'committed-offsets: n1 says that log "k" is marked as read up to position 1. ' +
-        'But no client had marked anything as read',
+      'committed-offsets: n1 says that the clients\' saved reading position in log "k" is 1. ' +
+        'But no client had saved any reading position',
     ],
     [
       [

@@ -72,15 +72,13 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a stale read',
       '1w3@1-2 2r3@3-4 1w4@5-6 3r4@7-8 2r3@9-10',
-      'c2 read the value 3 from key k. But c1 had already finished writing the value 4, ' +
-        'so the key should have held 4 or a newer value',
+      'c2 read the value 3 from key k. That result is out of date: c1 had already finished writing the value 4',
       3,
     ],
     [
       'a read finds no value after a write',
       '1w3@1-2 3r3@3-4 2r-@5-6',
-      'c2 found no value at key k. But c1 had already finished writing the value 3, ' +
-        'so the key should have held 3 or a newer value',
+      'c2 found no value at key k. That result is out of date: c1 had already finished writing the value 3',
       2,
     ],
     [
@@ -92,29 +90,28 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a read of the new value, and then one of the old value',
       '1w3@1-2 1w4@3-9 2r4@4-5 3r3@6-7',
-      'c3 read the value 3 from key k. But c2 had already read the value 4, ' +
-        'so the key should have held 4 or a newer value',
+      'c3 read the value 3 from key k. That result is out of date: c2 had already read the value 4',
       4,
     ],
     [
       'a read contradicts a failed compare-and-set, after many earlier writes',
       '1w1@1-2 1w2@3-4 1w3@5-6 1w4@7-8 2w5@9- 3x4>6@10-11 3r4@12-13',
-      "c3's compare-and-set reported that key k did not hold the value 4. " +
-        'Later c3 found exactly that value there, but no write in between explains the change',
+      "c3's compare-and-set reported that key k did not hold the value 4. Later c3 saw that the key did hold 4, " +
+        'but no write in between explains the change',
       4,
     ],
     [
       'two compare-and-sets succeed from the same value',
       '1w1@1-2 1c1>2@3-4 2c1>3@5-6',
-      'c2 found the value 1 at key k and changed it to 3. But c1 had already finished writing the value 2, ' +
-        'so the key should have held 2 or a newer value',
+      'c2 found the value 1 at key k and changed it to 3. That result is out of date: ' +
+        'c1 had already finished writing the value 2',
       3,
     ],
     [
       'a compare-and-set fails although the value matches',
       '1w1@1-2 2x1>3@3-4',
-      "c2's compare-and-set reported that key k did not hold the value 1. " +
-        'But c1 had already finished writing the value 1, so the key should have held 1 or a newer value',
+      "c2's compare-and-set reported that key k did not hold the value 1. That result is out of date: " +
+        'c1 had already finished writing the value 1',
       2,
     ],
   ])('%s', (_name, text, headline, length) => {

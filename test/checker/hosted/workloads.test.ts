@@ -101,8 +101,8 @@ describe('wrong answers', () => {
     [
       'broadcast',
       [[{ type: 'broadcast', message: 5 }, ok('broadcast')], ...final({ messages: [] })],
-      'nothing-lost: at the end of the run, n2 is missing 1 of 1 value that clients had added, ' +
-        'namely 5. But n1 had confirmed storing that value',
+      'nothing-lost: at the end of the run, n2 is missing 1 of 1 value that clients had added. ' +
+        'The missing value is 5, although n1 had confirmed storing it',
     ],
     [
       'broadcast',
@@ -114,14 +114,13 @@ describe('wrong answers', () => {
           { type: 'error', code: 1, text: 'the program does not run' },
         ],
       ],
-      'nothing-lost: n1 may have lost data. ' +
-        "It did not answer a client's read at the end of the run: the program does not run",
+      'nothing-lost: the checker cannot confirm that n1 kept its data, ' +
+        'because the read at the end of the run got no result: the program does not run',
     ],
     [
       'g-counter',
       [[{ type: 'add', delta: 5 }, ok('add')], ...final({ value: 4 })],
-      'right-sum: at the end of the run, the counter at n2 is 4, ' +
-        'but the additions that the nodes confirmed add up to 5',
+      'right-sum: at the end of the run, the counter at n2 is 4, but the sum of all confirmed add requests is 5',
     ],
     [
       'g-counter',
@@ -129,7 +128,8 @@ describe('wrong answers', () => {
         [{ type: 'add', delta: 5 }, ok('add')],
         [{ type: 'read' }, ok('read', { value: 6 })],
       ],
-      'nothing-invented: n2 returned the counter value 6, but the amounts that clients have added cannot give that sum',
+      'nothing-invented: n2 returned the counter value 6, ' +
+        "but no combination of the clients' add requests gives that value",
     ],
     ...[6, -3].map((value): [HostedWorkloadName, readonly Exchange[], string] => [
       'pn-counter',
@@ -139,7 +139,7 @@ describe('wrong answers', () => {
         [{ type: 'read' }, ok('read', { value })],
       ],
       `nothing-invented: n1 returned the counter value ${value}, ` +
-        'but the amounts that clients have added cannot give that sum',
+        "but no combination of the clients' add requests gives that value",
     ]),
     [
       'lin-kv',
@@ -216,7 +216,7 @@ test('the verdict is unknown if a node does not answer its final read', () => {
   ]);
   expect(state).toBe('unknown');
   expect(unknown[0]).toMatch(
-    /n\d may have lost data\. It did not answer a client's read at the end of the run: "?no answer within 5 s/,
+    /confirm that n\d kept its data, because the read at the end of the run got no result: "?no answer within 5 s/,
   );
 });
 

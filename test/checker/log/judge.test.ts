@@ -286,8 +286,8 @@ const cases: readonly Case[] = [
     rule: 'a replica restarts from a snapshot that it never had',
     levels: both,
     text:
-      'r2 restarts with a snapshot of the slots below 9. ' +
-      'But before the restart, its snapshot covered only the slots below 0',
+      'r2 restarts with a snapshot that it never took or received, covering the slots below 9. ' +
+      'Its last snapshot before the restart covered only the slots below 0',
     breaks: (script) => {
       script.exits(r2, { code: 0 });
       script.boots(r2, [{ type: 'log-snapshot', slot: slot(9), digest: 1, text: '' }]);
@@ -314,8 +314,8 @@ const cases: readonly Case[] = [
     levels: both,
     settings: { joiners: [r4] },
     text:
-      'slot 1 was applied with too few valid votes: r4 voted, ' +
-      'but is not a member of the cluster for that slot (configuration 0)',
+      'slot 1 was applied, although too few members had voted for its value. r4 voted, ' +
+      'but is not a member in that slot (configuration 0)',
     breaks: (script) => {
       const members = [...founded.members, { node: r4, seat: r4, disk: diskOf(r4) }];
       const configuration = { number: 1, from: slot(9), members, quorums: { phase1: 3, phase2: 3 } };
@@ -338,7 +338,7 @@ const cases: readonly Case[] = [
     property: 'membership',
     rule: 'all replicas report a configuration that no command in the log created',
     levels: ['steps'],
-    text: 'a new list of members (configuration 1) takes effect at slot 8, but no command in the log made this change',
+    text: 'the members change at slot 8 (configuration 1), but no command in the log made this change',
     breaks: (script) => {
       const configuration = { ...founded, number: 1, from: slot(8) };
       for (const node of [r0, r1, r2]) script.acts(node, { type: 'configured', configuration });
@@ -349,7 +349,7 @@ const cases: readonly Case[] = [
     property: 'votes-kept',
     rule: 'a checkpoint changes an accepted value',
     levels: ['steps'],
-    text: 'r1 rewrites the data on its disk and forgets that it accepted "put a 1" for slot 0 in ballot 1.r0',
+    text: 'r1 compacts its data on disk and wrongly forgets that it accepted "put a 1" for slot 0 in ballot 1.r0',
     breaks: (script) => {
       const accepted = { type: 'log-accepted', ballot: b('1.0'), first: slot(0), values: [x] } as const;
       script.acts(r1, persist({ type: 'checkpoint', records: [accepted] }));
@@ -376,7 +376,7 @@ const cases: readonly Case[] = [
     levels: ['steps'],
     text:
       'r1 promised ballot 2.r1 but did not report its votes for the slots below 1. ' +
-      'An acceptor may leave out only the slots that its snapshot covers',
+      'Some of those slots are not in its snapshot, so it had to report them',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });
@@ -444,7 +444,9 @@ const cases: readonly Case[] = [
     property: 'validity',
     rule: 'a request number is reused for a different operation',
     levels: ['steps'],
-    text: 'slot 1 contains "put a 7", but the same client request appeared earlier as a different command, "put a 1"',
+    text:
+      'one client request appears twice in the log with different commands: first as "put a 1", ' +
+      'and then in slot 1 as "put a 7"',
     breaks: (script) => script.decides('1.0', 1, command(1, 'put a 7')),
   },
 ];

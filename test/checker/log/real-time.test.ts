@@ -94,7 +94,9 @@ describe('operations of two clients are no violation', () => {
   test.each(inTurn(bob, [21, 30]))('if their clock may have been changed; the verdict is unknown: %#', (...told) => {
     const { violations, doubts } = judged(told, () => wall);
     expect({ violations, doubts: doubts.length }).toEqual({ violations: [], doubts: 1 });
-    expect(doubts[0]).toMatch(/\. This may be a false alarm: .* the system clock, .* changed during the run$/);
+    expect(doubts[0]).toMatch(
+      /\. This may be a false alarm: .* the system clock, which may have been adjusted meanwhile$/,
+    );
   });
 
   test.each(inTurn(bob, [21, 30]))('if they have different clocks; the verdict is unknown: %#', (...told) => {

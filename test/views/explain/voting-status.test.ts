@@ -21,7 +21,7 @@ import { exhibitPreset } from '../../sim/gallery/exhibit-preset.js';
 const verbs: { readonly [type in MessageType]?: readonly [RegExp, RegExp] } = {
   rejected: [/ rejects /, /promises|accepts/],
   promise: [/ promise/, / rejects /],
-  accepted: [/ accept| sends a vote /, / rejects /],
+  accepted: [/ accept| votes for /, / rejects /],
 };
 
 const stepsMax = 3_000;

@@ -30,11 +30,11 @@ const told = lines.filter(({ level }) => level !== 'debug').map(({ label, text }
 test('the log shows the steps of the leader election in order', () => {
   const steps = [
     /^p\d asks which acceptors are running, and whether they are in contact with a leader$/,
-    /^p\d picks a1, a2, a3 as the acceptors of this run, and asks them to store this list$/,
+    /^p\d picks a1, a2, a3 as the acceptors, and asks them to store this list$/,
     /^p\d prepares ballot \d+\.p\d \(phase 1\): asks for promises that cover slot 0 and all later slots$/,
-    /^a\d promises \d+\.p\d to p\d; had accepted nothing from slot 0 on$/,
+    /^a\d promises \d+\.p\d to p\d; had accepted no value in slot 0 or later$/,
     new RegExp(
-      /^p\d leads with ballot \d+\.p\d: a\d(, a\d)? and a\d promised it for all slots from 0 on; /.source +
+      /^p\d leads with ballot \d+\.p\d: a\d(, a\d)? and a\d promised it for slot 0 and all later slots; /.source +
         'from now on each value needs only phase 2$',
     ),
   ];

@@ -50,7 +50,7 @@ test('a decision is logged in the terms of the Paxos paper', () => {
     'p0 prepares ballot 1.p0: asks a2, a3, a4 for promises',
     'a2 promises 1.p0 to p0; had accepted nothing',
     'a3 promises 1.p0 to p0; had accepted nothing',
-    'p0 has a quorum of promises for 1.p0 (a2, a3): none reports a value, so it proposes its own value, x',
+    'p0 has a quorum of promises for 1.p0 (a2, a3): no promise reports a value, so it proposes its own value, x',
     'a2 accepts x in ballot 1.p0',
     'a3 accepts x in ballot 1.p0',
     'p0 sees that x is chosen in ballot 1.p0: accepted by a2, a3',
@@ -77,7 +77,7 @@ test('a duel is logged in the terms of the Paxos paper', () => {
     'a3 rejects prepare 1.p0 from p0: it has promised the higher ballot 2.p1',
     'p0 sees that its ballot 1.p0 is pre-empted by 2.p1; it will wait, then try a higher ballot',
     'a4 promises 2.p1 to p1; had accepted nothing',
-    'p1 has a quorum of promises for 2.p1 (a3, a4): must propose x, which a3 had accepted in ballot 1.p0',
+    'p1 has a quorum of promises for 2.p1 (a3, a4): must propose x, because a3 accepted it in ballot 1.p0',
   ]);
 });
 
@@ -98,18 +98,18 @@ describe('the election', () => {
       send([p0], { type: 'role', election: 1, leader: l5, roles }),
     );
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
-      'l5 nominates itself as the node that assigns the roles, and sends this nomination (a "token") to p0',
+      'l5 sends p0 a message (a "token") that nominates l5 as the node that assigns the roles',
       'p0 sends token-ack 5 of election 1 to l5',
-      'p0 tells p1 that l5 is nominated to assign the roles; the node with the highest id will win',
-      'p0 nominates itself as the node that assigns the roles, and sends this nomination (a "token") to p1',
-      'p1 does not pass on the nomination of p0, since p1 has a higher id and the highest id wins',
+      'p0 sends p1 the token that nominates l5; the node with the highest id will win the election',
+      'p0 sends p1 a message (a "token") that nominates p0 as the node that assigns the roles',
+      'p1 does not forward the token that nominates p0, since p1 has a higher id and the highest id wins',
       'p1 sends token-ack 0 of election 1 to p0',
-      'p1 wins election 1: it has the highest id of all nodes that answer',
+      'p1 wins election 1: it has the highest id of all reachable nodes',
       'p1 gives p0 their roles',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
-      'p0 tells p1 that l5 is nominated to assign the roles; the node with the highest id will win',
-      'p1 wins election 1: it has the highest id of all nodes that answer',
+      'p0 sends p1 the token that nominates l5; the node with the highest id will win the election',
+      'p1 wins election 1: it has the highest id of all reachable nodes',
       'p1 gives p0 their roles',
     ]);
   });
@@ -128,7 +128,7 @@ describe('the election', () => {
   test('a skipped neighbour and a restarted election are logged', () => {
     const script = new TraceScript();
     script.acts(p0, { type: 'suspect', node: p1 });
-    expect(lastOf(script, 'warning')).toBe('p0 gets no answer from p1, so the election goes on without that node');
+    expect(lastOf(script, 'warning')).toBe('p0 gets no answer from p1, so it skips that node in the election');
     const timer = { type: 'election-silence', election: 1, heard: 0 } as const;
     script.step(p0, { type: 'timer', timer }, [setTimer(timer, singleDecreeTimerWaits.electionSilence, 0)], null);
     expect(logOf(script.records).length).toBe(2);
@@ -143,7 +143,7 @@ describe('resends and routine messages are logged only at level debug', () => {
     ['repeats accept 1.p0 = x to a2', accept('1.0', 'x')],
     ['tells a2 that x is decided', decision('1.0', 'x')],
     ['asks a2 what was decided', { type: 'query', decree }],
-    ['asks a2 whether the election is over; Paxos starts only after the election', { type: 'start-query' }],
+    ['waits for the signal to start Paxos, and asks a2 whether the election is over', { type: 'start-query' }],
   ] as const)('%s', (text, message) => {
     const script = new TraceScript();
     script.acts(p0, send([a2], message));
@@ -185,8 +185,8 @@ describe('restarts and exits', () => {
     expect(lastOf(script)).toBe('a3 restarts (its 2nd start); its disk held nothing yet');
     script.restarts(a4, [], false);
     expect(lastOf(script, 'warning')).toBe(
-      'a4 restarts (its 2nd start) without its disk: it may have forgotten ' +
-        'promises, so it no longer votes or proposes',
+      'a4 restarts (its 2nd start) without its disk: it could break a promise or reuse a ballot, ' +
+        'so it no longer votes or proposes',
     );
     script.restarts(c6, [], false);
     expect(lastOf(script, 'info')).toBe('c6 restarts (its 2nd start) without its disk');
@@ -245,8 +245,7 @@ describe('users, faults and refusals', () => {
     ],
     [
       'the network delivers 10 % of all messages out of order; ' +
-        'loses accept messages in bursts ' +
-        '(each message has a chance of 5 % to start a burst; a burst lasts about 4 messages); ' +
+        'loses accept messages in bursts (5 % of the messages start a burst, which lasts about 4 messages); ' +
         'holds back all prepare messages to a3 until you release them',
       [
         { ...noFault, reorderRatio: 0.1 },

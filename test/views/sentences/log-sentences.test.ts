@@ -86,7 +86,8 @@ describe('a read', () => {
     });
     expect(lines).toEqual([
       "r0 delays c4's read (get x) until a quorum confirms that r0 still leads",
-      'r0 answers a read from its data as of slot 2: a quorum has confirmed that r0 still leads',
+      'r0 answers a read with the data as of slot 2; the answer is up to date, ' +
+        'because a quorum has confirmed that r0 is still the leader',
     ]);
   });
 
@@ -103,7 +104,7 @@ test('a redirected client is logged as asking the leader, not as forwarding', ()
     const told = script.hears(r1, asked, send([c4], { type: 'redirect', session: 77, leader: r0 }));
     script.hears(c4, told, send([r0], read));
   });
-  expect(lines).toEqual(['c4 asks r0, because r1 says that r0 is the leader']);
+  expect(lines).toEqual(['c4 sends its request to r0, because r1 says that r0 is the leader']);
 });
 
 describe('a replica that restarts', () => {
@@ -138,7 +139,7 @@ test('a join reply is worded differently for a joining node and for initial memb
   });
   expect(lines).toEqual([
     'r0 tells r1, r2 which replicas are members of the cluster',
-    'r0 lets r3 join: r3 gets the log now, but may vote only once it is added as a member',
+    'r0 lets r3 copy the log; r3 cannot vote until a "members add" command makes it a member',
   ]);
 });
 
@@ -157,7 +158,9 @@ test('at trace level decisions a new leader is logged at info, and applied slots
     ],
   };
   const records = [...script.records, facts];
-  expect(linesOf(records).at(-1)).toBe('r1 leads with ballot 2.r1: r1 and r2 promised it for all slots from 4 on');
+  expect(linesOf(records).at(-1)).toBe(
+    'r1 leads with ballot 2.r1: r1 and r2 promised it for slot 4 and all later slots',
+  );
   expect(linesOf(records, ['debug']).at(-1)).toBe('r1 executes slots 4-5');
 });
 
