@@ -191,7 +191,7 @@ function createWaitReminder(client: StandaloneClient, tell: (sentence: string) =
       nextMs *= 2;
       const many = requestLog.pendingRequests.size;
       const since = `${formatQuantity(many, 'request')} still unanswered after ${Math.floor(waitedMs / 1_000)} s`;
-      tell(`${since}; check that a majority of the replicas are running`);
+      tell(`${since}; is a majority of the replicas running?`);
     }
   }, 250);
   return {
