@@ -88,7 +88,7 @@ test('without replicas the client reports its retries, and exits on ctrl-c', asy
   await terminal.until(/^kv>/m);
   terminal.press('put a 1\r');
   await terminal.until(/^replica 0 does not answer; trying replica 1 instead$/m);
-  await terminal.until(/^1 request still unanswered after \d s; check that most replicas are running$/m);
+  await terminal.until(/^1 request still unanswered after \d s; is a majority of the replicas running\?$/m);
   terminal.press('\u0003');
   await terminal.until(/^exited with 1 request unanswered; the cluster may still execute it$/m);
   expect(await terminal.exited).toBe(130);

@@ -50,7 +50,7 @@ describe('run3 at 80 x 24', () => {
 
   test('delivering one held promise does not make a quorum', async () => {
     terminal.press('\r');
-    await terminal.until(/^ Delivered: promise \d+\.p0 from a\d to p0\. *$/m);
+    await terminal.until(/^ Released: promise \d+\.p0 from a\d to p0\. *$/m);
     terminal.press('\u001b');
     await terminal.until(/decree 1 [\s\S]*1 fault \(press B\) .*undecided/);
   });

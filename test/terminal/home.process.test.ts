@@ -37,7 +37,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
   afterAll(() => terminal.close());
 
   test('a case opens in the playground, and P returns to the home screen', async () => {
-    open('one of five nodes accepted');
+    open('Case 2: a promise reports a value');
     await terminal.until(/play case-2[\s\S]*next › Amy submits/);
     terminal.press('P');
     await isHome();

@@ -57,7 +57,7 @@ test('course programs are shown with their checks, killed, cut off and given a t
     terminal.press(':cut l2 -> p1\r');
     await terminal.until(/cut/);
     terminal.press('p');
-    await terminal.until(/A new client will start, and get this line/);
+    await terminal.until(/A new client will start and submit this line/);
     terminal.press('by hand\r');
     await terminal.until(/c3 +up .*1 given/);
     await terminal.until(/201 of 201 values learned/);

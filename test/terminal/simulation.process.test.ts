@@ -43,7 +43,7 @@ describe('run2 --sim --seed 6', () => {
 
   test('s stops its clock', async () => {
     terminal.press('s');
-    await terminal.until(/stopped at event (\d+) of \1, \d+\.\d{3} s: s runs/);
+    await terminal.until(/event (\d+) of \1, \d+\.\d{3} s: press s to resume/);
   });
 
   test('keys go back to past events, X is refused there, and E returns to the newest event', async () => {
@@ -57,9 +57,9 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('.');
     await terminal.until(/event 58 of/);
     terminal.press('X');
-    await terminal.until(/You are viewing the past \(event 58\), which cannot be changed\. Press A to try/);
+    await terminal.until(/You are viewing the past \(event 58\), which cannot be changed\. Press A to start/);
     terminal.press('E');
-    await terminal.until(/stopped at event (\d+) of \1/);
+    await terminal.until(/event (\d+) of \1, \S+ s: press s to resume/);
     await terminal.until(/decided \d+, known to 13 of 13/);
   });
 
@@ -79,14 +79,14 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('..');
     await terminal.until(new RegExp(`event ${total + 3} of `));
     terminal.press('E');
-    await terminal.until(/stopped at event/);
+    await terminal.until(/press s to resume/);
   });
 
   test('X kills a node while the clock is stopped, and s resumes from there', async () => {
     terminal.press('X');
     await terminal.until(/^›x p0 +proposer +killed/m);
     terminal.press('s');
-    await terminal.untilNot(/stopped at event/);
+    await terminal.untilNot(/press s to resume/);
     await terminal.until(/18\/19 up/);
   });
 
@@ -94,15 +94,15 @@ describe('run2 --sim --seed 6', () => {
     terminal.press(':event 60\r');
     await terminal.until(/event 60 of \d+/);
     terminal.press('A');
-    await terminal.until(/stopped at event (6\d) of \1,/);
+    await terminal.until(/event (6\d) of \1, \S+ s: press s to resume/);
     terminal.press('X');
     await terminal.until(/x p0 +proposer\? +killed/);
     terminal.press('s');
     await terminal.until(/branched at event 6\d[\s\S]*decided \d+, known to/);
     terminal.press('V');
-    await terminal.until(/Branched at event 6\d,[\s\S]*This branch +│ The other branch[\s\S]*p0 has ended \(SIGKILL\)/);
+    await terminal.until(/Branched at event 6\d,[\s\S]*This branch +│ Other branch[\s\S]*p0 has ended \(SIGKILL\)/);
     terminal.press('V');
-    await terminal.until(/stopped at event (\d{3,}) of \1,[\s\S]*Switched to the other branch/);
+    await terminal.until(/event (\d{3,}) of \1, \S+ s: press s to resume[\s\S]*Switched to the other branch/);
   });
 
   test('S starts it again from the same seed, without a question', async () => {

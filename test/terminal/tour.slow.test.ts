@@ -66,7 +66,9 @@ test('the challenge find-the-rule reports whether an answer is right', async () 
   const said: string[] = [];
   for (const answer of ['1', '2', '3']) {
     terminal.press(`:answer ${answer}\r`);
-    await terminal.until(new RegExp(`answer "${answer}" is wrong\\. Keep playing, then try again|It is bug ${answer}`));
+    await terminal.until(
+      new RegExp(`answer "${answer}" is wrong\\. Keep playing, then try again|The answer is bug ${answer}`),
+    );
     if (!terminal.screen().join('\n').includes(`answer "${answer}" is wrong`)) break;
     said.push(answer);
   }

@@ -100,11 +100,16 @@ function pageText(selected: typeof c1, feed = whole): string {
 describe('the page of a node', () => {
   test('shows the details of its role', () => {
     expect(pageText(c1)).toMatch(
-      /submitted +100 values\nacknowledged +100 values, which the client knows to be decided/,
+      /submitted +100 values\nacknowledged +100 values \(the client was told that they are decided\)/,
     );
-    expect(pageText(p1)).toMatch(/leader +(yes|no: the acceptors follow another proposer)\nballot +\d+\.p\d/);
+    expect(pageText(p1)).toMatch(
+      /leader +(yes|no; this node believes that another proposer is the leader)\nballot +\d+\.p\d/,
+    );
     expect(pageText(a1)).toMatch(
-      /voting +yes: this acceptor is on the list of members, so its votes count\nmembers +a1 a2 a3; any 2 are a quorum/,
+      new RegExp(
+        'voting +yes: this acceptor is on the list of members, so its votes count\n' +
+          'members +a1 a2 a3; any 2 of these acceptors are a quorum',
+      ),
     );
     expect(pageText(l1)).toMatch(/learned +200 lines printed since this learner started\nbehind +no\n/);
     expect(pageText(nodeInGroup('learners', 2), begun)).toContain('not started yet');
@@ -126,26 +131,26 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
 
   test('appears if only two of three acceptors started, and a wipe asks first', async () => {
     const two = await feedAt('multicast-2-acceptors', 60_000, [kill]);
-    expect(textOf(stateAt(80, 24), two)).toContain('unsafe to wipe an acceptor');
+    expect(textOf(stateAt(80, 24), two)).toContain("don't erase acceptor disks");
     expect(pageText(a1, two)).toMatch(/warning +if one more acceptor loses its data/);
     const now = factsOf(two);
     expect(asked('r', now)).toBe('1 commands');
-    expect(asked('R', now)).toMatch(/^Restart a2 with its disk wiped\? .* could be decided again/);
-    expect(asked('r', inMemory(now))).toMatch(/^Restart a2 without its memory\? .* could be decided again/);
+    expect(asked('R', now)).toMatch(/^Restart a2 with its disk wiped\? .* could decide a different value/);
+    expect(asked('r', inMemory(now))).toMatch(/^Restart a2 without its memory\? .* could decide a different value/);
   });
 
   test('does not appear if all three are members, until one of them is wiped', async () => {
-    expect(textOf(stateAt(132, 40))).not.toContain('unsafe to wipe');
+    expect(textOf(stateAt(132, 40))).not.toContain("don't erase");
     expect(pageText(a1)).not.toContain('if one more acceptor');
     const now = factsOf(await feedAt('multicast', 60_000, [kill]));
     expect(asked('R', now)).toBe(
-      'Restart a2 with its disk wiped? The node will forget everything, including any promises, so it may no ' +
-        'longer vote.',
+      'Restart a2 with its disk wiped? The node will forget everything, including any promises, so it will ' +
+        'not vote.',
     );
     expect([asked('r', now), asked('r', inMemory(now))]).toEqual(['1 commands', '1 commands']);
     const wipe = { atMs: 59_500, request: { type: 'restart', node: a2, wipe: true } } as const;
     expect(textOf(stateAt(132, 40), await feedAt('multicast', 60_000, [kill, wipe]))).toContain(
-      'unsafe to wipe an acceptor',
+      "don't erase acceptor disks",
     );
   });
 });
@@ -182,7 +187,7 @@ describe('p', () => {
     const said = (key: string): string => press(stateAt(100, 30), facts, key).state.notice?.text ?? '';
     expect(said('b')).toBe('Only clients of a replicated log can generate load. Here, press p to submit one value.');
     expect(said('d')).toBe(
-      'An atomic broadcast starts the next Paxos instance (slot) by itself. Press p to submit another value.',
+      'An atomic broadcast starts new Paxos instances by itself when values arrive. Press p to submit a value.',
     );
   });
 });

@@ -82,9 +82,9 @@ test('the sentence about a proposal does not deny a reported value', () => {
 test('the examples of :goto come from the run', () => {
   const { timeline } = open('proposes-over-reports').feed;
   expect(momentExamplesOf(timeline.recordsUntil(timeline.total))).toMatch(
-    /^a time \(2\.0s\), a slot \(slot 0\), a ballot \(1\.r\d\), an event/,
+    /^a time \("2\.0s"\), a slot \("slot 0"\), a ballot \("1\.r\d"\), an event/,
   );
-  expect(momentExamplesOf([])).toBe('a time (2.0s), an event (event 92) or text from the event log');
+  expect(momentExamplesOf([])).toBe('a time ("2.0s"), an event ("event 92") or words from the event log');
 });
 
 test('the sentence about a no-op does not invent a membership change', () => {

@@ -36,19 +36,17 @@ describe('the panel', () => {
     expect(text).toMatch(/In force now\n › loss 20 % on all links +loss 20%\n/);
     expect(text).toMatch(/cut from p0 to a3 +cut p0 -> a3\n/);
     expect(text).toMatch(/a4 will crash on receiving the next accept message, before writing to disk/);
-    expect(text).toMatch(/a2 has a lying disk now: a crash erases data that it reported as saved/);
+    expect(text).toMatch(/a2 has a lying disk now: a crash erases data that the disk reported as saved/);
   });
 
   test('x removes the selected fault, and the cursor keeps its position', () => {
     const run = new FaultyRun();
     run.command('loss 20%').command('reorder 30%').command('delay 80ms').press('B', 'j', 'x');
-    expect(run.notice).toBe('Removed: 30 % of messages on all links are overtaken by later ones.');
+    expect(run.notice).toBe('Removed: 30 % of messages on all links arrive out of order.');
     expect(pointedAt(run)).toBe('delay 80 ms on all links');
     run.press('backspace', 'k', 'x');
     expect(run.rules).toEqual([]);
-    expect(run.press('x').notice).toBe(
-      'The selected fault is not in force, so there is nothing to remove. Select a fault in the upper list.',
-    );
+    expect(run.press('x').notice).toBe('You can remove only a fault that is in force. Select one in the upper list.');
   });
 
   test('the selection stays on its entry when another entry is inserted above it', () => {
@@ -158,7 +156,7 @@ describe('the list of faults to add', () => {
     const run = new FaultyRun();
     run.command('loss 20%').press('B');
     const facts = { ...run.facts, ...(how === 'recorded' ? { kind: 'recorded' as const } : { mayControl: false }) };
-    const said = how === 'recorded' ? 'This is a recording' : 'You can only watch';
+    const said = how === 'recorded' ? 'This is a recording' : 'You can watch this run but not change it';
     for (const key of ['enter', 'x', 'U']) expect(run.refusalOf(key, facts)).toContain(said);
     run.press('h');
     for (const key of ['enter', 'x', 'd', 'a']) expect(run.refusalOf(key, facts)).toContain(said);
@@ -195,7 +193,7 @@ describe('held messages', () => {
       { type: 'held', node: a2, message: keys[0], how: 'deliver' },
       { type: 'held', node: a3, message: keys[1], how: 'deliver' },
     ]);
-    expect(run.notice).toBe('Delivered: prepare 1.p0 from p0 to a3.');
+    expect(run.notice).toBe('Released: prepare 1.p0 from p0 to a3.');
   });
 
   test('x drops a message, d duplicates it, and a delivers all', () => {

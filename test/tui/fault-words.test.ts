@@ -133,10 +133,11 @@ describe('an invalid fault command has an error message', () => {
     [
       'crash a3',
       'Crash at which point? Choose from ' +
-        'before-persist (before a disk write), torn (during one), after-persist (after one) or before-send.',
+        'before-persist (before a disk write), torn (during the write), after-persist (after the write) or ' +
+        'before-send (before sending a message).',
     ],
     ['crash a3 befor-persist accept', '"befor-persist" is not a crash point; did you mean before-persist?'],
-    ['crash a3 torn', 'At which message? Write "crash a3 before-persist accept".'],
+    ['crash a3 torn', 'Which type of message should trigger the crash? Example: "crash a3 before-persist accept".'],
     [
       'crash a3 torn accept 0',
       'Expected a positive number, found "0". For example, "accept 2" means the 2nd accept message from now.',

@@ -72,8 +72,8 @@ describe('the table of keys', () => {
     ['restart with an empty disk', /^restart the selected \w+ with an empty disk/],
     ['pause', /^pause the selected/],
     ['propose', /^make the selected node propose|^propose a /],
-    ['deliver', /^deliver the selected message|^play the next step of the scenario\. .* delivers the selected message/],
-    ['deliver all', /^deliver all (?:held|messages that have the same type)/],
+    ['deliver', /^release the selected message|^if you follow a scenario: .*\n.* deliver the selected message/],
+    ['deliver all', /^release all held|^deliver all messages that have the same type/],
     ['drop', /^drop the (?:chosen|selected) message/],
     ['duplicate', /^duplicate the (?:chosen|selected) message/],
     ['undo', /^undo the last/],
@@ -103,7 +103,8 @@ describe('the help', () => {
       'guide',
       'evidence',
     ]);
-    expect(listed.filter(({ label }) => label !== null && !meanings.some((text) => text.endsWith(label)))).toEqual([]);
+    const labelLines = listed.flatMap(({ label }) => label?.split('\n') ?? []);
+    expect(labelLines.filter((line) => !meanings.some((text) => text.endsWith(line)))).toEqual([]);
   });
 
   test.each([
@@ -160,7 +161,7 @@ describe('the help', () => {
     const found = helpLines('node kill').filter((line) => line.keys !== '');
     expect(found.map((line) => line.keys)).toContain('X');
     expect(found.map((line) => line.keys)).not.toContain('w');
-    expect(helpLines('no such thing')).toEqual([]);
+    expect(helpLines('no such zebra')).toEqual([]);
     for (const [word, key] of [
       ['loss', 'l'],
       ['loss', 'L'],

@@ -38,8 +38,13 @@ describe('why a slot was decided', () => {
   });
 
   test.each([
-    ['a client', stateAt(100, 30, { selected: c4 }), ['y'], 'c4 keeps no log. Press 4'],
-    ['nobody', stateAt(100, 30), ['y'], 'No node is selected. Press 4 to list the slots'],
+    [
+      'a client',
+      stateAt(100, 30, { selected: c4 }),
+      ['y'],
+      'c4 stores no decisions. To see how a slot was decided, press 4',
+    ],
+    ['nobody', stateAt(100, 30), ['y'], 'Select a slot first: press 4 to list the slots'],
   ])('y on %s says where to press it', (_, state, keys, sentence) => {
     expect(pageAfter(state, null, ...keys).asked.notice?.text).toContain(sentence);
   });
@@ -56,7 +61,7 @@ describe('why a slot was decided', () => {
     const { decisionReasons } = new PastView(chosen).shownState(asked, false);
     const page = currentPage(asked, factsOf(chosen, { decisionReasons }));
     expect(page?.title).toMatch(/^Why "put x 1" was chosen in slot 0$/);
-    expect(page?.lines?.join('\n')).toContain('Nobody yet');
+    expect(page?.lines?.join('\n')).toContain('No node has learned the value yet');
     const { preset } = facts.cluster;
     if (preset === null) expect.fail('a run without a preset');
     const terse = { ...facts, cluster: { ...facts.cluster, preset: { ...preset, trace: 'decisions' as const } } };
@@ -76,8 +81,8 @@ test('a slot that exists only in a snapshot is shown as decided, not as a hole',
   );
   const { state } = press(stateAt(100, 30), factsOf(feed, { selectedSlot: 2 }), '4', 'enter');
   const page = currentPage(state, factsOf(feed));
-  expect(page === null ? '' : plainPageText(page)).toContain(
-    'decided before this dashboard connected. No details are known',
+  expect(page === null ? '' : plainPageText(page)).toMatch(
+    /decided before this dashboard connected\. The slot is now part of a snapshot, so its\s+details are unknown/,
   );
 });
 
@@ -112,7 +117,7 @@ test('properties that the trace level cannot show are listed as not checked', ()
   };
   expect(pageAt('steps')).toMatch(/not checked +bank-total \(only for the application "bank"\)/);
   expect(pageAt('decisions')).toMatch(
-    /^ +safe [\s\S]*not checked +.*linearizability.*\. This run does not record enough/,
+    /^ +safe [\s\S]*not checked +.*linearizability.*\. These checks need a record of every step/,
   );
   expect(pageAt('counters')).toMatch(
     /^ +not checked [\s\S]*checked +nothing was checked, because a run with the setting trace=counters records/,

@@ -255,7 +255,9 @@ describe('a fault', () => {
 
   test('without a message type shows an example that fits a log', () => {
     const { state } = press(typed(press(stateAt(100, 30), facts, ':').state, 'crash r2 torn'), facts, 'enter');
-    expect(state.overlay).toMatchObject({ problem: 'At which message? Write "crash r2 before-persist accept".' });
+    expect(state.overlay).toMatchObject({
+      problem: 'Which type of message should trigger the crash? Example: "crash r2 before-persist accept".',
+    });
   });
 });
 
@@ -275,7 +277,7 @@ describe('a load', () => {
     const script = LogScript.whole();
     script.step(c4, { type: 'load', workload: usualLoad }, [], null);
     const feed = feedOf(script.records);
-    expect(textOf(stateAt(100, 30), feed)).toContain('c4: 16 at a time, 64 bytes each, 20 % reads (b stops it)');
+    expect(textOf(stateAt(100, 30), feed)).toContain('c4: 16 at a time, 64 bytes each, 20% reads (b stops it)');
     const [end] = press(stateAt(80, 24), factsOf(feed), 'b').commands;
     expect(end).toMatchObject({ request: { type: 'load', client: null, workload: null } });
   });
@@ -309,8 +311,8 @@ describe('a load', () => {
     ['load 120%', 'The share of reads must be 0 to 100 %, not 120.'],
     [
       'load much',
-      '"much" is not understood. Example: "load 100 64b 20% c3" makes client c3 keep 100 operations going at once, ' +
-        'with 64 bytes each and 20% reads. You may leave out any part. "load off" stops the load.',
+      '"much" is not understood. Example: "load 100 64b 20% c3" means 100 operations at once, ' +
+        '64 bytes each, 20% reads, from client c3. Every part is optional. "load off" stops the load.',
     ],
   ])('%s is refused', (text, reason) => {
     expect(commanded(text)).toBe(reason);

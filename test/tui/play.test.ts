@@ -156,14 +156,13 @@ describe('keys', () => {
     const hand = walking().press('\r \r');
     expect(hand.playground.state().scenarioProgress?.playedCount).toBe(4);
     hand.press('f');
-    expect(hand.rows().join('\n')).toContain('You are choosing the moves');
+    expect(hand.rows().join('\n')).toContain('Make your own move, or press Space');
     hand.press(' ');
     expect(hand.playground.state().scenarioProgress?.playedCount).toBe(5);
     hand.press('f\r ');
     expect(hand.playground.state().scenarioProgress).toBeNull();
     expect(hand.notice).toBe(
-      'Your moves differ from the scenario, so it has no next step. Press u to undo your moves, or Enter to deliver ' +
-        'a message.',
+      'Your moves differ from the scenario. Press u to undo your moves, or Enter to play on without the scenario.',
     );
     expect(hand.press('u').playground.state().scenarioProgress?.playedCount).toBe(5);
   });

@@ -167,7 +167,7 @@ describe('the input line', () => {
     expect(requests(['p', '9', '9', 'space', 'p', '7', 'enter'])).toEqual([]);
     expect(requests(['p', 'enter'])).toEqual([]);
     expect(press(run, facts, 'p', 'p', '0', 'enter').state.overlay).toMatchObject({
-      problem: 'The value is missing. Type a value and then the proposer, as in "99 p0".',
+      problem: 'p0 is a proposer, not a value. To let p0 propose the value 99, type "99 p0".',
     });
   });
 
@@ -177,7 +177,7 @@ describe('the input line', () => {
     expect(noticeIn(facts)).toMatchObject({
       doneText:
         `Proposed 99 too late: the value ${winner} is already chosen. ` +
-        'To choose another value, press d for the next decree.',
+        'Press d to start a new instance of Paxos, then propose again.',
     });
     const undecided = { ...facts, cluster: { ...facts.cluster, chosenProposal: null } };
     expect(noticeIn(undecided)).toMatchObject({ doneText: 'Proposed 99.' });
@@ -370,7 +370,7 @@ describe('a run that cannot be controlled', () => {
   test.each(controls)('%s with the view token says why it does nothing', (key) => {
     const { state, commands } = press(run, { ...facts, mayControl: false }, key);
     expect(commands).toEqual([]);
-    expect(state.notice?.text).toContain('can only watch');
+    expect(state.notice?.text).toContain('can watch this run but not change it');
   });
 });
 

@@ -27,11 +27,11 @@ test('every typed fault takes effect, and each U undoes the latest one', () => {
   ];
   for (const text of typed) run.command(text);
   expect(inForce(run)).toEqual(typed.slice(0, 5));
-  expect(run.press('U').notice).toBe('The pause is undone: p1 runs again.');
+  expect(run.press('U').notice).toBe('Undone: p1 runs again.');
   expect(run.requests.at(-1)).toEqual({ type: 'resume', node: p1 });
   expect(run.press('U').notice).toBe('Undone: a2 has a lying disk.');
   expect(run.press('U').notice).toMatch(
-    /^Undone: a4 will crash halfway through the disk write for the next accept message/,
+    /^Undone: a4 will crash on receiving the next accept message, halfway through writing to disk/,
   );
   expect(inForce(run)).toEqual(typed.slice(0, 3));
   run.press('U', 'U');
@@ -59,7 +59,7 @@ test('undoing any sequence of fault changes restores the initial faults', () => 
 test('U restarts a killed node, unless another user has already restarted it', () => {
   const run = new FaultyRun();
   run.command('kill a2');
-  expect(run.press('U').notice).toBe('The kill is undone: a2 restarts with the data on its disk.');
+  expect(run.press('U').notice).toBe('Undone: a2 restarts with the data on its disk.');
   expect(run.requests.at(-1)).toEqual({ type: 'restart', node: a2, wipe: false });
   run.command('kill a3');
   run.fromElsewhere({ type: 'restart', node: a3, wipe: false });
@@ -160,7 +160,7 @@ test('commands that are malformed or have nothing to act on are refused', () => 
     ['release all', 'Nothing is held.'],
     [
       'release a2',
-      'To deliver all held messages, type "release all". To deliver them one at a time, press Esc and then h.',
+      'To release all held messages, type "release all". To release only one, leave this line (Esc) and press h.',
     ],
     ['heal now', '"now" is not understood.'],
     ['los 20%', '"los" is not a command; did you mean loss?'],

@@ -120,7 +120,7 @@ test('a search goes back past the lines in memory to the first match, and forwar
   }
   expect(found).toEqual(expected.map(({ id }) => id).reverse());
   expect(store.state.notice?.text).toBe(
-    '"pre-empted" was not found above. The search covered all earlier events of the run.',
+    '"pre-empted" was not found above. The search went all the way back to the first event.',
   );
   expect(store.facts.viewedEvent?.event).toBeLessThanOrEqual(expected[logLinesMax]?.event ?? records.length);
   await press('N');
@@ -173,7 +173,7 @@ describe.each([
     };
     expect(await all('n')).toEqual(expected.map(({ id }) => id).reverse());
     expect(store.state.notice?.text).toBe(
-      `"${words}" was not found above. The search covered all earlier events of the run.`,
+      `"${words}" was not found above. The search went all the way back to the first event.`,
     );
     expect(await all('N')).toEqual(expected.slice(1).map(({ id }) => id));
   });
@@ -248,7 +248,7 @@ test('the log is saved whole, up to the event on the screen', async () => {
 test('Esc stops saving the log, and the notice says how many lines were written', async () => {
   const { store, feed } = open();
   const saving = saveEventLog(store, feed.timeline, folder);
-  expect(store.state.backgroundSearch?.text).toMatch(/^Saving the log/);
+  expect(store.state.backgroundSearch?.text).toMatch(/^Saving the event log/);
   expect(screenOf(store.state, feed).at(-1)).toMatch(/ 0 %\. Esc ends it\./);
   store.handleKeyPresses([{ type: 'key', name: 'esc', text: null }]);
   const { isSaved, text } = await saving;

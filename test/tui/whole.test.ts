@@ -64,9 +64,7 @@ describe('the : command line', () => {
 
   test('suggests examples that fit the current screen', () => {
     expect(adviceOn('')).toBe('Try "kill p0", "pause p0" or "faults". Tab completes; ? lists commands.');
-    expect(adviceOn('', stateAt(80, 24, { screen: 'home' }))).toMatch(
-      /^Try "run2", "sim duel", "play case-1" or "tour"\./,
-    );
+    expect(adviceOn('', stateAt(80, 24, { screen: 'home' }))).toMatch(/^Try "tour", "play case-1" or "sim duel"\./);
     expect(adviceOn('', stateAt(80, 24), { mayControl: false })).toMatch(/^Try "filter decided" or "export svg"/);
   });
 

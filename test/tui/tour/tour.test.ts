@@ -70,7 +70,7 @@ const played: { readonly [name: string]: Played } = {
     right: ['deliver Cal->Ben prepare', 'deliver Ben->Cal promise'],
     astray: [
       ['propose Cal value=Jaws', 'deliver all prepare', 'deliver Cal->Cal promise', 'deliver Ben->Cal promise'],
-      /they report only one film, so he has no two films to compare\. Press u to go back/,
+      /Cal has heard of only one film, but this step needs both\. Press u to go back/,
     ],
   },
   'without-phase-1': {
