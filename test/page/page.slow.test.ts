@@ -68,7 +68,7 @@ describe.skipIf(chromiumPath === null)(
     test('Enter plays the scenario case-1 until a film is chosen', async () => {
       await run('play', 'case-1', '--as', 'html', '--out', file('play.html'));
       await browser.open(file('play.html'));
-      await browser.until(`${textOf('controls')}.includes('next: Amy asks for')`);
+      await browser.until(`${textOf('controls')}.includes('next: Amy submits')`);
       while (await browser.evaluate(`${textOf('controls')}.includes('next:')`)) await browser.press('Enter');
       expect(await browser.evaluate(textOf('outcome'))).toContain('CHOSEN');
       expect(browser.problems).toEqual([]);
