@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
+import { findFreePorts } from '../../src/cluster/network-checks.js';
 import { isGone, until } from '../cluster/processes.js';
 import type { Terminal } from './terminal.js';
 import { expectRestored, openInShell, openProgram } from './terminal.js';
@@ -113,7 +114,8 @@ test.each([
 ] as const)('closing the window ends %s with code 129, without a crash', async (_, words, isThere) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
   const read = (name: string): string => readFileSync(path.join(folder, name), 'utf8');
-  writeFileSync(path.join(folder, 'config.txt'), 'localhost 1\nlocalhost 2\nlocalhost 3\n');
+  const ports = await findFreePorts(3);
+  writeFileSync(path.join(folder, 'config.txt'), ports.map((port) => `localhost ${port}\n`).join(''));
   // The shell ignores SIGHUP, so that it can still write the exit code.
   const script = `trap '' HUP; cd ${folder}; sh -c 'echo $$ > pid; exec PAXOS_TUI ${words} 2> said'; echo $? > code`;
   const terminal = openInShell(script, size);
