@@ -152,14 +152,14 @@ test('a session forwards proposals and injects faults, and the nodes keep runnin
 test.each<[SessionRequest, string]>([
   [{ type: 'kill', node: r0 }, 'r0 is not connected to this dashboard'],
   [{ type: 'restart', node: r0, wipe: true }, 'r0 was started by hand: start it again in its own terminal'],
-  [{ type: 'pause', node: r0 }, 'r0 was started by hand: pause and resume it in its own terminal'],
+  [{ type: 'pause', node: r0 }, 'r0 was started by hand: pause it with kill -STOP PID, resume with kill -CONT PID'],
   [
     { type: 'disk-lies', node: r0, lies: true },
-    'r0 was started by hand: the dashboard cannot give it process or disk faults',
+    'r0 was started by hand: the dashboard cannot inject this kind of fault',
   ],
   [{ type: 'kill', node: nodeId(7) }, 'there is no node 7 in this cluster'],
   [{ type: 'loss', node: nodeId(7), lossRatio: 1 }, 'there is no node 7 in this cluster'],
-  [{ type: 'next-decree' }, 'no need to open a decree: in a log, each new command gets the next slot'],
+  [{ type: 'next-decree' }, 'this cluster starts each new decree by itself, when a client sends a request'],
 ])('%j is refused', async (request, reason) => {
   const session = await sessionOn(await createPlace());
   expect(await session.request(request)).toEqual({ ok: false, reason });
@@ -182,7 +182,7 @@ test('a session can kill a replica, but a client must be stopped in its own term
   const message = { from: its, incarnation: 1, step: 0, part: 0 };
   expect(await session.request({ type: 'held', node: r0, message, how: 'deliver' })).toEqual({
     ok: false,
-    reason: 'this message to r0 is no longer held back',
+    reason: 'this message to r0 has already been released or dropped',
   });
   expect(await session.request({ type: 'kill', node: r0 })).toEqual({ ok: true });
   expect(await asked).toBe('kill');

@@ -66,7 +66,7 @@ describe('an address that cannot be attached to', () => {
     ['http://127.0.0.1:80/', 'the address must begin with ws://, but you gave "http://127.0.0.1:80/"'],
     [
       'ws://127.0.0.1:1/?view=x',
-      'no cluster listens at 127.0.0.1:1; check the address, and that the cluster is still running',
+      'no cluster listens at 127.0.0.1:1. Check that the address is right and that the cluster is still running',
     ],
   ])('%s', async (url, reason) => {
     expect(await attachSession(url)).toEqual({ ok: false, reason });

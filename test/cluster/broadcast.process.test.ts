@@ -93,6 +93,6 @@ test('only loss on all links is moved to the kernel; other faults stay in the no
   expect(planPacketLoss(await presetNamed('multicast'))).toMatchObject({ ok: true, dropRules: [] });
   expect(planPacketLoss(await presetNamed('run'))).toEqual({
     ok: false,
-    reason: '--netem works only with presets that use multicast, and the preset "run" does not',
+    reason: '--netem works only with multicast, but the preset "run" does not use multicast',
   });
 });

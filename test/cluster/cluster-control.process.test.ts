@@ -68,7 +68,7 @@ describe('requests to the whole cluster', () => {
       'at 10 ms, as planned in the preset: kill a1',
       'at 20 ms, as planned in the preset: restart a1',
       'at 40 ms, as planned in the preset: resume a2',
-      "the preset's plan (at 40 ms: resume a2) could not be carried out: a2 is not paused",
+      'a planned fault (at 40 ms: resume a2) could not be carried out: a2 is not paused',
     ]);
   });
 });

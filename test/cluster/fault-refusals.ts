@@ -23,7 +23,7 @@ export const faultRefusals: readonly (readonly [SessionRequest, string])[] = [
   [{ type: 'partition', groups: [[at(0)]] }, 'a partition needs at least two groups'],
   [{ type: 'cut', from: at(0), to: at(8), isCut: true }, 'there is no node 8 in this cluster'],
   [{ type: 'held', node: at(8), message: key, how: 'drop' }, 'there is no node 8 in this cluster'],
-  [{ type: 'held', node: at(1), message: key, how: 'drop' }, 'this message to a1 is no longer held back'],
+  [{ type: 'held', node: at(1), message: key, how: 'drop' }, 'this message to a1 has already been released or dropped'],
   [{ type: 'plan-crash', node: at(8), crash }, 'there is no node 8 in this cluster'],
   [{ type: 'plan-crash', node: at(1), crash: null }, 'no crash is planned for a1'],
   [{ type: 'plan-crash', node: at(5), crash }, 'c5 never gets prepare messages: only acceptors do'],

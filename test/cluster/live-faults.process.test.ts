@@ -106,7 +106,7 @@ test('held messages can be delivered, dropped and duplicated by hand until a val
   await ask({ type: 'held', node: at(3), message: three.message, how: 'drop' });
   await seen.untilSome((record) => isFate(record, 'lost', 3));
   const late = await cluster.request({ type: 'held', node: at(3), message: three.message, how: 'deliver' });
-  expect(late).toEqual({ ok: false, reason: 'this message to a3 is no longer held back' });
+  expect(late).toEqual({ ok: false, reason: 'this message to a3 has already been released or dropped' });
   await ask({ type: 'held', node: at(2), message: two.message, how: 'duplicate' });
   await ask({ type: 'held', node: at(2), message: two.message, how: 'deliver' });
   await ask({ type: 'held', node: at(2), message: two.message, how: 'deliver' });
@@ -134,7 +134,7 @@ test('messages held for a process are lost when it exits', async () => {
   await seen.until(processEvent(1, 'exited'));
   expect(heldAt(seen, 1)).toEqual([]);
   const gone = await cluster.request({ type: 'held', node: at(1), message: held.message, how: 'deliver' });
-  expect(gone).toEqual({ ok: false, reason: 'a1 is not running, so its held-back messages are lost' });
+  expect(gone).toEqual({ ok: false, reason: 'a1 is not running, so the held messages addressed to it are lost' });
 });
 
 test('a torn write is cut off at the restart, and the acceptor promises again', async () => {

@@ -141,10 +141,7 @@ describe('a restart', () => {
     const { cluster } = await startReady('obedient');
     const restart = { type: 'restart', node: nodeId(1), wipe: false } as const;
     const answers = await Promise.all([cluster.request(restart), cluster.request(restart)]);
-    expect(answers).toEqual([
-      { ok: true },
-      { ok: false, reason: 'a1 has just been restarted, so it is not restarted again' },
-    ]);
+    expect(answers).toEqual([{ ok: true }, { ok: false, reason: 'a1 has just been restarted by another command' }]);
   });
 });
 

@@ -96,7 +96,9 @@ async function courseNotesOf(share: number): Promise<readonly string[]> {
 }
 
 test('a run without a result is extended only if other software keeps the machine busy', async () => {
-  const further = expect.stringMatching(/this run has no result yet, perhaps .* busy: extending the run by 1.1 s/);
+  const further = expect.stringMatching(
+    /the test has not finished in time, perhaps .* down: extending the run by 1.1 s/,
+  );
   expect(await notesOf(0.9)).toContainEqual(further);
   expect(await notesOf(0.1)).not.toContainEqual(further);
   expect(await courseNotesOf(0.9)).toContainEqual(further);

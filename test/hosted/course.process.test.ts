@@ -62,7 +62,8 @@ describe.concurrent('correct programs pass', () => {
   test.runIf(hasPython)('in Python, with scripts that have no #! line, one of them not executable', async () => {
     const { code, stdout } = await host(fileURLToPath(new URL('fixtures/course-python', import.meta.url)));
     expect(stdout).toContain(
-      'client.sh is not executable. paxos-tui can go on anyway. To get rid of this warning, run: chmod +x client.sh',
+      'client.sh is not executable, but paxos-tui can still run it. ' +
+        'To get rid of this warning, run: chmod +x client.sh',
     );
     expect(stdout).toContain('the expectation held: l1 and l2 learned all 40 submitted values, in the same order');
     expect(code).toBe(0);
@@ -90,7 +91,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
       'right',
       ['--acceptors', '1'],
       1,
-      /needs-quorum: l\d learned "\d+" without a quorum\. Ever since that value was submitted, fewer than 2 acceptors /,
+      /needs-quorum: l\d learned "\d+" without a quorum\. After the value was submitted, there were never 2 acceptors /,
     ],
     ['ends', [], 3, /a\d failed to start: acceptor.sh ended with code 1 .* its last output: ModuleNotFoundError/],
     ['deaf', [], 3, /a\d did not start listening for multicast messages within \d+ s/],
@@ -106,7 +107,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
     const programs = folderOf(`hoards until ${flushFile}`, 'prints late');
     const program = start([...wordsFor(programs), '--time-limit', '500']);
     const [warning] = await program.waitFor(/l\d received \d+ messages but has printed nothing yet.*/);
-    expect(warning).toContain('perhaps it waits for a value');
+    expect(warning).toContain('perhaps it is waiting for a lost message');
     expect(warning).not.toContain('PYTHON');
     writeFileSync(flushFile, '');
     await program.waitFor(/no longer true: l\d received \d+ messages but has printed nothing yet/);

@@ -32,7 +32,7 @@ test.concurrent('the program in each folder is graded, and one that cannot start
   expect(stdout).toMatch(/^ann +ok +1 of 1$/m);
   // Ben passes without the execute permission, since archives often lose it.
   expect(stdout).toMatch(/^ben +ok +1 of 1$/m);
-  expect(stdout).toMatch(/also: node\.sh is not executable\. paxos-tui can go on anyway\. .*, run: chmod \+x /);
+  expect(stdout).toMatch(/also: node\.sh is not executable, but paxos-tui can still run it\. .*, run: chmod \+x /);
   expect(stdout).toMatch(/^cem +- +0 of 1$/m);
   expect(stderr).toMatch(/cem\/node\.sh: the file has Windows line endings, which break its #! line/);
   expect(readFileSync(csv, 'utf8')).toMatch(/^ann,1,1,passed,/m);

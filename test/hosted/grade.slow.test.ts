@@ -82,7 +82,7 @@ test.concurrent('a submission that is a link, or has links, runs as a copy: noth
   symlinkSync('linked', link);
   const { stdout } = await run('grade', link, '--only', 'run');
   expect(stdout).toMatch(/^Zoë Müller \(2\) +ok +1 of 1$/m);
-  expect(stdout).toContain('client.sh and acceptor.sh are not executable. paxos-tui can go on anyway');
+  expect(stdout).toContain('client.sh and acceptor.sh are not executable, but paxos-tui can still run them');
   expect(existsSync(path.join(real, 'left'))).toBe(false);
   for (const name of ['client.sh', 'bin/acceptor.sh']) expect(statSync(path.join(real, name)).mode & 0o111).toBe(0);
 });

@@ -160,7 +160,7 @@ test.runIf(hasPython)(
         runWith('--bin env -- PYTHONUNBUFFERED=1 python3'),
       ]);
       expect(silent.text).toMatch(
-        /printed nothing\. .* flush the output .*\. You have set PYTHONUNBUFFERED, .* does not pass this variable/,
+        /printed nothing\. .* flush the output .*\. Your PYTHONUNBUFFERED setting has no effect, .* does not pass it/,
       );
       expect(silent.code).toBe(3);
       expect(asked.code).toBe(0);
@@ -222,7 +222,7 @@ test.concurrent('a disk path that outlives the run causes a warning', async () =
   try {
     const write = (disk: string) => run('node', '--script', path.join(folder, 'node'), '--disk', disk);
     expect((await write(path.join(folder, 'disks'))).stderr).toMatch(
-      /every test will reuse .+, so values left by an earlier test .*\. Use a relative path/,
+      /--disk .+ is an absolute path, so each test starts with the data of the previous test, .*\. Use a relative path/,
     );
     expect((await write('disks')).stderr).toBe('');
   } finally {

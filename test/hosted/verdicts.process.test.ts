@@ -77,14 +77,22 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
       '-w g-counter --node-count 3 -- shared',
       /right-sum: at the end of the run, the counter at n\d is \d+, but/,
     ],
-    ['kv.mjs', '-w lin-kv -- cached', /linearizability: c\d read the value \d+ from key \d+\. But c\d had already/],
-    ['logs.mjs', '-w kafka --node-count 2 -- split', /unique-offsets: in log "\d+", two messages share position \d/],
+    [
+      'kv.mjs',
+      '-w lin-kv -- cached',
+      /linearizability: c\d read the value \d+ from key \d+\. That result is out of date: c\d had already/,
+    ],
+    ['logs.mjs', '-w kafka --node-count 2 -- split', /unique-offsets: in log "\d+", two entries share position \d/],
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- drops',
-      /nothing-skipped: log "\d+" has lost a message\. .* the value \d+ at position \d/,
+      /nothing-skipped: log "\d+" has lost an entry\. .* storing \d+ at position \d/,
     ],
-    ['transactions.mjs', '-w txn-list-append --node-count 2 -- split', /read-uncommitted: T1 read \d+ at position \d+/],
+    [
+      'transactions.mjs',
+      '-w txn-list-append --node-count 2 -- split',
+      /read-uncommitted: transaction T1 read \d+ at position \d+/,
+    ],
     [
       'transactions.mjs',
       '-w txn-rw-register --concurrency 4n --consistency-models read-committed -- halves',
@@ -108,7 +116,7 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
       '-w g-counter --node-count 3 --nemesis kill -- late',
       /right-sum: at the end of the run, the counter at n\d is \d+, but/,
     ],
-    ['kv.mjs', '-w lin-kv -- memory', /linearizability: c\d .*\. But c\d had already/],
+    ['kv.mjs', '-w lin-kv -- memory', /linearizability: c\d .*\. That result is out of date: c\d had already/],
     ['kv.mjs', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- leader', /linearizability: c\d .*/],
     ['register.sh', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- forgetful', /linearizability: c\d .*/],
   ] as const;
@@ -117,19 +125,19 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- leaps',
-      /committed-offsets: n\d says that log "\d" is marked as read up to position \d+/,
+      /committed-offsets: n\d says that the clients' saved reading position in log "\d" is \d+/,
     ],
     [
       'transactions.mjs',
       '-w txn-rw-register --node-count 2 -- aborts',
-      /read-committed: transaction T2 read .* aborted \(this error is called an aborted read, or G1a;/,
+      /read-committed: transaction T1 wrote .* aborted, but transaction T2 still read .* an aborted read; see G1a /,
     ],
     [
       'transactions.mjs',
       '-w txn-list-append --concurrency 4n --key-count 2 -- snapshots',
       /serializable: .*write skew/,
     ],
-    ['transactions.mjs', '-w txn-rw-register --node-count 2 -- late', /strict-serializable: .* was answered before T/],
+    ['transactions.mjs', '-w txn-rw-register --node-count 2 -- late', /strict-serializable: .* finished before T/],
     ['decree.mjs', '-w consensus --node-count 3 --nemesis kill -- forgetful', /agreement: n\d decided \d+, /],
   ] as const;
   // Skips seeds 1 and 2: there a kill empties the register, and the run waits a minute for a lost key.

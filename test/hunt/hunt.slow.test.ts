@@ -64,7 +64,7 @@ test.concurrent.each(bugs)(
 test('the saved schedule breaks a log that reorders its messages, but not a correct log', async () => {
   const words = ['-w', 'kafka', '--replay', fixture('mixes.txt')];
   const wrong = await hunt('../../hosted/fixtures/logs.mjs', ...words, '--', 'mixes');
-  expect(wrong.stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked for) log "\d" /);
+  expect(wrong.stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked to read) log "\d" /);
   expect(wrong.code).toBe(1);
   expect((await hunt('../../hosted/fixtures/logs.mjs', ...words)).code).toBe(0);
 });
@@ -103,7 +103,7 @@ test('a hunt that is interrupted while it shortens keeps its failure', async () 
     const write = process.stderr.write.bind(process.stderr);
     let isSent = false;
     process.stderr.write = (text, ...rest) => {
-      if (!isSent && text.includes('shortening the run')) isSent = process.kill(process.pid, 'SIGINT');
+      if (!isSent && text.includes('shortest failing run so far')) isSent = process.kill(process.pid, 'SIGINT');
       return write(text, ...rest);
     };`;
   const preload = `data:text/javascript,${encodeURIComponent(code)}`;
@@ -111,7 +111,7 @@ test('a hunt that is interrupted while it shortens keeps its failure', async () 
   const program = start([], { shell: `TERM=xterm exec ${shellQuoted(command)}` });
   expect((await program.exit).code).toBe(130);
   await program.nothingLeft();
-  expect(program.stderr()).toMatch(/this failing run may not be the shortest: shortening stopped early\n.* seed 3 /);
+  expect(program.stderr()).toMatch(/a shorter failing run might exist: the search stopped early\n.* seed 3 /);
   expect(readFileSync(file, 'utf8')).toContain('agreement is violated: ');
   expect((await hunt('paxos.mjs', '--replay', file, '--', 'own-value')).code).toBe(1);
 });
@@ -130,7 +130,7 @@ describe.runIf(isLong)('a long search', () => {
   test('a bug that needs several requests is found in a log', async () => {
     const words = ['-w', 'kafka', '--faults', 'none', '--seed', '1', '--out', path.join(folder, 'log.txt')];
     const { code, stdout } = await hunt('../../hosted/fixtures/logs.mjs', ...words, '--', 'mixes');
-    expect(stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked for) log "\d" /);
+    expect(stdout).toMatch(/growing-offsets is violated: n\d (?:returned|was asked to read) log "\d" /);
     expect(code).toBe(1);
   });
 

@@ -150,7 +150,10 @@ test('a truncated checkpoint is refused as damage, since it was complete before 
       writeFileSync(path, whole.subarray(0, length));
       writeFileSync(join(folder, 'paxos.mark'), marked);
       expect(open).toThrow(
-        /offset 32: the data of write number 0 is damaged or missing\. A crash cannot be the cause, because (?:this write saved a snapshot|the write had already finished)/,
+        new RegExp(
+          'offset 32: saved data is damaged or missing \\(write #0\\)\\. ' +
+            'The node had finished this write: (?:it is a snapshot|the disk had confirmed it)',
+        ),
       );
     }
   }
@@ -172,7 +175,7 @@ test('after a checkpoint, a torn last write is removed, but earlier damage is re
   torn[60] = (torn[60] ?? 0) ^ 0x10;
   writeFileSync(path, torn);
   expect(open).toThrow(
-    /offset 32: the data of write number 0 is damaged or missing\. A crash cannot be the cause, because the damage is not at the end of the file/,
+    /offset 32: saved data is damaged or missing \(write #0\)\. The node had finished this write: more data follows it/,
   );
 });
 

@@ -104,7 +104,7 @@ test('a failed sync ends the process: nothing is reported as durable, and nothin
   const { failures, durable } = append('sync');
   expect(failures).toEqual([expect.objectContaining({ code: 4 })]);
   expect(failures[0]?.message).toBe(
-    `${join(folder, 'paxos.log')}: write number 0 cannot be synced to disk: no space left on device`,
+    `${join(folder, 'paxos.log')}: the node could not flush write #0 to disk: no space left on device`,
   );
   expect(durable).not.toHaveBeenCalled();
   expect(kernel.syncs).toBe(1);
@@ -112,7 +112,7 @@ test('a failed sync ends the process: nothing is reported as durable, and nothin
 
 test('a failed write ends the process before any sync', () => {
   const { failures, durable } = append('write');
-  expect(failures[0]?.message).toMatch(/write number 0 cannot be stored: no space left on device$/);
+  expect(failures[0]?.message).toMatch(/disk write #0 cannot be stored: no space left on device$/);
   expect(durable).not.toHaveBeenCalled();
   expect(kernel.syncs).toBe(0);
 });
@@ -153,7 +153,7 @@ describe('while syncs are quick', () => {
   test('a failed blocking sync also ends the process', () => {
     const { failures, durable } = append('sync', { batches: 2 });
     expect(failures.map(({ message }) => message)).toEqual([
-      `${join(folder, 'paxos.log')}: write number 1 cannot be synced to disk: no space left on device`,
+      `${join(folder, 'paxos.log')}: the node could not flush write #1 to disk: no space left on device`,
     ]);
     expect(durable).toHaveBeenCalledTimes(1);
     expect(kernel).toMatchObject({ syncs: 1, syncsInPlace: 1 });
@@ -179,6 +179,7 @@ test('a file system that cannot sync folders causes a note, but the disk works',
   storage.append([{ type: 'checkpoint', records: [{ type: 'log-round', round: 3 }] }], durable);
   expect(durable).toHaveBeenCalledOnce();
   expect(openDisk({ ...options, folder, fail }).recoveredRecords).toEqual([{ type: 'log-round', round: 3 }]);
-  const note = `${folder}: new files here may be lost in a power failure, because this file system cannot sync folders`;
+  const cause = 'this file system does not support fsync on folders';
+  const note = `${folder}: ${cause}. New files here may be lost in a power failure`;
   expect(notes).toEqual([note, note]);
 });

@@ -9,7 +9,8 @@ import type { Storage, SyncStats } from '../../src/node/storage.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
 
-const damagedText = 'is damaged or missing. A crash cannot be the cause, because ';
+const damagedText = (write: number): string =>
+  `saved data is damaged or missing (write #${write}). The node had finished this write: `;
 
 let folder: string;
 let file: string;
@@ -117,7 +118,9 @@ describe('a disk', () => {
   test('refuses a batch while the previous one is still being synced', () => {
     const { storage } = open();
     storage.append([promised(1)], () => {});
-    expect(() => storage.append([promised(2)], () => {})).toThrow(/is still being synced, so nothing can be appended/);
+    expect(() => storage.append([promised(2)], () => {})).toThrow(
+      /the node tried to write again before write #0 had reached the disk/,
+    );
   });
 
   test('of another cluster or another node is refused', () => {
@@ -167,7 +170,7 @@ describe('damage before the last batch', () => {
     for (let offset = first; offset < second; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: the data of write number 1 ${damagedText}`);
+      expect(() => open()).toThrow(`${file}: offset ${first}: ${damagedText(1)}`);
     }
   });
 
@@ -175,25 +178,19 @@ describe('damage before the last batch', () => {
     const [, first = 0, second = 0, third = 0] = await writeThreeBatches();
     damage(second - 1);
     truncateSync(file, third - 1);
-    expect(() => open()).toThrow(
-      `${file}: offset ${first}: the data of write number 1 ${damagedText}the damage is not at the end of the file`,
-    );
+    expect(() => open()).toThrow(`${file}: offset ${first}: ${damagedText(1)}more data follows it`);
   });
 
   test('is refused where a batch is missing, or is of another disk', async () => {
     const [identity = 0, first = 0, second = 0] = await writeThreeBatches();
     const whole = readFileSync(file);
     writeFileSync(file, Buffer.concat([whole.subarray(0, first), whole.subarray(second)]));
-    const missing =
-      `offset ${first}: the data of write number 1 ${damagedText}` +
-      `a later write is undamaged (write number 2, at offset ${first})`;
+    const missing = `offset ${first}: ${damagedText(1)}` + `a later write (#2, at offset ${first}) is intact`;
     expect(() => open()).toThrow(`${file}: ${missing}`);
     rmSync(file);
     open();
     writeFileSync(file, Buffer.concat([readFileSync(file), whole.subarray(identity, first)]));
-    const foreign =
-      `offset ${identity}: the data of write number 0 ${damagedText}` +
-      `a later write is undamaged (write number 0, at offset ${identity})`;
+    const foreign = `offset ${identity}: ${damagedText(0)}` + `a later write (#0, at offset ${identity}) is intact`;
     expect(() => open()).toThrow(`${file}: ${foreign}`);
   });
 
@@ -213,7 +210,7 @@ describe('damage before the last batch', () => {
 });
 
 describe('a batch that was reported as durable counts as damaged, not torn', () => {
-  const durable = `${damagedText}the write had already finished`;
+  const durable = (write: number): string => `${damagedText(write)}the disk had confirmed it`;
 
   test('if the last batch has a flipped bit or is truncated', async () => {
     const { storage } = open();
@@ -224,11 +221,11 @@ describe('a batch that was reported as durable counts as damaged, not torn', () 
     for (let offset = first; offset < whole.length; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: the data of write number 1 ${damagedText}`);
+      expect(() => open()).toThrow(`${file}: offset ${first}: ${damagedText(1)}`);
     }
     for (const length of [first, first + 1, whole.length - 1]) {
       writeFileSync(file, whole.subarray(0, length));
-      expect(() => open()).toThrow(`${file}: offset ${first}: the data of write number 1 ${durable}`);
+      expect(() => open()).toThrow(`${file}: offset ${first}: ${durable(1)}`);
     }
     writeFileSync(file, whole);
     expect(open().storage.recoveredRecords).toEqual([promised(1), promised(2)]);
@@ -237,7 +234,7 @@ describe('a batch that was reported as durable counts as damaged, not torn', () 
   test('if all batches are missing, or the header is incomplete', async () => {
     await append(open().storage, [promised(1)]);
     truncateSync(file, 32);
-    expect(() => open()).toThrow(`the data of write number 0 ${durable}`);
+    expect(() => open()).toThrow(`${durable(0)}`);
     truncateSync(file, 31);
     expect(() => open()).toThrow(`${file}: offset 0: the file header is incomplete`);
     truncateSync(file, 0);
@@ -256,7 +253,7 @@ describe('a batch that was reported as durable counts as damaged, not torn', () 
     truncateSync(file, readFileSync(file).length - 1);
     expect(open().storage.recoveredRecords).toEqual([promised(1)]);
     truncateSync(file, readFileSync(file).length - 1);
-    expect(() => open()).toThrow(`the data of write number 0 ${durable}`);
+    expect(() => open()).toThrow(`${durable(0)}`);
   });
 
   test('but the sync marker of a deleted disk does not apply to a new disk', async () => {

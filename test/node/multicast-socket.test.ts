@@ -97,6 +97,6 @@ test('a port that another socket has bound exclusively is reported in one senten
   open.push(taken);
   expect(await refused({ address, port }, '127.0.0.1')).toBe(
     `the multicast address ${address}:${port} on the interface 127.0.0.1 cannot be used: ` +
-      'another program is using this port and does not share it',
+      'another program has reserved this port for itself',
   );
 });

@@ -100,10 +100,10 @@ describe('a worker with a disk', () => {
     const exit = await worker.exit;
     expect(exit.code).toBe(4);
     expect(exit.lastWords).toBe(
-      `${file}: offset 32: the data of write number 0 is damaged or missing. A crash cannot be the cause, because ` +
-        'the damage is not at the end of the file. ' +
-        'The node may have forgotten promises that it made, so it must not use this disk. ' +
-        'To restart the node with an empty disk, type ":wipe a1" in the dashboard\n',
+      `${file}: offset 32: saved data is damaged or missing (write #0). The node had finished this write: ` +
+        'more data follows it. ' +
+        'The node may have forgotten promises that it made, so it refuses to start. ' +
+        'To erase its saved data and restart it, type ":wipe a1" in the dashboard\n',
     );
   });
 

@@ -73,7 +73,7 @@ describe('refusals', () => {
     ['no crash is planned for a1', { ...plan, crash: null }, [plan, { ...plan, crash: null }]],
     ['no crash is planned for a1', { ...plan, crash: null }, [plan, { type: 'restart', node: at(1), wipe: false }]],
     [
-      'a1 is not running, so its held-back messages are lost',
+      'a1 is not running, so the held messages addressed to it are lost',
       { type: 'held', node: at(1), message: key, how: 'deliver' },
       [kill],
     ],
@@ -172,7 +172,7 @@ describe('held messages', () => {
     expect(hand(first, 'drop')).toEqual(done);
     expect(hand(first, 'drop')).toMatchObject({
       ok: false,
-      reason: expect.stringContaining('is no longer held back'),
+      reason: expect.stringContaining('has already been released or dropped'),
     });
     expect(hand(second, 'deliver')).toEqual(done);
     pass(100);

@@ -33,6 +33,6 @@ describe('a small copy', () => {
 
   test('of a preset without a log is refused', async () => {
     const run3 = await presetNamed('run3');
-    expect(() => smallPresetOf(run3)).toThrow('a cluster of single decrees keeps no log');
+    expect(() => smallPresetOf(run3)).toThrow('expected a cluster with a log, but it runs basic Paxos');
   });
 });

@@ -19,7 +19,7 @@ test.each([
   ['deliver r0->r1 accept 1.r0 slot 0: put a 1', "r1 receives r0's accept 1.r0 slot 0: put a 1. r1 leads."],
   ['drop all accepted', 'All "accepted" messages in flight are lost.'],
   ['drop all to=r0', 'All messages to r0 are lost.'],
-  ['campaign r2 with r1', 'r2 tries to become the leader: after hearing from r1, it sends prepare messages.'],
+  ['campaign r2 with r1', 'r2 tries to become the leader, and sends prepare messages.'],
   ['deliver r0->r1 accept 1.r0 slot 0:', "r1 receives r0's accept 1.r0 slot 0. r1 leads."],
   ['deliver Amy->Cal accepted 1.Amy', `Cal receives Amy's message "accepted 1.Amy". r1 leads.`],
   ['deliver Amy->Amy rejected', `Amy's own message "rejected" arrives. r1 leads.`],

@@ -48,7 +48,7 @@ describe('lead', () => {
   test('activates a configuration and runs the election, with only the named acceptors', () => {
     const said = lastSaid('lead p1 with a1,a3');
     expect(said[0]).toBe('a1 knows that configuration 0 of a1 a3 is active');
-    expect(said.at(-1)).toBe('p1 leads with ballot 1.p1: a1 and a3 promised it for all slots from 0 on');
+    expect(said.at(-1)).toBe('p1 leads with ballot 1.p1: a1 and a3 promised that ballot for all slots from 0 on');
     expect(said.some((line) => line.startsWith('a2'))).toBe(false);
     expect(lastSaid('lead p1 with a1,a3', 'in-flight')).toEqual(['(nothing)']);
   });
@@ -71,7 +71,7 @@ describe('lead', () => {
     );
     expect(failure(cluster, 'lead a1')).toBe('a1 is not a proposer');
     expect(failure(cluster, 'lead p1', 'pause a3', 'lead p2 with a2,a3')).toBe(
-      'a3 still hears from a leader, so it will not help to elect a new one',
+      'a3 will not help to elect a new leader, because it still hears from the current one',
     );
   });
 });
@@ -79,7 +79,7 @@ describe('lead', () => {
 describe('a value', () => {
   test('is submitted, decided, printed and acknowledged; its bytes are shown as text', () => {
     const said = lastSaid('start l1', 'lead p1', 'submit c1 value=grün ja', 'quietly deliver everything');
-    expect(said).toContain('p1 counts a quorum for 1.p1 = grün ja in slot 0');
+    expect(said).toContain('p1 counts a quorum of votes for 1.p1 = grün ja in slot 0');
     expect(said).toContain('l1 prints grün ja');
     expect(said).toContain('c1 is told that its value with sequence number 1 is decided');
     expect(lastSaid('lead p1', 'submit c1 value=grün', 'deliver c1->p1 submit grün')[0]).toMatch(/^p1 receives/);
@@ -121,12 +121,12 @@ describe('a proposer that is started twice', () => {
   });
 
   test('must belong to a broadcast: a replica or an acceptor cannot run twice', () => {
-    expect(failure('cluster replicas=3', 'start r0 again')).toMatch(
-      /cannot start a second copy of \w+\. Only a proposer of an atomic broadcast can run as two copies$/,
+    const noSecondProcess = new RegExp(
+      'cannot start a second process with the id of \\w+\\. ' +
+        'Scenarios support this only for the proposers of an atomic broadcast$',
     );
-    expect(failure(cluster, 'start a1 again')).toMatch(
-      /cannot start a second copy of \w+\. Only a proposer of an atomic broadcast can run as two copies$/,
-    );
+    expect(failure('cluster replicas=3', 'start r0 again')).toMatch(noSecondProcess);
+    expect(failure(cluster, 'start a1 again')).toMatch(noSecondProcess);
     expect(failure(cluster, 'start p1 twice')).toBe('expected "start p1" or "start p1 again"');
     expect(failure(cluster, 'start p1')).toBe('p1 runs already');
   });
@@ -180,7 +180,7 @@ test('inject sends messages of a broadcast, and refuses invalid ones', () => {
 
 test.each([
   ['replicas=3', 'replicas=3', 'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N,'],
-  ['window=0', 'window=0', 'expected a small whole number, at least 1, as in "window=3"'],
+  ['window=0', 'window=0', 'expected a positive whole number of at most 5 digits, as in "window=3"'],
   ['acceptors=3 acceptors-max=2', 'broadcast acceptors=3 acceptors-max=2', 'acceptors-max must be at least 3,'],
   ['proposers=20', 'broadcast proposers=20', 'each role can have at most 19 nodes'],
 ])('cluster broadcast %s is refused', (settings, quoted, reason) => {
@@ -195,7 +195,7 @@ describe('wait', () => {
     expect(said.filter((line) => line.startsWith('l1 prints'))).toEqual(['l1 prints x']);
     expect(lastSaid('crash a1', 'crash a2', 'wait 2s')).toEqual(['(nothing)']);
     expect(replayed(['cluster proposers=1', 'propose c5 value=x', 'wait 1s']).blocks.at(-1)?.actualLines).toContain(
-      'l4 counts a quorum: 1.p0 = x is decided',
+      'l4 counts a quorum of votes: 1.p0 = x is decided',
     );
   });
 
@@ -210,7 +210,8 @@ test('the command "found" activates a configuration without electing a leader', 
   ]);
   expect(lastSaid('found p1 with a1,a2', 'in-flight')).toEqual(['(nothing)']);
   expect(failure(cluster, 'found p1 with a1')).toBe(
-    'p1 could not form the cluster: fewer than a quorum of acceptors agreed to join',
+    'p1 could not set up the cluster. Before phase 1, a quorum of acceptors must ' +
+      'store the list of all acceptors, but too few did',
   );
   expect(failure('cluster replicas=3', 'found r0')).toBe(
     'this command works only in an atomic broadcast, not in a replicated log',

@@ -119,13 +119,18 @@ describe('the verdict command', () => {
 
   test('reports missing events if a delivered message was injected', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
-      'the check is incomplete: 2 recorded events were caused by events that are missing from the recording',
+      'the check is incomplete: the recording has gaps: ' +
+        '2 events are recorded, but the steps that led to them are missing',
     ]);
   });
 
   test('is never reached if the cluster command names an unknown quirk', () => {
     const replay = replayScenario(`${cluster} quirk=forgets`, createMachine);
-    expect(replay).toMatchObject({ ok: false, reason: 'unknown quirk "forgets" (see paxos-tui gallery)' });
+    expect(replay).toMatchObject({
+      ok: false,
+      reason:
+        'quirk=forgets: there is no broken version of Paxos with this name. To list the names, run "paxos-tui gallery"',
+    });
   });
 });
 
@@ -202,7 +207,7 @@ describe('commands for processes and disks', () => {
       '  a2 -> p0 promise 1.p0',
     ]);
     expect(failure(...held, 'crash a2', 'sync a2').reason).toBe(
-      'a2 is not waiting for a write to its disk, so there is nothing to sync',
+      'a2 is not waiting for its disk, so there is nothing to sync',
     );
   });
 
@@ -293,11 +298,15 @@ describe('an invalid command fails with its line number', () => {
       'cluster observers=5',
       '"observers=5" is not valid; expected proposers=N, ' +
         'acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N, storage=memory|disk, ' +
-        'late=NODE, quirk=NAME or crash=PLAN. Other kinds of cluster are "cluster replicas=3" and "cluster broadcast"',
+        'late=NODE, quirk=NAME or crash=PLAN. For a replicated log, write "cluster replicas=3". ' +
+        'For an atomic broadcast, write "cluster broadcast"',
     ],
-    ['cluster friends=5', 'expected names of up to 12 letters after "friends=", found "5"'],
+    [
+      'cluster friends=5',
+      '"5" in "friends=" is not valid; expected a letter, then up to 11 letters, digits, "-" or "_"',
+    ],
     ['cluster friends=Amy,Ben,amy', 'the name "amy" appears twice in "friends="'],
-    ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3, but friends= names only 2'],
+    ['cluster friends=Amy,Ben acceptors=3', 'acceptors=3 needs 3 nodes, but "friends=" names only 2'],
     [
       'cluster friends=Amy crash=Ben:before-send:promise:1',
       '"crash=Ben:before-send:promise:1" is not valid; expected crash=NODE:POINT:MESSAGE-TYPE:COUNT.',

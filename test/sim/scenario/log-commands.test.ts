@@ -24,14 +24,14 @@ describe('lead', () => {
       'r0 prepares ballot 1.r0 for all slots from 0 on',
       'r1 follows 1.r0',
       'r2 follows 1.r0',
-      'r0 leads with ballot 1.r0: r0 and r1 promised it for all slots from 0 on',
+      'r0 leads with ballot 1.r0: r0 and r1 promised that ballot for all slots from 0 on',
     ]);
     expect(lastSaid('drop all', 'lead r0 with r1,r2', 'in-flight')).toEqual(['(nothing)']);
   });
 
   test('collects promises only from the named replicas, even if they followed a leader', () => {
     const said = lastSaid('lead r0', 'lead r2 with r1');
-    expect(said).toContain('r2 leads with ballot 2.r2: r2 and r1 promised it for all slots from 0 on');
+    expect(said).toContain('r2 leads with ballot 2.r2: r2 and r1 promised that ballot for all slots from 0 on');
     expect(said.filter((line) => line.startsWith('r0'))).toEqual([]);
   });
 
@@ -45,14 +45,13 @@ describe('lead', () => {
 
   test('fails if the replica cannot be elected, or the command is malformed', () => {
     expect(failure('lead r0', 'pause r2', 'lead r1 with r2')).toBe(
-      'r2 still hears from a leader, so it will not help to elect a new one',
+      'r2 will not help to elect a new leader, because it still hears from the current one',
     );
     expect(failure('crash r1', 'lead r0 with r1')).toBe(
-      'r0 could not start phase 1: it first asked the members whether a new leader is needed, ' +
-        'and fewer than a quorum said yes',
+      'r0 could not start phase 1: in the pre-vote, too few replicas confirmed that they hear from no leader',
     );
     expect(failure('lead r3 with r1,r2')).toBe(
-      'r3 did not start an election; only a running member that is not already leader or candidate can start one',
+      'r3 did not start an election; choose a running member that is not already a leader or candidate',
     );
     expect(failure('lead r7')).toMatch(/^no node is called "r7", expected one of r0, r1, r2, r3, c4$/);
     expect(failure('lead r0 by r1')).toBe('expected "r0 with NODE,NODE"');
@@ -82,7 +81,7 @@ test('quietly runs the whole command, but prints only its main events', () => {
   const asked = ['drop all', 'lead r0', 'propose c4 value=put a 1'];
   expect(lastSaid(...asked, 'quietly deliver everything')).toEqual([
     'r0 proposes 1.r0 = put a 1 in slot 0, its own value',
-    'r0 counts a quorum for 1.r0 = put a 1 in slot 0',
+    'r0 counts a quorum of votes for 1.r0 = put a 1 in slot 0',
     'r0 applies slot 0, history 3e00d7ba',
     'c4 gets ok',
   ]);
