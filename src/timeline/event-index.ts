@@ -51,8 +51,8 @@ export class DecreeIndex {
   }
 
   /**
-   * Drops the index entries before `event`. Returns the events up to that point whose records the caller must keep,
-   * such as node starts, because the rest of the run depends on them.
+   * Drops the index entries before `event`. Some older events, such as node starts, are still needed to understand the
+   * rest of the run. Returns the numbers of those events, so that the caller can keep their records.
    */
   discardUpTo(event: number): readonly number[] {
     this.#entries = this.#entries.filter((mark) => mark.event >= event);
@@ -64,8 +64,11 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the event from which to read the trace in order to see all of `decree`. A null `decree` means the last
-   * `latestDecreesMax` decrees as of `event`. As a margin, the result is `marksBefore * spacing` events earlier.
+   * Returns the event from which to read the trace in order to see all of `decree`. If `decree` is null, the result
+   * covers the last `latestDecreesMax` decrees as of `event`.
+   *
+   * The index has one entry every `spacing` events. We find the last entry before the decree began, and then go back
+   * `marksBefore` more entries as a margin.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -80,9 +83,11 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the earlier events that a caller needs if it starts reading the trace after event `begin`:
-   * - all events up to `begin` that later events depend on, such as node starts
-   * - the latest event of each running process, but only if `begin` is a result of `indexedEventBefore`
+   * A caller may skip the first `begin` events of the trace. Returns those of the skipped events that it still needs:
+   * - the events that later events depend on, such as node starts
+   * - the latest event of each running process
+   *
+   * The second kind is stored only in the index entries. To get it, round `begin` down with `indexedEventBefore`.
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);
@@ -133,9 +138,13 @@ function highestDecreeIn(record: TraceRecord): number {
 }
 
 // Milestones are the events that users can jump between.
-// - Single decrees: a new leader, an election's first START message, the start of phase 2, a pre-emption, the first
-//   report of a decision, a process exit, a change of the fault settings, and a new decree.
-// - In a log: campaigns, new leaders, membership changes and installed snapshots.
+//
+// In single-decree Paxos, they are:
+// - a new leader, and the first 'start' message that announces an election's result
+// - a new decree, the beginning of phase 2, a pre-emption, and the first report of a decision
+// - a process exit, and a change of the fault settings
+//
+// In a log, they are campaigns, new leaders, membership changes and installed snapshots.
 
 export class Milestones {
   /** The id of the latest election for which a 'start' message, which announces the result, has been seen. */

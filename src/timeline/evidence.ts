@@ -30,9 +30,9 @@ export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   effects.some(({ type }) => type === 'propose');
 
 /**
- * Returns a predicate for the steps of the quorum behind `step`:
- * - If `step` sends a vote, it matches the steps that send a vote in the same ballot.
- * - If `step` proposes a value, it matches the steps that send a promise for the proposal's ballot.
+ * Returns a predicate that finds the replies which make up a quorum related to `step`:
+ * - If `step` sends a vote, the predicate finds all steps that send a vote in the same ballot.
+ * - If `step` proposes a value, the predicate finds all steps that send a promise for the proposal's ballot.
  *
  * Returns null for any other step.
  */

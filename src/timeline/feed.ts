@@ -41,8 +41,9 @@ const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpoint
 
 export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOptions } = {
   /**
-   * For a live cluster, memory holds the newest records, plus checkpoints (copies of the state) for jumping back in
-   * time: about 400 MB in total. Checkpoints are far apart, since copying slows a busy dashboard.
+   * For a live cluster, we keep the newest records in memory, plus checkpoints (copies of the state) for jumping back
+   * in time. With these limits, both together take about 400 MB. Checkpoints are far apart, because the dashboard
+   * cannot handle new records while it copies the state.
    */
   live: { isTimeOrdered: false, isCompleteWhenQuiet: true, recordsMax: 200_000, checkpointSpacing: 8_000 },
   recorded: { ...keepAllRecordsOptions, isTimeOrdered: false, isCompleteWhenQuiet: false },
@@ -60,7 +61,7 @@ export const storedRecordsOptions = (recordStore: StoredRecords): FeedOptions =>
 });
 
 export class RecordFeed {
-  /** Gets each record as soon as it arrives, without waiting for sorting. */
+  /** This view is updated as soon as a record arrives, before the records are sorted by time. */
   readonly cluster: UpdatableClusterView = createClusterView();
   /** These views get the records after a short delay, sorted by time, so that new rows appear at the bottom. */
   readonly messages: MessagesView;
@@ -219,7 +220,8 @@ export class RecordFeed {
       this.cluster.fold(record);
       if (isShelved) this.#places.set(record, this.#folded++);
       this.#reorder.add(record);
-      // Do this inside the loop, so that the order in which the views get records does not depend on batch sizes.
+      // We pass sorted records on to the views after every record, not once per batch. Otherwise the order that the
+      // views see would depend on how the records were split into batches.
       this.#foldInOrder(isFirstOrLastRecord(record));
     }
     this.pendingRecordCount = Math.max(0, this.pendingRecordCount - recordsPerClockCheck);

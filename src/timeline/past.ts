@@ -16,9 +16,12 @@ import type { UpdatableTrafficView } from '../views/trace/traffic.js';
 export type PastRecords = {
   /** Adds the record of the next event. `place` is the record's index in the order of arrival, from 0. */
   add(record: TraceRecord, place: number): void;
-  /** Returns the record of `event`; null if it was dropped or does not exist yet. */
+  /** Returns the record of `event`. Returns null if the event is older than the stored range, or does not exist yet. */
   recordAt(event: number): TraceRecord | null;
-  /** Like `recordAt`, but cheaper for one lookup in a file. Also finds the old records that `discardUpTo` kept. */
+  /**
+   * Like `recordAt`, with two differences. If the records are in a file, this method does not load a whole page of
+   * them. It also finds the old events that were passed to `discardUpTo` as `lasting`.
+   */
   singleRecordAt(event: number): TraceRecord | null;
   /** Returns the first event later than `atMs`, or null if there is none. */
   firstEventAfter(atMs: number): number | null;
@@ -125,7 +128,7 @@ export class DiskRecords implements PastRecords {
     return index * this.pageEvents + this.#page(index).findIndex((record) => record.atMs > atMs) + 1;
   }
 
-  discardUpTo(): void {} // Nothing is dropped, since the positions take little memory.
+  discardUpTo(): void {} // Nothing to drop: the records stay in the file, and our index of them is small.
 
   #page(index: number): readonly TraceRecord[] {
     const length = Math.min(this.pageEvents, this.#total - index * this.pageEvents);
@@ -137,8 +140,9 @@ export class DiskRecords implements PastRecords {
   }
 
   /**
-   * Reads page `index`, a block of consecutive events. The file is only roughly in event order, so we read the whole
-   * range that contains the page's records and pick them out.
+   * Reads page `index`, a block of consecutive events. The file is only roughly in event order, so records of other
+   * pages may lie in between. We read the file from the page's first record to its last, and keep only the page's own
+   * records.
    */
   #read(index: number, length: number): readonly TraceRecord[] {
     const places = this.#places[index]?.subarray(0, length) ?? new Uint32Array();
@@ -153,16 +157,17 @@ export class DiskRecords implements PastRecords {
   }
 }
 
-// Stores the checker's verdict for each event. To save memory, a verdict is stored only when it changes.
-// `verdict.pending`, the number of unchecked records, changes with almost every live event, so it is stored separately.
+// Stores the checker's verdict for each event. To save memory, a verdict is stored only when it changes. The exception
+// is `verdict.pending`, the number of unchecked records. In a running cluster, that number changes with almost every
+// event, so it is stored separately.
 
 /** A verdict, and the first event to which it applies. */
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 
 export class PastVerdicts {
-  /** One entry for each change of the verdict, ignoring the verdict's fields `pending` and `pendingSinceMs`. */
+  /** One entry for each change of the verdict. A change of only `pending` or `pendingSinceMs` does not count. */
   #changes: VerdictChange[] = [];
-  /** Parallel arrays. Each call of `add` appends `event`, `verdict.pending` and `verdict.pendingSinceMs`. */
+  /** At event `#events[i]`, the verdict's `pending` was `#pending[i]`, and its `pendingSinceMs` was `#sinceMs[i]`. */
   #events: number[] = [];
   #pending: number[] = [];
   #sinceMs: number[] = [];

@@ -212,7 +212,9 @@ export class Timeline {
     return this.#milestoneEvents[before] ?? null;
   }
 
-  /** Returns the event just before the first one that is later than `atMs`, or else the newest event. */
+  /**
+   * Returns the event that was current at time `atMs`. If the run has not reached that time, returns the newest event.
+   */
   eventAtTime(atMs: number): number {
     const later = this.#records.firstEventAfter(atMs);
     return later === null ? this.total : later - 1;
@@ -357,11 +359,12 @@ export class Timeline {
   }
 
   /**
-   * Returns the records that show how `decree` was decided, up to `event`. Null stands for the last `latestDecreesMax`
-   * decrees. The result begins with older records that are needed as background, such as node starts.
+   * Returns the records that show how `decree` was decided, up to `event`. If `decree` is null, the records cover the
+   * last `latestDecreesMax` decrees. The result begins with older records that are needed as background, such as node
+   * starts.
    *
-   * Reading starts at least `marks` * `DecreeIndex.spacing` events before the decree began. At most 2 * `eventsMax`
-   * events are read; `isComplete` is false if more were needed.
+   * `marks` is a safety margin: reading starts at least `marks` * `DecreeIndex.spacing` events before the decree began.
+   * At most 2 * `eventsMax` events are read; `isComplete` is false if more were needed.
    */
   recordsOfDecree(
     decree: Decree | null,
@@ -370,7 +373,8 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // If no decree is named, prefer the newest events: read only about the last `eventsMax` before `event`.
+    // If no decree is named, the newest events matter most. So we start roughly `eventsMax` events before `event` at
+    // the earliest.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);

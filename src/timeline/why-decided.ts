@@ -7,7 +7,10 @@ import type { Timeline } from './timeline.js';
 
 export type DecisionReasons = {
   readonly decree: Decree;
-  /** One certificate for each value that a node has learned. If no node has learned one, chosen values are used. */
+  /**
+   * One certificate for each value that a node has learned. If no node has learned a value yet, there is one
+   * certificate for each value that a quorum has accepted.
+   */
   readonly certificates: readonly Certificate[];
   /**
    * The reason why records are missing: 'gone' if the first records were dropped, and 'unread' if there were too many
@@ -19,8 +22,9 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * How far before a decree's first event we look for related events, such as the client's request. The unit is
- * `DecreeIndex.spacing`, by default 8,000 events. The second distance is tried if an event is still missing.
+ * How far before a decree's first event we look for related events, such as the client's request. The list has two
+ * distances: we try the short one first, and the long one if an event is still missing. The unit is
+ * `DecreeIndex.spacing`, by default 8,000 events.
  */
 const lookBackIndexEntries = [1, 12] as const;
 

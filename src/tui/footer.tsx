@@ -51,8 +51,8 @@ function FooterContent({ state, facts }: Props) {
 }
 
 /**
- * Selects the key hints that fit into the footer, in order of priority. "help" is always shown. A guide and the
- * playground also keep a few hints for beginners, such as "home".
+ * Selects the key hints that fit into the footer, in order of priority. "help" is always shown. In a guided run and in
+ * the playground, a few hints for beginners, such as "home", are always shown too.
  */
 function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   const bindings = availableBindings(state, facts);

@@ -379,8 +379,9 @@ export function helpLines(
 
 /**
  * The key scopes that each screen's help lists. Two things are left out on purpose:
- * - The scope 'pages' in the playground's help, since many keys have a meaning both on pages and in the playground.
- * - The keys of yes/no prompts, because each prompt shows its own keys.
+ * - The playground's help omits the scope 'pages'. Many keys mean one thing on a page and another in the playground, so
+ *   the help would have to print two meanings for each of them.
+ * - The keys of yes/no prompts are not listed, because each prompt shows its own keys.
  */
 const keyScopesByScreen = {
   home: ['home', 'everywhere'],
@@ -411,7 +412,7 @@ const typingHelp: HelpSection = {
   ],
 };
 
-/** A key can have its own meaning in each of these scopes. The help prints the label in front of that meaning. */
+/** A key can have its own meaning in each of these scopes. The help then prints, for example, "On a page: ...". */
 const viewNames: { readonly [Scope in KeyScope]?: string } = {
   faults: 'In the faults panel',
   held: 'In the list of held messages',

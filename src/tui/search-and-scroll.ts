@@ -33,7 +33,8 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
-  // Pass `follow: false`, so that the diagram also builds its older rows before we scroll.
+  // While the diagram follows the newest event, it does not build its older rows. We need those rows to scroll, so we
+  // update the diagram with `follow: false`.
   const isDiagram = pane === 'diagram';
   updatePanes(panes, isDiagram ? { ...state, diagram: { ...state.diagram, follow: false } } : state, facts);
   const rows = scrollPageRows(store, pane);
@@ -187,7 +188,8 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // The backward search includes `first.event`, since the pane may have dropped that event's first lines.
+  // One event can produce several lines, and the pane drops old lines one by one. Some lines of `first.event` may be
+  // gone already, so the backward search must include that event.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 
@@ -205,8 +207,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   updateLogAndMessages(panes, state, facts);
   const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
-  // Whether message `id` lies beyond the starting message `from`, in the direction of the search.
-  // If `from` is merely the last visible message, not a selected one, a backward search includes it.
+  // Whether the search should consider message `id`. The search starts at message `from`, and normally skips it. But if
+  // no message is selected, `from` is just the last visible one, and a backward search must check it too.
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;
@@ -226,8 +228,9 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
 }
 
 /**
- * Selects message `id` in the message pane. Returns false if the pane has dropped the message, or if the message as
- * currently shown does not match the search text `words`.
+ * Selects message `id` in the message pane. Returns false if the pane has dropped the message, or if the message does
+ * not contain the search text `words`. A message's text depends on the event being viewed: a message that is lost later
+ * may still be shown as in flight.
  */
 function selectFoundMessage(store: Store, id: number, words: string): boolean {
   const { state, facts, panes } = store;

@@ -86,7 +86,7 @@ const duplicatedMessages: SingleDecreeFaultProfile = {
   faults: ['cut', 'partition'],
 };
 
-/** Acceptors crash and immediately restart, while ballots are slow. */
+/** Acceptors crash and immediately restart. Messages are slow, so a crash often falls in the middle of a ballot. */
 const crashingAcceptors: SingleDecreeFaultProfile = {
   ...lostDecisions,
   victims: 'acceptors',
@@ -148,8 +148,9 @@ const lossyAccepts: SingleDecreeFaultProfile = {
 };
 
 /**
- * Starts many decrees, and drops 90% of the `accepted` messages addressed to proposers. The proposers keep starting new
- * ballots, while the learners still receive the votes and decide.
+ * Makes proposers start new ballots for decrees that are already decided. The profile starts many decrees, and drops
+ * 90% of the `accepted` messages addressed to proposers. The learners still receive the votes and decide, but the
+ * proposers rarely find out.
  */
 const lostVotes: SingleDecreeFaultProfile = {
   ...lostDecisions,

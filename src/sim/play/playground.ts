@@ -48,9 +48,9 @@ type PlaygroundWorld = {
   votingStatus: VotingStatus;
   judge: Judge;
   /**
-   * A second checker, used once the user has forged a message. The normal checker would wait forever for the step that
-   * sent the forged message, since no such step exists. This checker gets the same records, but without the `cause`
-   * field that points to the missing step.
+   * The checker that takes over once the user has forged a message. The normal checker waits for the step that sent
+   * each message, and a forged message has no such step. `lenientJudge` gets the same records without their `cause`
+   * field, so it does not wait.
    */
   lenientJudge: Judge;
   /** Sentences that explain to the user what the current command did. */

@@ -80,8 +80,8 @@ export function runProtocol(protocol: UserProtocol, name: string, seed: number, 
     seed,
     onRecord,
     pace: loopbackPace,
-    // Routes a node's messages to itself through the network, so that they are delayed like any other. Otherwise an
-    // endless chain of such messages would freeze virtual time.
+    // A node may send a message to itself. We pass that message through the network too, so that it is delayed like any
+    // other. Otherwise an endless chain of such messages would freeze virtual time.
     isSentToSelf: () => true,
     createMachine: ({ self }) => createProtocolMachine(protocol, self, (node) => live.set(self, node)),
   });

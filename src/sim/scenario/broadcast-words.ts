@@ -114,8 +114,8 @@ export function describeBroadcastEffect(effect: Effect, ballotText: BallotFormat
 const describeValue = (value: string): string => (value === '' ? 'an empty line' : shortOperation(value));
 
 /**
- * Whether the latest active configuration lists `node` with a disk other than `disk`. If so, the node is not a member
- * while it runs on `disk`, since a member is identified by both its node id and its disk id.
+ * A member is identified by both its node id and its disk id. Returns true if the latest active configuration lists
+ * `node`, but with a disk other than `disk`.
  */
 export function isMemberReplaced(trace: readonly TraceRecord[], node: NodeId, disk: string): boolean {
   let latest: MemberConfiguration | null = null;

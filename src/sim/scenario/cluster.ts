@@ -227,7 +227,9 @@ export function clusterPreset(
 
 /**
  * Parses a planned crash. For example, "a2:before-send:promise:1" crashes node a2 just before it sends its first
- * promise. If the cluster's labels are just a letter and the node id, the letter is ignored: "x2" also means a2.
+ * promise.
+ *
+ * In some clusters, the number in each label is the node id. There only the number is read, so "x2" also means a2.
  */
 function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | null {
   const [label = '', point, on = '', nth = '1'] = text.split(':');
@@ -331,8 +333,10 @@ const defaultBroadcastOptions = {
 type BroadcastClusterOptions = typeof defaultBroadcastOptions;
 
 /**
- * Parses the cluster of an atomic broadcast. Ids count from 1 in each role, such as c1 p1 p2 a1 a2 a3 l1. The batch
- * size defaults to 1. A quorum is a majority of `acceptors-max`, which defaults to the number of acceptors.
+ * Parses the cluster of an atomic broadcast. Ids count from 1 in each role, such as c1 p1 p2 a1 a2 a3 l1.
+ *
+ * The option `acceptors-max` defaults to the number of acceptors, and determines the quorum size. With
+ * `acceptors-max=5`, a quorum is 3.
  */
 function parseBroadcastLayout(words: readonly string[]): ParseResult<ClusterLayout> {
   const invalid = (text: string, usage: string): ParseError => ({

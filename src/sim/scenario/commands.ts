@@ -458,7 +458,8 @@ function describeDiskState(cluster: ScenarioCluster, node: NodeId): string {
   const { nodes } = cluster.world;
   const latest = new Map<string, string>();
   for (const record of readDisk(diskOf(nodes, node))) {
-    // Records replace each other only if they have the same type, and the same decree or first slot.
+    // We show only the latest record of each type for each decree. A record that covers a range of slots is filed under
+    // the first slot of the range.
     const place = isSingleDecreeRecord(record) ? record.decree : 'first' in record ? record.first : '';
     const protocol = paxosProtocolOf(cluster.preset.configuration);
     latest.set(`${record.type} ${place}`, formatPersist(record, cluster.ballotText, protocol));

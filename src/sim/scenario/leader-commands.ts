@@ -23,14 +23,15 @@ import type { Timer } from '../../paxos/effect.js';
 
 /**
  * Commands that run a leader election, completely or up to a certain point.
- * - `found p1 with a1,a2` only bootstraps an atomic broadcast: p1 makes a1 and a2 the voting acceptors.
+ * - `found p1 with a1,a2` founds (bootstraps) an atomic broadcast: p1 makes a1 and a2 the voting acceptors.
  * - `campaign r2 with r1` first fires r1's election timeout, since r1 grants a pre-vote only while it has no leader.
- *   Then r2 wins the pre-vote and sends its prepares, which stay in flight.
+ *   Then r2 wins the pre-vote and sends its prepares, which stay in flight. In an atomic broadcast, the candidate
+ *   campaigns as soon as it has an active configuration.
  * - `lead r2 with r1` goes further: r2 receives the promises and becomes leader, and r1 receives r2's first heartbeat.
  *   The proposals of r2 stay in flight.
  *
  * The nodes after "with" are the voters; the default is all running nodes. Election messages to and from other nodes
- * are dropped. In an atomic broadcast, the candidate campaigns as soon as it has an active configuration.
+ * are dropped.
  */
 export const leaderCommands: { readonly [name: string]: ScenarioCommand } = {
   found: (scenario, cluster, words) =>
@@ -215,7 +216,10 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
 }
 
 /**
- * Fires each voter's timer until the voter has no leader, then the candidate's timers until it sends its prepares.
+ * Starts a campaign in an atomic broadcast. An acceptor does not help to elect a new leader while it follows the old
+ * one. So we first fire the timer of each acceptor in `voters` until it gives up on the old leader. Then we fire the
+ * candidate's timers until it sends its prepares.
+ *
  * Returns an error text, or null on success.
  */
 function campaignInBroadcast(election: ScenarioElection): string | null {

@@ -27,8 +27,9 @@ type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: 
  * leave it unchanged, so a pattern must not match its own replacement. They run in order, so a later entry may reword
  * the result of an earlier one.
  *
- * The loosely compared sentences (see the top of this file) need no entry if they name a node or a number, since the
- * comparison then ignores their wording.
+ * A verdict, a reason for a refusal, or the output of `obstacle` usually needs no entry. From such a sentence, we
+ * extract and compare only the node names, numbers and values (see `factsOf`). An entry is needed only if there is
+ * nothing to extract.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -90,8 +91,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['is asked for a load', 'starts sending a stream of requests'],
   ['is asked to end its load', 'stops sending its stream of requests'],
 
-  // Members:
-  // Earlier releases listed the nodes without commas.
+  // Membership. Earlier releases listed the nodes without commas, so the first entry removes the commas.
   [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot form)/g, ''],
   [
     ' are up, and the first members have not met',
@@ -183,21 +183,26 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
 }
 
 /**
- * Inserts "=" before the value: "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0". Earlier releases wrote
- * "2.p0 = x", so the comparison of old and new wording (`factsOf`) recognises a value by the "=" before it.
+ * Marks the value in a sentence with "=": "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0".
+ *
+ * To compare an old sentence with a current one, `factsOf` extracts the value from each. It looks for the value after
+ * an "=", because earlier releases wrote "2.p0 = x".
  */
 const withMarkedValues = (sentence: string): string =>
   sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');
 
-/** Matches the start of a checker's verdict that may quote the value of a slot (see `withPlainSlotValues`). */
+/**
+ * Some verdicts of the checker quote the value of a slot. These patterns recognise such a verdict by its first words.
+ */
 const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
   log: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|validity|the check is)/,
   broadcast: /^(?:agreement|membership|accept-|votes-kept|one-value-|safe-at|learned-means-|the check is)/,
 };
 
 /**
- * Formats slot values in a verdict as earlier releases did, so that `factsOf` finds the same value in both wordings.
- * For example, `"put a 1" for slot 3 in ballot 2.r0` becomes `= put a 1 for slot 3 in ballot 2.r0`.
+ * Prepares a verdict for the comparison with the wording of earlier releases. The comparison (`factsOf`) expects an "="
+ * before a slot's value, and no quotation marks around it. So `"put a 1" for slot 3 in ballot 2.r0` becomes `= put a 1
+ * for slot 3 in ballot 2.r0`.
  */
 const withPlainSlotValues = (sentence: string): string =>
   sentence

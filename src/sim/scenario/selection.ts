@@ -160,7 +160,11 @@ export function withCurrentMessageName(words: string, protocol: PaxosProtocol): 
   return withCurrentMessageDetails(messageName(type) + details);
 }
 
-/** Updates the old wording of a probe that announces a configuration, and of an empty range of slots. */
+/**
+ * Updates two phrases that earlier releases used to describe messages:
+ * - "acceptor-probe configuration ... is in force" becomes "acceptor-probe announcing configuration ...".
+ * - "no slot from 3 on" becomes "no slots (starting at 3)".
+ */
 export const withCurrentMessageDetails = (text: string): string =>
   text
     .replace(/(?<=acceptor-probe )configuration\b/, 'announcing $&')

@@ -45,7 +45,9 @@ type ProtocolFormatter = {
   effect(effect: Effect, ballotText: BallotFormatter): string | null;
   /** The prefix `quietly` shortens a scenario command's output. Effects of these types are printed even then. */
   readonly milestoneTypes: ReadonlySet<Effect['type']>;
-  /** A note such as " (it has lost its original disk)", printed when a node starts without the right to vote. */
+  /**
+   * A note such as " (it has lost its original disk)". It is printed when a node starts but may not act as an acceptor.
+   */
   readonly notMemberText: string;
   /** Describes the request to propose a value. */
   request(value: string): string;
@@ -264,8 +266,8 @@ export function describeEffect(
 }
 
 /**
- * Describes a proposal or decision in a slot. For a proposal, the text says where the value came from: "adopted from" a
- * ballot in phase 1, or the leader's "own value". A no-op that the leader picked gets neither.
+ * Describes a proposal or decision in a slot. The text of a proposal ends with the origin of the value, for example
+ * "adopted from 2.r0" or "its own value". If the leader itself fills a slot with a no-op, no origin is printed.
  */
 function describeSlotEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   if (effect.type !== 'propose' && effect.type !== 'decide') return null;

@@ -1,6 +1,6 @@
 /**
- * A randomized fault test ("schedule") for single-decree Paxos. It alternates between random faults and recovery. In a
- * recovery, the faults end for at least a majority of the acceptors, and the current decree must be decided.
+ * A randomized fault test ("schedule") for single-decree Paxos. It alternates between random faults and recovery.
+ * During a recovery, at least a majority of the acceptors is healthy, and the current decree must be decided.
  */
 import { type Decree, formatBallot, type NodeId } from '../../paxos/ballot.js';
 import { allNodes } from '../../paxos/configuration.js';
@@ -298,8 +298,8 @@ export function createDecisionTracker(): DecisionTracker {
         submitted.set(node, new Set());
       }
       for (const effect of effects) {
-        // A learner knows the decision once it emits `decide`. For any other node, `chosen` is enough: the node has
-        // counted a quorum of votes.
+        // A node emits `chosen` when it has counted a quorum of votes. A learner's job is to output the decision, so
+        // for a learner we wait for `decide`.
         const isLearned = effect.type === 'decide' || (effect.type === 'chosen' && !learners.includes(node));
         if (isLearned) known.get(node)?.add(effect.decree);
         if (effect.type === 'submit') submitted.get(node)?.add(effect.decree);

@@ -1,7 +1,8 @@
 /**
- * Injects random faults: kills, restarts, wiped disks, pauses, message loss, cut links and partitions. While these
- * faults last, only safety is checked. Each fault ends by itself. Extra proposals and new decrees are mixed in with the
- * faults. The seed determines every choice.
+ * Injects random faults: kills, restarts, wiped disks, pauses, message loss, cut links and partitions. Extra proposals
+ * and new decrees are mixed in, and the seed determines every choice.
+ *
+ * The faults are temporary: for example, a killed node restarts after a while. Until then, only safety is checked.
  */
 import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import { majorityQuorums } from '../../paxos/quorum.js';

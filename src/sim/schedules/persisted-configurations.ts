@@ -64,8 +64,8 @@ export class PersistedConfigurations {
   }
 
   /**
-   * Whether the test may wipe this node's disk. A wiped acceptor forgets the latest active configuration. If a quorum
-   * of acceptors did not know that configuration, they could bootstrap a second cluster.
+   * Whether the test may wipe this node's disk. A wiped acceptor forgets the latest active configuration. The acceptors
+   * without that configuration must stay fewer than a quorum, because such a quorum could bootstrap a second cluster.
    */
   canLoseDisk(node: NodeId): boolean {
     const configuration = this.#latestActive();

@@ -15,8 +15,8 @@ export type SingleDecreeFaultProfile = NetworkFaultProfile & {
   /** With a value of n, one run in n allows faults that destroy the quorum for good. */
   readonly runsPerQuorumLoss: number;
   /**
-   * The random 'decree' action opens no further decree once this many exist. The limit does not apply to the decree
-   * that the test itself opens in each cycle of faults and recovery.
+   * Limits the number of decrees: once this many exist, the random 'decree' action does nothing. The test also opens
+   * one decree per cycle of faults and recovery, regardless of this limit.
    */
   readonly decreesMax: number;
   readonly storageChoices: readonly ('memory' | 'disk')[];

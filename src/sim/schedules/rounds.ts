@@ -36,7 +36,8 @@ export type ScheduleOutcome = WorkReport & {
 };
 
 /**
- * Adds the event count and `whenText` to `work`. `sinceMs` is the time at which the faults stopped. `gone` lists the
+ * Builds the outcome of a test phase. The outcome is the report `work`, plus the number of simulated events and a
+ * phrase such as "800 ms after the faults stopped". `sinceMs` is the time at which the faults stopped. `gone` lists the
  * nodes that are permanently down.
  */
 export function phaseOutcome(
@@ -101,8 +102,10 @@ export const recoveryLimits = (
 });
 
 /**
- * Whether this run ends by stopping all nodes but a bare quorum. True for one run in `runsPerMinimalQuorum`, and never
- * if that is 0. Hashes the seed, since a draw from the shared random generator would change all later draws.
+ * Whether this run ends by stopping all nodes but a bare quorum. If `runsPerMinimalQuorum` is n, one run in n does so;
+ * 0 means never.
+ *
+ * We decide by a hash of the seed. Using the run's random generator instead would shift all of its later numbers.
  */
 export const endsWithMinimalQuorum = (seed: number, runsPerMinimalQuorum: number): boolean =>
   runsPerMinimalQuorum > 0 && hashNumbers(seed, 0x5ba2) % runsPerMinimalQuorum === 0;

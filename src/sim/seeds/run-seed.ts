@@ -194,8 +194,9 @@ function judgeWalkOutcome({ stepDescriptions, pendingWork }: WalkOutcome): Expec
 }
 
 /**
- * Returns the verdict on a random walk, from the full checker's verdict (`heard`) and the finding of `QuickChecker`.
- * Ignores `heard` if the full checker cannot judge the walk, for example because one node ran as two processes.
+ * Combines the results of a random walk's two checkers into one verdict. `finding` comes from `QuickChecker`, and
+ * `heard` is the verdict of the full checker. The full checker cannot judge some walks, for example if one node ran as
+ * two processes. For those walks, only `finding` counts.
  */
 function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict): Verdict {
   if (canRunFullChecker && heard.state === 'violated') return heard;
@@ -210,7 +211,10 @@ function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict
 }
 
 /**
- * The mode of a run: the preset as written ('plain'), with random faults ('swarm'), or as a random walk ('strokes').
+ * The mode of a run:
+ * - 'plain' runs the preset as written.
+ * - 'swarm' adds random faults.
+ * - 'strokes' is a random walk: it takes one random step ("stroke") after another.
  */
 export type RunMode = 'plain' | 'swarm' | 'strokes';
 export const seedRunners: { readonly [way in RunMode]: (options: SeedRunOptions) => SeedResult } = {

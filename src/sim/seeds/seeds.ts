@@ -55,7 +55,10 @@ export function runSeed(options: Omit<SeedRunOptions, 'onRecord'>, isRepeated: b
   return { seeds: 1, events, fewestEvents: events, decrees, repeated, failures, sightings: coverageGoals.counts() };
 }
 
-/** Runs a random walk. With `isRepeated`, also checks determinism: two more runs must give the same trace hash. */
+/**
+ * Runs a random walk. If `isRepeated` is set, we also test determinism: we repeat the walk twice with trace hashing
+ * turned on, and the two hashes must be equal.
+ */
 export function runSeedWalk(options: Omit<SeedRunOptions, 'onRecord'>, isRepeated: boolean): SeedsReport {
   const { seed } = options;
   const { seedResult: quick, coverageCounts } = runQuickWalk(options);

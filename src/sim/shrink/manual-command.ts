@@ -132,8 +132,8 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 }
 
 /**
- * Renames the decree, ballots and value in a message. A message of a replicated log gets only its ballot renamed, since
- * a replay can find the matching message in flight without comparing values.
+ * Renames the decree, ballots and value in a message. The replay uses the result to pick a message in flight. For a
+ * replicated log, the replay can do so even if the values differ, so we rename only the ballot.
  */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;

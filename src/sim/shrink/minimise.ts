@@ -21,7 +21,10 @@ export type MinimisedScript = {
  * Logs and broadcasts get less, since their commands take longer to replay.
  */
 const commandBudgets = { decrees: () => 2_000_000, log: () => 150_000, broadcast: () => 150_000 };
-/** A lenient replay, which also accepts similar messages, is slow. We try it only up to this many commands. */
+/**
+ * If a command's message is not in flight, a lenient replay delivers a message of the same kind with another ballot.
+ * Such a replay is slow, so we skip it for scripts with more commands than this.
+ */
 const lenientReplayCommandsMax = 120;
 
 export function minimiseScript(first: PlayedScript, runner: ScriptRunner): MinimisedScript {

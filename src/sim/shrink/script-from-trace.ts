@@ -104,8 +104,9 @@ class TraceReader {
     const opens = ballotsOpenedBy(record).at(-1) ?? null;
     if (input.type === 'message') this.#delivery(record, input.from, input.message, opens);
     const isTimer = input.type === 'timer' && this.#isTimerNeeded(input.timer, effects);
-    // Whether a client of an atomic broadcast sent a batch of values in this step. The script reproduces such a step
-    // with one `propose` command per value and a final `submit-due` timer, instead of the step's own timer.
+    // A client of an atomic broadcast collects values, and sends them as one batch when its `submit-due` timer fires.
+    // `isGathered` marks a step in which a client submitted values. The script replaces that step with one `propose`
+    // command per value, and then fires `submit-due` to send the batch.
     const isGathered =
       multicastGroupOf(this.configuration, node) !== null && effects.some(({ type }) => type === 'invoke');
     if (isTimer && !isGathered) this.#addCommand({ type: 'timer', node, timer: input.timer }, opens);
@@ -175,8 +176,8 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // The node may have written to disk and then crashed before it could report the write. To reproduce the write, we
-    // insert every input that could have caused the write, just before the crash.
+    // The node may have written to disk and then crashed before it could report the write. We do not know which input
+    // caused the write. So just before the crash, the script gives the node every possible such input.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The crash may have lost writes that the trace shows, but that were not synced yet. To reproduce that loss, insert
@@ -202,7 +203,10 @@ class TraceReader {
     this.#commands.push(manualCommand(action, opens));
   }
 
-  /** Whether the script includes this decree's steps. Pass null for election steps and steps of several slots. */
+  /**
+   * Whether the script includes the steps of this decree (in a log: this slot). Pass null for a step that belongs to no
+   * single decree, such as an election step.
+   */
   #isSelected(decree: Decree | null): boolean {
     if (decree === null) return this.selection.includesElection;
     return this.selection.decree === null || decree === this.selection.decree;
@@ -263,7 +267,7 @@ type ClientRequest = {
  * Wrong guesses are harmless, for three reasons:
  * - The replay skips a command whose message or timer does not exist.
  * - If a wrong command does run, the crash erases its effect on the node's memory.
- * - Only copies of messages are delivered, so later commands still find the originals.
+ * - A wrong command cannot use up a message that a later command needs, because it delivers only a copy.
  */
 function commandsCausingWrite(
   node: NodeId,
@@ -297,10 +301,11 @@ function commandsCausingWrite(
 }
 
 /**
- * Like `commandsCausingWrite`, for a replicated log: returns commands that make the replica write `record` to disk.
+ * A replica of a log wrote `record` to disk and then crashed. Returns commands that make the replica write the record
+ * again in the replay.
  *
- * Handles only promises and votes. The data of any other disk record, such as a decision, is already in the trace or
- * can be learned again after the restart.
+ * Only promises and votes need such commands. The data of any other record, such as a decision, is already in the
+ * trace, or the replica can learn it again when it restarts.
  */
 function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {
   switch (record.type) {

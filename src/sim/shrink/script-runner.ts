@@ -198,7 +198,8 @@ type DeliveryAction = Extract<ManualAction, { type: 'deliver' | 'duplicate' }>;
 
 function deliverOrDuplicate(world: ManualWorld, wanted: DeliveryAction, isLoose: boolean): PerformedCommand | null {
   if (isDown(world.nodes, wanted.to)) return null;
-  // A node whose disk was replaced ignores messages addressed to its old disk, so we do not match those.
+  // A node whose disk was replaced ignores messages addressed to its old disk. So we pick the message to deliver only
+  // from those addressed to its current disk.
   const mail = hasNewDisk(world, wanted.to)
     ? world.inFlight.filter((each) => isForCurrentDisk(world, each))
     : world.inFlight;
@@ -261,8 +262,8 @@ function matchingDatagram(inFlight: readonly Datagram[], { from, to, message }: 
   if (candidates.length < 2) return candidates[0] ?? null;
   const words = formatMessage(message);
   const isAlike = (datagram: Datagram): boolean => formatMessage(datagram.message) === words;
-  // Several messages match. In a replicated log or an atomic broadcast, pick the newest: a node resends a request until
-  // it gets an answer, and ignores replies to earlier attempts.
+  // Several messages match. In a replicated log or an atomic broadcast, a node resends a request until it gets an
+  // answer. The node ignores replies to earlier attempts, so an older message would be useless. We pick the newest.
   if (isLogMessage(message) || isBroadcastMessage(message))
     return candidates.findLast(isAlike) ?? candidates.at(-1) ?? null;
   return candidates.find(isAlike) ?? candidates[0] ?? null;
@@ -323,7 +324,10 @@ export function causalPast(
     const place = commandIndexOfStep.get(stepKey(each));
     if (place !== undefined) needed.add(place);
   }
-  /** Nodes with a needed command later in the script. Every earlier command that affects them is needed too. */
+  /**
+   * We walk backwards through the script. Once a command is needed, we add the node that it affects to this set. All
+   * earlier commands that affect that node are then needed too.
+   */
   const nodes = new Set<NodeId>();
   for (let place = commands.length - 1; place >= 0; place--) {
     const act = commands[place]?.action;

@@ -2,11 +2,12 @@
 
 /**
  * Delta debugging: given the commands of a failing run, yields copies of the list, each without one piece. The pieces
- * shrink from halves of the list to single commands. Late pieces are tried first, since fewer commands depend on them.
+ * shrink from halves of the list to single commands. We start at the end of the list, since fewer commands depend on
+ * those at the end.
  *
- * The caller replays each copy, skipping commands that depend on a removed one. If the bug still occurs, the caller
- * passes the played commands to the generator's `next()`, and the search continues with those. Otherwise it passes
- * null.
+ * The caller replays each copy, and skips commands that depend on a removed one. If the bug still occurs, the caller
+ * passes the commands that actually ran to the generator's `next()`. The search then continues with that list.
+ * Otherwise the caller passes null.
  */
 export function* shorterLists<Item>(
   items: readonly Item[],

@@ -28,7 +28,7 @@ export type ShrunkSeed = {
   readonly type: 'shrunk';
   readonly property: PropertyName;
   readonly before: ScriptSize;
-  /** The size after shrinking. Here `events` is the number of commands in the script. */
+  /** The size after shrinking: `after.events` counts the script's commands, and `after.nodes` its nodes. */
   readonly after: ScriptSize;
   readonly script: ShrinkScript;
   readonly violation: Violation;
@@ -47,8 +47,8 @@ export type ShrinkOutcome =
   | { readonly type: 'not-by-hand'; readonly property: PropertyName };
 
 /**
- * A scenario with more commands than this is hard to follow. If the shrunk scenario is still longer, we also try the
- * run's violations of other properties, which may give a shorter one.
+ * A scenario with more commands than this is hard to follow. If shrinking does not reach this limit, we look at the
+ * other properties that the run violates. One of those violations may shrink to a shorter scenario.
  */
 const commandsMax = 40;
 
@@ -173,8 +173,9 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // Some values cannot be written in a scenario file. In an atomic broadcast, we replace them with short names. In a
-    // replicated log their content matters, so a script with such a value is not played.
+    // The script will be saved as a scenario file, and that format cannot express every value. An atomic broadcast does
+    // not interpret its values, so we replace them with short names. A replicated log executes its values, so we cannot
+    // rename them, and we give up on the script.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script

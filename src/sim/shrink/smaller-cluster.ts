@@ -92,7 +92,10 @@ function withoutIdleNodes(script: ShrinkScript, configuration: ClusterLayout): r
   return isSmaller ? [smaller] : [];
 }
 
-/** Returns candidate scripts with fewer acceptors (see `removableVoters`). The least used acceptors go first. */
+/**
+ * Returns candidate scripts with fewer acceptors (see `removableVoters`). The first candidates remove the acceptors
+ * that the script mentions least often.
+ */
 function withFewerAcceptors(script: ShrinkScript, acceptors: readonly NodeId[]): readonly ShrinkScript[] {
   const configuration = nodeIdsByRole(script);
   const uses = (node: NodeId): number => script.commands.filter(({ action }) => nodesOf(action).includes(node)).length;
@@ -131,8 +134,8 @@ const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readon
 });
 
 /**
- * Returns one script for each learner, with that learner removed. Votes that went to the removed learner go to the
- * ballot's proposer instead, since proposers count votes too.
+ * Returns one script for each learner, with that learner removed. The old script may deliver `accepted` messages to
+ * that learner. The new script delivers them to the ballot's proposer instead, since proposers count votes too.
  */
 function withVotesToProposers(script: ShrinkScript, learners: readonly NodeId[]): readonly ShrinkScript[] {
   if (learners.length < 2) return [];
@@ -223,7 +226,8 @@ const withoutNodes = (nodes: readonly NodeId[], gone: readonly NodeId[]): readon
 
 /**
  * Returns the groups of voters that the shrinker tries to remove. The groups are pairs, since removing two voters makes
- * a majority one vote smaller. With only one voter above `votersMin`, the groups are single voters.
+ * a majority one vote smaller. If removing a pair would leave fewer than `votersMin` voters, we try single voters
+ * instead.
  */
 function removableVoters(nodes: readonly NodeId[]): readonly (readonly NodeId[])[] {
   if (nodes.length <= votersMin) return [];

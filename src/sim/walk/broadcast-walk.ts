@@ -26,8 +26,8 @@ export type BroadcastWalk = {
    */
   readonly acceptorLosingDisk: ManualProcess | null;
   /**
-   * Tests whether an acceptor's disk can be wiped safely. Null if the walk may wipe only one acceptor, which is chosen
-   * in advance.
+   * A function that tests whether an acceptor's disk can be wiped safely. Some walks have no such function, and may
+   * wipe only one acceptor that is chosen in advance.
    */
   readonly mayLoseDisk: ((node: NodeId) => boolean) | null;
   /** Average number of steps between changes of the connectivity. */
@@ -275,8 +275,9 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // Spares the disks of the old leader and perhaps of a minority of the acceptors. We pick acceptors that have not
-  // promised the old leader's ballot, so that it keeps resending its prepare to them while the new cluster runs.
+  // We wipe all disks except those of the old leader and, usually, of a minority of the acceptors. These survivors
+  // belong to the old cluster. We pick acceptors that have not promised the old leader's ballot. The old leader then
+  // keeps resending its prepare to them while the new cluster runs.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -368,8 +369,8 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
-  // Acceptors answer in cluster order. We reverse that order so that the acceptors added in step 2 (`late`) are the
-  // first in the cluster, and answer before the others.
+  // The acceptors in `late` join last. Whenever all acceptors are reachable, we want those in `late` to answer first.
+  // Acceptors answer in the order of `broadcastWalk.acceptors`, so we reverse that list and take `late` from its end.
   const acceptors = broadcastWalk.acceptors.toReversed();
   const leader = walk.pick(proposers);
   const quorum = Math.floor(acceptors.length / 2) + 1;
@@ -443,6 +444,8 @@ const isActiveAcceptorStatus = (message: Message): boolean => message.type === '
  * 1. The old leader decides some slots, but its heartbeats, which announce the decisions, are lost.
  * 2. A new leader takes over. Its heartbeats and accepts are lost too.
  * 3. All acceptors restart, and keep only what is on their disks.
+ *
+ * The acceptors now hold votes for those slots, but do not know that the slots are decided.
  */
 const restartAfterFailover: RareSituation = (broadcastWalk) => {
   const { walk, proposers, acceptors } = broadcastWalk;
@@ -451,7 +454,7 @@ const restartAfterFailover: RareSituation = (broadcastWalk) => {
   runCampaignOf(broadcastWalk, leader, {}, true);
   const first = walk.statusOf(leader)?.appliedBelow ?? 0;
   for (const client of broadcastWalk.clients) submitFromClient(broadcastWalk, client);
-  // Drops the heartbeats, and the votes for slots after `first`. So no acceptor learns that those slots are decided.
+  // We drop all heartbeats, so no acceptor learns of a new decision. We also drop the votes for slots after `first`.
   walk.deliverAll({
     lostTypes: ['heartbeat'],
     isDelivered: ({ message }) => message.type !== 'broadcast-accepted' || message.first <= first,
@@ -493,7 +496,7 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   // All disks were just wiped, and a new cluster has formed. The learner now receives delayed proposals and votes from
   // the old cluster, and must not mix them up with those of the new cluster.
   //
-  // Half of the time we make this harder: we withhold the old status messages, which help to tell the clusters apart.
+  // Half of the time, the learner first receives the old status messages, which carry the old configuration.
   if (walk.chanceOneIn(2)) hearPast(['acceptor-status']);
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);

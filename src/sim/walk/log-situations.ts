@@ -67,7 +67,8 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   const [leader, ...others] = members;
   const behind = others.at(-1);
   if (leader === undefined || behind === undefined || strangers.length === 0) return false;
-  // Skips this situation if a member runs as two processes, since each process could bootstrap its own log.
+  // `members` lists processes. If it is longer than the configured list, some member runs as two processes. We then
+  // skip this situation, since the two processes could bootstrap two different logs.
   if (members.length > logSettings.members.length) return false;
   const lead = (): void => {
     if (!walk.isLeader(leader)) electLeader(logWalk, leader);
@@ -156,12 +157,13 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
 }
 
 /**
- * Stages a race between a read and two membership changes:
+ * Tests that a pending read stays correct while the members and the quorum sizes change:
  * 1. The leader is elected with the promise of just one other member, and is asked to remove that member.
  * 2. The leader receives a read. Then the removal completes.
  * 3. Before a quorum has confirmed the leadership for the read, the removed member is added again with its old disk.
  *
- * Step 3 also changes the quorum sizes, so the promises from step 1 may no longer form a phase-1 quorum.
+ * Each membership request also sets new quorum sizes. The phase-1 quorum is 2 in step 1, then 1, and finally the usual
+ * size. So in the end, the two promises from step 1 may no longer form a phase-1 quorum.
  */
 function removeAndAddMember(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -170,7 +172,7 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // Needs at least five members, each running as a single process.
+  // This situation needs at least five members. We skip it if the test runs some member as two processes.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /**
    * Makes the client send a request, and delivers all resulting messages except the heartbeat replies. Returns those
@@ -221,9 +223,9 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
 
 /**
  * Stages a late catch-up reply:
- * 1. The leader `node` sends a catch-up request, which is held back. Then `node` restarts and campaigns again.
- * 2. Meanwhile another replica becomes leader, and answers the old request.
- * 3. `node` receives that reply before the promises for its new campaign.
+ * 1. Replica `node` is the leader. It sends a catch-up request, which we hold back.
+ * 2. `node` restarts and campaigns again. Meanwhile another replica becomes leader, and answers the old request.
+ * 3. `node` receives the catch-up reply before the promises for its new campaign.
  */
 function delayCatchUpReply(logWalk: LogWalk): boolean {
   const { walk, replicas, clients } = logWalk;

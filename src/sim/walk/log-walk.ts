@@ -128,8 +128,8 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // Makes the replica forget its leader. A replica without a leader asks for decisions even if it seems to be up to
-  // date.
+  // A replica with a leader asks for decisions only when it knows that it is behind. We want it to ask in any case, so
+  // we fire its election timeout until it forgets its leader.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });
@@ -181,8 +181,9 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
 /**
  * Requests a random membership change. If a member has lost its disk, the change removes and re-adds that member.
  *
- * Sometimes we request a second change while the first is pending, but only while all members have their disks. An
- * overlapping change may take effect much later. Combined with a lost disk, it could then destroy the quorum.
+ * Sometimes we request a second change while the first is pending. We cannot tell when the second change will take
+ * effect. If a disk were lost as well, too few voters might remain for a quorum. So we request a second change only
+ * while all members have their disks.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
@@ -407,8 +408,10 @@ export class VoterTracker {
   }
 
   /**
-   * Whether the test may wipe this node's disk now. With `isStandalone`, no supervisor bars a wiped node from voting.
-   * One initial member must then keep its disk, or the initial members would bootstrap a new log.
+   * Whether the test may wipe this node's disk now. The other members must still be able to form the quorums.
+   *
+   * Standalone nodes (`isStandalone`) run without a supervisor, so a wiped node looks like a brand-new one. If all
+   * initial members were wiped, they would bootstrap a second log. So one initial member must keep its disk.
    */
   mayLoseDisk(node: NodeId): boolean {
     const { newestConfiguration } = this;

@@ -141,7 +141,10 @@ const newerBallot = (before: Ballot | null, { ballot }: Proposal): Ballot =>
 // The combinations that the walks are expected to reach. Each occurs in at least 2% of the seeds. If one is still
 // missing after many seeds, either the protocol has changed or the walks have lost coverage.
 
-/** The combinations that the walks should reach: receiver roles, by message type and by ballot comparison. */
+/**
+ * The combinations that the walks should reach. For each message type, and each way in which the message's ballot can
+ * compare with the receiver's (such as older or newer), the table lists the receiver's roles.
+ */
 type ExpectedCombinations = {
   readonly [type in MessageType]?: { readonly [order in keyof typeof ballotOrders]?: readonly ReceiverRole[] };
 };

@@ -258,9 +258,9 @@ export class QuickChecker {
   }
 
   /**
-   * Checks a leader's claim that all slots below `decided` are decided. A follower then treats the values that it
-   * accepted from this leader in those slots as chosen. So it is a violation if the leader proposed any other value
-   * than the chosen one.
+   * A leader announces that all slots below `decided` are decided. A follower that accepted a value from this leader in
+   * such a slot now treats that value as chosen. So in each slot below `decided`, the leader's proposal must equal the
+   * chosen value. Anything else is a violation.
    */
   #checkDecidedBelow({ ballot, decided }: { readonly ballot: Ballot; readonly decided: Slot }): FindingInStep | null {
     for (const [slot, value] of this.#proposed.get(formatBallot(ballot)) ?? []) {

@@ -120,8 +120,9 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // Keep copies of the first messages, to deliver them much later, perhaps after the receiver's disk was wiped. Only
-  // hand-started nodes are at risk: a supervised node rejects a message that names its old disk.
+  // We keep copies of the first messages and deliver them much later, perhaps after the receiver's disk was wiped. The
+  // receiver could then mistake an old message for a new one. We test this only for standalone nodes. With a
+  // supervisor, each message carries the receiver's disk id, so a wiped receiver rejects old messages.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
   // If a replica is in `duplicateNodes`, its second process starts only now, after the log exists. If the two processes
@@ -133,8 +134,8 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
     ? random.between(0, isLosing ? stepsBeforeLossMax : stepsAfterSituationMax)
     : Math.min(logStepsMax, options.stepsMax ?? logStepsMax);
   for (let count = 0; count < strokes && !walk.isOver; count++) makeLogStep(logWalk);
-  // If the walk has bootstrapped a second cluster, a replica left over from the first might never finish its work. So
-  // after a second bootstrap, we stop no nodes and send no final requests.
+  // The walk normally ends by stopping some nodes and checking that the rest still answer requests. We skip both if the
+  // walk has bootstrapped a second cluster. A replica left over from the first cluster might never finish its work.
   const isFirstRun = !logWalk.hasStartedNewRun;
   const lostProcesses = isLosing && isFirstRun && !walk.isOver ? pickLostReplicas(logWalk) : [];
   if (lostProcesses.length > 0) prepareNodeLoss(logWalk, lostProcesses);

@@ -45,8 +45,8 @@ export type ManualWorld = {
   /** Pending timers, in the order in which they were set. Timers of processes that have exited are removed. */
   readonly timers: PendingTimer[];
   /**
-   * Nodes whose disks sync only when the scenario says so. Maps each node to the incarnation that waits for a sync, or
-   * to null if no sync is pending.
+   * Nodes whose disks sync only when the scenario says so. If such a node is waiting for a sync, the value is its
+   * incarnation number. Otherwise the value is null.
    */
   readonly heldDisks: Map<NodeId, number | null>;
   /** Faults that apply when a message is delivered. */
@@ -147,8 +147,8 @@ export function bootstrapCluster(world: ManualWorld): void {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // A sole initial member first asks the non-members whether a cluster exists. We do not deliver those messages, so we
-  // fire the member's timer until it stops waiting.
+  // A sole initial member first asks the non-members whether a cluster exists. This function delivers messages only
+  // between members, so the member gets no answer. We fire its timer until it stops waiting.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
   for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
     removeItem(world.timers, next);

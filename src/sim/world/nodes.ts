@@ -78,8 +78,9 @@ export type SimulatedNode = {
   readonly processKey: NodeId;
   incarnation: number;
   /**
-   * The incarnation numbers that this process has had. A node's starts are numbered together, so if a test runs the
-   * node as two processes, one might have 1 and 3, and the other 2.
+   * Each start of a node gets the node's next incarnation number, and this list collects those numbers. A test may run
+   * two copies of one node. Each copy has its own list, but both use the same counter. So one copy might have [1, 3],
+   * and the other [2].
    */
   readonly incarnations: number[];
   state: 'down' | 'up' | 'paused';

@@ -142,7 +142,7 @@ export function createProcess(sharedSettings: SharedSettings, options: ProcessOp
       ...(joinSends === undefined
         ? {}
         : { joinsMessages: () => true, afterReceived: (call) => options.afterReceived(call) }),
-      // Torn writes are not simulated: a real node discards a partly written batch when it restarts.
+      // We need not simulate torn writes, because a real node discards a partly written batch when it restarts.
       crash: (crash) => options.crash(crash),
     },
   });

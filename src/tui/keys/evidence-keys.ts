@@ -106,7 +106,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (ofRow !== null) return null;
   const node = nodeOf(facts, state.selected);
   if (node === null) return 'No node is selected.';
-  // It is enough that any node has learned the decision, or that a quorum has accepted a value.
+  // The key is available as soon as any node has learned the decision, or a quorum has accepted a value.
   if (node.decidedProposal !== null || facts.cluster.chosenProposal !== null || facts.chosenProposal !== null)
     return null;
   return `${node.label} has not decided ${yetText(facts)}.`;

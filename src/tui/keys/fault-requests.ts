@@ -362,7 +362,7 @@ function parseNewFault(text: string, state: State, facts: RunFacts, replaced: Fa
     : parsedCommands(removeFault(state, facts, replaced), command);
 }
 
-/** Whether setting `fresh` also removes `old`, so that no separate removal is needed. */
+/** Whether the fault `fresh` overwrites the fault `old`. If so, `old` need not be removed first. */
 function isReplacedInPlace(old: Fault, fresh: Fault): boolean {
   const areOfNetwork = 'node' in old === false && 'node' in fresh === false;
   return areOfNetwork || ('node' in old && 'node' in fresh && old.type === fresh.type && old.node === fresh.node);

@@ -15,10 +15,13 @@ import {
 /**
  * The place where a key works.
  * - 'run': the dashboard, in every pane.
- * - 'pages': the pages that Enter, v and y open. 'node' is only the page of a node.
- * - 'faults': the faults panel. 'held': the list of held messages.
+ * - 'pages': the detail pages, which the keys Enter, v and y open.
+ * - 'node': only the detail page of a node.
+ * - 'faults': the faults panel.
+ * - 'held': the list of held messages.
  * - 'play': the whole playground.
- * - 'friends': the playground's list of nodes. 'in-flight': the playground's other lists.
+ * - 'friends': the playground's list of nodes. The playground presents its nodes as friends, such as Amy.
+ * - 'in-flight': the playground's other lists.
  */
 export type KeyScope =
   | 'everywhere'

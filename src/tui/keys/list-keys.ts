@@ -81,7 +81,10 @@ export const detailsKey: KeySection = {
   ],
 };
 
-/** Whether a step-by-step guide is open and no diagram row is selected. The Enter key then opens the next step. */
+/**
+ * Whether the Enter key opens the next step of a guided run. That is so while the diagram has the focus and follows the
+ * newest row, which means that no row is selected.
+ */
 const isAtGuideStep = (state: State): boolean =>
   state.guide !== null && isDiagramFocused(state) && state.diagram.follow;
 

@@ -136,8 +136,8 @@ const controlKeys: KeySection = {
 };
 
 /**
- * The keys that open the next or previous run. They also work on pages such as a node's details, because some tutorial
- * tasks end there.
+ * The keys that open the next or previous run. They also work on pages such as a node's details. Some tasks of the tour
+ * leave the student on such a page, and the student must be able to continue from there.
  */
 const adjacentTargetKeys: KeySection = {
   heading: 'Run',
@@ -261,8 +261,9 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 }
 
 /**
- * Returns the footer hint for the `]` key in the "Questions" section, where example runs answer questions about Paxos.
- * The key opens either the next question, or an example for the same question in which nodes break a rule.
+ * Returns the footer hint for the `]` key in the "Questions" section. There, example runs answer questions about Paxos.
+ * Some examples show what happens when the nodes break a rule. The key opens either the next such example for the
+ * current question, or the next question.
  */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
@@ -281,7 +282,7 @@ export function openAdjacentTarget(state: State, facts: RunFacts, direction: Dir
   if (next === null) return transitionTo(state);
   if (next.type === 'step' && direction === 1 && continuesGame(state, next.name))
     return transitionTo(withTourStep({ ...state, openedTarget: next, overlay: null }, next.name, next.film));
-  // Tour steps and challenges are easy to restart, so leave them without asking for confirmation.
+  // Tour steps and challenges are easy to restart, so we do not ask for confirmation before we close one.
   return openedTarget.type === 'step'
     ? transitionTo(state, { type: 'open', to: next })
     : switchToTarget(state, facts, next);

@@ -100,7 +100,8 @@ export const timeKeys: KeySection = {
       hint: 'stop or run',
       currentHint(_state, { clockState, viewedEvent }) {
         if (clockState !== null) return clockState === 'running' ? 'stop' : 'run';
-        return viewedEvent === null ? 'freeze' : ''; // No hint while frozen: the E key unfreezes.
+        // A frozen screen is unfrozen with the E key, not with this key. So this key then has no hint.
+        return viewedEvent === null ? 'freeze' : '';
       },
       label:
         'in a simulation: stop or resume the run. With real processes: freeze only the screen, while the nodes ' +

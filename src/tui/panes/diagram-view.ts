@@ -78,7 +78,10 @@ export class DiagramView {
   #skippedPaints = 0;
   #isFlood = false;
   #calmPaints = 0;
-  /** For `#isQuiet`: the time of the last clock tick, and the sum of the newest line id and message id at that tick. */
+  /**
+   * Lets `#isQuiet` detect new activity. `atMs` is the time of the last clock tick. `newest` is the newest line id plus
+   * the newest message id at that tick; the sum changes whenever a line or a message arrives.
+   */
   #tick = { atMs: 0, newest: 0 };
   #state: State | null = null;
   /** The rows that were painted last. */
@@ -166,7 +169,8 @@ export class DiagramView {
   }
 
   /**
-   * Whether no event log line and no message arrived since the previous clock tick. Returns true at most once per tick.
+   * Whether no event log line and no message arrived since the previous clock tick. Only the first call in each tick
+   * checks this; further calls return false.
    */
   #isQuiet({ nowMs }: State): boolean {
     if (nowMs === this.#tick.atMs) return false;
@@ -282,7 +286,8 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // Hide messages to nodes that are not involved in the violation, unless the row has no event log line to show.
+  // We hide messages to nodes that are not involved in the violation. But a row without event log lines consists only
+  // of its messages, so there we show them.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';

@@ -85,7 +85,8 @@ export function screenLayoutOf(options: {
     cellsPerRow,
     rowsMax: between - 1 - livePaneRowsWanted(rows),
   });
-  // In the 'cells' shape, voters get whole rows and other nodes get small cells. The cells need their own title row.
+  // In the 'cells' layout, each voter gets a whole row of the table, and the other nodes share rows below. That lower
+  // part needs its own title row.
   const cellTitleRows = table.shape === 'cells' && nodeCount > voterCount && voterCount > 0 ? 1 : 0;
   const tableRows = Math.max(1, Math.min(table.rows + cellTitleRows, between - 1 - livePaneRowsMin(rows)));
   if (options.isDiagramShown && between - 1 - tableRows < diagramRowsWanted) {

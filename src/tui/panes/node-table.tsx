@@ -95,8 +95,9 @@ const nodesTitle: Column = { title: 'nodes', width: 6, text: () => '', look: () 
 const cellWidthOf = ({ columns, nodeTable }: Layout): number => Math.floor(columns / nodeTable.cellsPerRow);
 
 /**
- * The compact form of a node that has no row of its own: name, state or worst fault, and progress (such as the last
- * applied slot). The wide variant has room for a state such as "retries in 6 s".
+ * In a large cluster, several nodes share one row of the table. Each of them shows its name, its state and its progress
+ * (such as the last applied slot). If a running node has faults, the worst fault replaces the state. On a wide screen,
+ * there is room for a long state such as "retries in 6 s".
  */
 const cellColumns = columnsByScreen(
   [0, 36],

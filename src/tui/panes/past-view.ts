@@ -34,7 +34,8 @@ export class PastView {
   panes: LivePanes;
   /**
    * The state at the past event being viewed; null while the screen shows the present. `requestedEvent` is the event
-   * that the user asked for. If the timeline lacks it, the state is that of the nearest event.
+   * that the user asked for. That event may be outside the timeline, and the state then belongs to the nearest
+   * available event.
    */
   #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
   #row: SelectedRow | null = null;
@@ -83,8 +84,8 @@ export class PastView {
     const viewedEvent = describeMoment(moment, moment.cluster, true);
     return {
       ...moment,
-      // While a violation is on the screen, list the violations of the whole run, including later ones. That keeps
-      // their numbering stable when the user jumps back in time.
+      // The screen numbers the violations. While a violation is shown, we list those of the whole run, including later
+      // ones. That way, each violation keeps its number when the user jumps back in time.
       ...(state.evidence !== null || state.overlay?.type === 'violation'
         ? { verdict: { ...judge.verdict(), stuck: moment.verdict.stuck } }
         : {}),
@@ -146,7 +147,7 @@ function describeMoment(place: ShownMoment, cluster: ClusterView, isPast: boolea
   if (record === null) {
     return { event, atMs: 0, nodeLabel: '', text: 'nothing has happened yet', hasNoLogLine: true, isPast };
   }
-  // The log ends with the lines of this event.
+  // `eventLog` is the event log as of this event, so its last lines are the ones that describe this event.
   const lines = eventLog.lines.slice(Math.min(eventLog.lines.length, firstLineId - eventLog.dropped));
   const label = (node: NodeId): string => cluster.nodes.get(node)?.label ?? `n${node}`;
   const { atMs } = record;

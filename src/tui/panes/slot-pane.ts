@@ -203,8 +203,9 @@ export const slotHasWords = (slot: number, words: string, facts: RunFacts): bool
 export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSlot ?? facts.slots.lastSlot;
 
 /**
- * Returns the slot that the `y` key explains. A slot selected on a page or in the slot pane comes first. The default is
- * the selected node's last applied slot or, if that node applies no slots, the cluster's last decided slot.
+ * Returns the slot that the `y` key explains. If the user has selected a slot on a page or in the slot pane, returns
+ * that slot. Otherwise returns the selected node's last applied slot. For a node that applies no slots, returns the
+ * cluster's last decided slot.
  */
 export function slotToExplain(state: State, facts: RunFacts): number | null {
   if (state.overlay?.type === 'slot') return state.overlay.slot;

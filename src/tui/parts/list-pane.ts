@@ -51,7 +51,10 @@ export type ListView = {
   readonly matchCount: number;
   /** Number of older items that the list has dropped. */
   readonly droppedCount: number;
-  /** Filter matches that are too old to be in the list, reread from the timeline. Null if there is no filter. */
+  /**
+   * Items that match the filter but are too old to be in the list. They are read again from the timeline. Null if there
+   * is no filter.
+   */
   readonly olderItems: OlderItems<unknown> | null;
 };
 

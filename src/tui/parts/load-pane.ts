@@ -18,7 +18,10 @@ export const loadUsage: readonly string[] = ['load [100] [64b] [20%] [CLIENT]', 
 
 type LoadWorkload = Extract<Workload, { type: 'load' }>;
 
-/** The load generator's default workload. It fills a batch of commands, yet keeps each slot's text readable. */
+/**
+ * The load generator's default workload. It is heavy enough to fill a batch of commands. It is also light enough that
+ * the user can still read the contents of a slot.
+ */
 const defaultLoad: LoadWorkload = { type: 'load', operations: null, outstanding: 16, bytes: 64, readsPercent: 20 };
 
 const outstandingRequestsMax = 10_000;
@@ -114,7 +117,8 @@ export function throughputRows(
     facts.cluster.preset.trace === 'steps';
   const rate = isTold ? `${rateText(now.operationsPerSecond)} operations/s` : `${rateText(now.slotsPerSecond)} slots/s`;
   const rates = seconds.map(({ answered, decidedSlots }) => (isTold ? answered : decidedSlots));
-  // `rates` omits the second in progress. Include the current rate, so that it never exceeds the peak shown.
+  // `rates` covers only completed seconds. The peak must also include the current rate, or the screen could show a rate
+  // above its own peak.
   const peak = Math.max(0, Math.round(isTold ? now.operationsPerSecond : now.slotsPerSecond), ...rates);
   const most = peak === 0 ? '' : `peak ${formatThousands(peak)}/s`;
   const throughput = sparklineRow('throughput', rate, sparkline(rates, columns, glyphs), most, width);

@@ -256,8 +256,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
 }
 
 /**
- * Returns an example of a partition, such as "p0 a3 | p1 p2 a4 a5". The first side has one proposer and one acceptor.
- * `node` is one of the two, or is added if it has neither role.
+ * Returns an example of a partition, such as "p0 a3 | p1 p2 a4 a5". The left side has one proposer and one acceptor,
+ * and always contains `node`. If `node` is neither a proposer nor an acceptor, it is added as a third node.
  */
 export function partitionAround(node: NodeView, nodes: readonly NodeView[]): string {
   const proposers = nodes.filter(({ roles }) => roles.includes('proposer'));

@@ -148,8 +148,8 @@ export const logScreen: ProtocolScreen = {
 /**
  * Returns the text of the state column, such as "up" or "catching up".
  *
- * An election countdown takes priority over "catching up". To show it we return "up", which the table replaces with the
- * countdown.
+ * If a node's election timer is counting down, the table shows the countdown in place of "up". The countdown matters
+ * more than "catching up", so we return "up" for such a node even if it is behind.
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;

@@ -430,7 +430,10 @@ const itemColumns = (columns: number): number => Math.min(itemColumnsMax, column
 type ItemCell = { readonly text: string; readonly look: Look; readonly width?: number; readonly grows?: true };
 type ItemRowProps = { readonly cells: readonly ItemCell[]; readonly columns: number; readonly pointer: string | null };
 
-/** One screen row of a list item. The chosen item is inverted, and has a pointer in its first row. */
+/**
+ * Draws one screen row of a list item; an item may take several rows. All rows of the selected item have inverted
+ * colours, and the first of them also has a pointer.
+ */
 function ItemRow({ cells, columns, pointer }: ItemRowProps) {
   const isChosen = pointer !== null;
   return (

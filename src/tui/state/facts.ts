@@ -27,7 +27,7 @@ export type ViewedEvent = {
   /** The event in a few words. */
   readonly text: string;
   readonly hasNoLogLine: boolean;
-  /** True if the user has gone back in time. False at the newest event of a paused simulation. */
+  /** True if the user is viewing an earlier event. Pausing a simulation at its newest event does not make this true. */
   readonly isPast: boolean;
 };
 

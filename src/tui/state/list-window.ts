@@ -55,7 +55,11 @@ export class ListWindow<Item extends { readonly id: number }> {
   #all: readonly Item[] = this.#matching;
   /** Matching items that are too old to be in the list. A background search of the whole run finds them. */
   #older: readonly Item[] | null = null;
-  /** Matching items that the list dropped after the background search began. They fill the gap after `#older`. */
+  /**
+   * The list keeps only the newest items. Older items that match the filter are found by a background search of the
+   * whole run, and stored in `#older`. While that search runs, the list may drop more items. `#aged` keeps the matching
+   * ones, so that no item is missing between `#older` and the list.
+   */
   #aged: Item[] = [];
   #key = '';
   #lastId = -1;
@@ -78,10 +82,12 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Reads the items that were appended since the last call. Pass a new `key` whenever the filter `matches` changes.
+   * Reads the items that were appended since the last call. `matches` is the filter; pass a new `key` whenever the
+   * filter changes.
    *
-   * `older` holds a background search's matches among the dropped items; null if there is no search. It is compared by
-   * reference, so pass a new array when its content changes.
+   * `items` holds only the newest items. The caller may search the rest of the run in the background, and pass the
+   * results as `older`. Pass null if there is no such search. `older` is compared by reference, so pass a new array
+   * when its content changes.
    */
   update(
     items: readonly Item[],
@@ -91,7 +97,9 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // `#aged` belongs to one filter and one background search. A new, empty `older` means that a new search began.
+    // `#aged` holds the matching items that the list has dropped since the search for `older` items began. We clear
+    // `#aged` if the filter has changed, if there is no search, or if a new search has begun. We recognise a new search
+    // by a new, empty `older` array.
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {
@@ -183,7 +191,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   findNext(hits: (item: Item) => boolean, direction: Direction): boolean {
     const items = this.#paused?.items ?? this.#all;
     const start = (this.#paused?.pageEnd ?? items.length) - 1;
-    // If the window is not paused, an upward search includes the newest item.
+    // The search normally starts next to the last visible item. But if the user has not scrolled yet, an upward search
+    // starts at that item itself.
     let index = this.#paused === null && direction === -1 ? start : start + direction;
     while (index >= 0 && index < items.length) {
       const item = items[index];
@@ -273,8 +282,8 @@ export class ListWindow<Item extends { readonly id: number }> {
 type VisibleLine<Item> = { readonly item: Item; readonly line: string };
 
 /**
- * Returns at most `room` lines for `items`. Excess lines are cut from the top, or from the bottom if that keeps
- * `chosen` visible. Spare room is filled from `itemsBelow`.
+ * Returns at most `room` lines for `items`. If there are too many lines, we normally cut them from the top. If that
+ * would hide `chosen`, we cut from the bottom instead. Spare room is filled from `itemsBelow`.
  */
 export function visibleLines<Item>(
   { items, itemsBelow }: Pick<WindowPage<Item>, 'items' | 'itemsBelow'>,

@@ -52,7 +52,14 @@ export const createHome = (entries: readonly HomeEntry[]): Home => ({
 
 export type ShownEntries = {
   readonly entries: readonly HomeEntry[];
-  /** Quality of the best match: 'close' is good, 'near' is weak. Null while loading, or if no word search ran. */
+  /**
+   * How well the best entry matches the typed words:
+   * - 'close': it is a good match.
+   * - 'near': it is only a weak match.
+   * - 'none': no entry matches.
+   *
+   * Null while the entries are loading, or if the filter is not searched word by word.
+   */
   readonly match: 'close' | 'near' | 'none' | null;
 };
 
@@ -61,11 +68,11 @@ export type ShownEntries = {
  *
  * - An empty filter gives all entries, in the order of the sections.
  * - The name of a section gives the entries of this section.
- * - Any other text gives the entries that match its words, the best first. If no entry matches, the result is the
- *   entries under the first subheading of "Questions".
+ * - Any other text is searched word by word, and the best entries come first.
+ * - If that search finds nothing, we suggest the first group of the "Questions" section.
  *
- * While entries are still loading, a filter of several words must occur literally in a name or title. A search by words
- * would show weak matches, since the best entry may not be loaded yet.
+ * While entries are still loading, the best entry may be missing, and a word-by-word search would show weak matches. So
+ * during that time, a filter of several words matches only names and titles that contain the whole phrase.
  */
 export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const ordered = sectionNames.flatMap((name) => entries.filter(({ section }) => section === name));

@@ -70,7 +70,10 @@ type PageContent = (state: State, facts: RunFacts) => Page;
 /** A page or prompt that covers the panes. Esc closes it. */
 type Overlay =
   | { readonly type: 'help'; readonly query: string; readonly offset: number }
-  /** A yes/no prompt that defaults to No. If `interruptMeansYes` is set, Ctrl-C quits the dashboard at once. */
+  /**
+   * A yes/no prompt that defaults to No. `interruptMeansYes` is for prompts that ask whether to quit: Ctrl-C then
+   * counts as Yes, and quits the dashboard at once.
+   */
   | {
       readonly type: 'question';
       readonly text: string;
@@ -186,11 +189,14 @@ export type Guide = {
   /** The steps. There is at least one. */
   readonly steps: readonly GuideStep[];
   readonly index: number;
-  /** Whether this guide is a lecture. To prevent accidents, a teacher can leave a lecture only by quitting. */
+  /**
+   * Whether this guide is a lecture. A stray key must not interrupt a lecture, so the only way out is to quit the
+   * program.
+   */
   readonly isLecture: boolean;
   /**
-   * The event at which the run's setup ends and the guide begins. Up to and including this event, the diagram shows
-   * only turning points, such as a new leader.
+   * The last event of the run's setup; the guide begins after it. For the setup, the diagram shows only the major
+   * changes, such as a new leader.
    */
   readonly firstEvent?: number;
   /** What the keys ] (next) and [ (previous) open. By default, they open the adjacent entries of the home screen. */
@@ -231,8 +237,8 @@ export type State = {
   readonly tour: Tour | null;
   readonly guide: Guide | null;
   /**
-   * A guide with one step per violation, shown in place of `guide`. The diagram then contains only the events that
-   * prove the current violation.
+   * Set while the user inspects violations, and then shown instead of the regular `guide`. Each step presents one
+   * violation, and the diagram contains only the events that prove it.
    */
   readonly evidence: Guide | null;
   /** Number of rows at the top of the terminal that are reserved for the text of `tour`, `guide` or `evidence`. */
@@ -460,7 +466,10 @@ export const parsedEffect = (effect: KeyEffect): ParsedCommand => ({ ok: true, c
 
 type PaneSettings = Partial<ListSettings> & { readonly level?: State['eventLog']['level'] };
 
-/** Returns the list that has the keyboard focus. The diagram uses the event log's settings, so it gives 'eventLog'. */
+/**
+ * Returns the list that has the keyboard focus. The diagram shares the event log's settings, so the result is
+ * 'eventLog' while the diagram is shown.
+ */
 export const focusedList = ({ focus, diagram }: State): 'eventLog' | 'messages' =>
   focus === 'messages' && !diagram.isShown ? 'messages' : 'eventLog';
 
@@ -511,7 +520,10 @@ export function currentListPage({ overlay }: State): ListPage | null {
   return overlay?.type === 'faults' || overlay?.type === 'held' ? overlay : null;
 }
 
-/** Opens an input line with the initial text `proposed`. The home screen's filter starts with its current text. */
+/**
+ * Opens an input line with the initial text `proposed`. For the home screen's filter, `proposed` is ignored, and the
+ * line starts with the current filter text.
+ */
 export function openInput(
   state: State,
   purpose: InputPurpose,

@@ -40,7 +40,10 @@ export function adjacentStep(name: string, direction: Direction): string {
   return stepNames[(at + direction + stepNames.length) % stepNames.length] ?? name;
 }
 
-/** Records where the student will resume the current track: at the open step, or at the next one if it is done. */
+/**
+ * The tour has several parts ("tracks"). Records the step at which the student will resume the current part. That is
+ * the open step or, if the student has completed the open step, the step after it.
+ */
 function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
   if (now === null) return reached;
   const track = tourTrackOf(now.step);
@@ -96,8 +99,11 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
 }
 
 /**
- * Returns the next or previous step of the tour. In the tour, the nodes agree on a film. Later steps reuse the film
- * that the student proposed in the first step, unless it is one of the competing proposals (`otherFilms`).
+ * Returns the next or previous step of the tour.
+ *
+ * The tour tells a story in which friends use Paxos to agree on a film. The student proposes a film in the first step,
+ * and later steps reuse that film. If the student picks a film that another friend will propose (`otherFilms`), later
+ * steps ignore the pick.
  */
 export function nextStepTarget(
   running: Extract<HomeTarget, { type: 'step' }>,
@@ -177,7 +183,8 @@ export function stepGuide(state: State, direction: Direction): Transition {
     const text = direction === 1 ? 'This is the last step.' : 'This is the first step.';
     return transitionTo(withFooterNotice(state, text, 'info'));
   }
-  // Opening another run takes time. Update `guide.index` now, so that another key press advances from the new step.
+  // This step opens a different run, which takes time. The user may press the key again before the run is open. We
+  // update `guide.index` now, so that the second press continues from the new step.
   if (step.target !== undefined)
     return transitionTo({ ...state, guide: { ...guide, index } }, { type: 'open', to: step.target });
   const { eventLog, messages, diagram } = state;

@@ -82,7 +82,8 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // Progress assumes one batch per event. Reading messages can yield more batches, so cap it at 1.
+    // We estimate the progress by assuming that `tell` yields once per event. For messages it can yield more often, so
+    // we limit the progress to 1.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });
@@ -93,7 +94,8 @@ async function processInSlices<Item>(
   items: Iterable<Item>,
   take: (item: Item) => boolean,
 ): Promise<boolean> {
-  // The end of the time slice. The first slice ends after one item, since that item alone may take long to produce.
+  // We work until this time, and then yield to the event loop. The initial 0 makes us yield right after the first item,
+  // since that item alone may take long to produce.
   let until = 0;
   for (const item of items) {
     if (!take(item)) return false;

@@ -242,8 +242,8 @@ function answeredCountText({ hostedNode, client }: NodeView): string {
 }
 
 /**
- * Returns the cell text for a user's program or its client: the number of answered requests or, before the first
- * request, the number of received messages. The cell has only five characters.
+ * Returns the short text that the node table shows for a user's program or its client. The text is the number of
+ * answered requests. Before the first request, it is the number of received messages.
  */
 function hostedCellText(node: NodeView): string {
   return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;

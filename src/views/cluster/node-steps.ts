@@ -96,7 +96,8 @@ export function applyPersist(node: MutableNode, record: PersistRecord, decree: D
  * Updates the node's promised ballot and accepted proposal from a `promise` or `accepted` message that it sends. This
  * matters only for deliberately broken nodes. For a correct node, `applyPersist` has already set both fields.
  *
- * A broken node may acknowledge a ballot lower than its promise without storing the proposal. We ignore that message.
+ * A broken node may also answer a ballot that is lower than its promise. Such an answer does not change what the node
+ * has stored, so we ignore it.
  */
 export function applySentAnswer(node: MutableNode, message: Message, decree: Decree): void {
   if ((message.type !== 'promise' && message.type !== 'accepted') || message.decree !== decree) return;

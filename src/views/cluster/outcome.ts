@@ -107,7 +107,8 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  // Shown when losing one more acceptor's data would risk a split brain (see `couldStartSecondBroadcast`).
+  // An acceptor that loses its data also forgets the configuration. A quorum of such acceptors could start a second,
+  // independent broadcast. We show this warning when one more loss would complete that quorum.
   const noSpare = cluster.preset?.storage === 'disk' ? "don't erase acceptor disks" : "don't restart any acceptor";
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),

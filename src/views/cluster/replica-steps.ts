@@ -154,7 +154,8 @@ export class LogClusterFold implements LogClusterView {
         this.#decide(replica, effect.decree);
         break;
       case 'blocked':
-        // Only a wait at startup counts. With `leaving` or `change`, the node waits for a membership change instead.
+        // A 'blocked' effect has two uses. If it has the field `leaving` or `change`, a membership change is waiting.
+        // Otherwise the node's startup is waiting, and only that case belongs in `nodesBlockingStart`.
         if (effect.leaving === undefined && effect.change === undefined) replica.nodesBlockingStart = effect.nodes;
         break;
       case 'send':
@@ -193,7 +194,7 @@ export class LogClusterFold implements LogClusterView {
         replica.lastAcceptedSlot = higherSlot(replica.lastAcceptedSlot, lastSlotOf(fact.first, fact.digests.length));
         break;
       case 'proposed':
-        break; // The case 'accepted' updates the row, since a leader accepts its own proposal.
+        break; // Nothing to do. The leader also accepts its own proposal, and the case 'accepted' handles that.
       case 'applied':
         this.#apply(replica, fact.slot, fact.history);
         break;

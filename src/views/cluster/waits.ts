@@ -50,13 +50,16 @@ const isSameTimer = (one: Timer, other: Timer): boolean =>
   one === other || (one.type === other.type && JSON.stringify(one) === JSON.stringify(other));
 
 /**
- * Whether this is a periodic resend timer. Each tick resends only the messages that were already outstanding at the
- * previous tick, so the first resend can take up to two periods.
+ * Whether this is a periodic resend timer. When such a timer fires, the node resends only messages that have been
+ * unanswered for a full period. A new message may thus wait up to two periods, and its countdown must allow for that.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
 
-/** Whether the timer belongs to the token-ring election. We hide its countdown once the node receives any message. */
+/**
+ * Whether the timer belongs to the token-ring election. Such a timer waits for a sign of life from the ring, so we end
+ * its countdown when the node receives any message.
+ */
 const isRingTimer = ({ type }: Timer): boolean => type === 'election-silence' || type === 'token-resend';
 
 /** Whether the timer is one of those that start an election or a search for a leader. */
@@ -156,7 +159,10 @@ function isRelevant(timer: Timer, { node, replica }: NodeView, { leader, logView
 export const formatWaitTime = (leftMs: number): string =>
   `${leftMs > 1_000 ? Math.ceil(leftMs / 1_000) : Math.ceil(leftMs / 100) / 10} s`;
 
-/** Formats a countdown, such as "retries in 6 s". Uses a short form, such as "wait 6s", if it exceeds `lengthMax`. */
+/**
+ * Formats a countdown, such as "retries in 6 s". If that text is longer than `lengthMax`, returns a short form such as
+ * "wait 6s".
+ */
 export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: number): string {
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];
   const retry = /retry|resend/.test(timer.type) ? [`retry ${seconds}`] : [];

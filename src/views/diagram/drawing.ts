@@ -28,7 +28,8 @@ export function lifelineOrder(configuration: ClusterLayout): readonly NodeId[] {
 
 /**
  * Returns the nodes that need a column, in two groups: those listed in `configuration`, and others, such as clients
- * started by hand. A 'service' node needs a column only if `rows` involve it.
+ * started by hand. A listed node normally always gets a column. The exception is a node with the role 'service', which
+ * gets one only if it appears in `rows`.
  */
 export function nodesInDiagram(
   rows: readonly DiagramRow[],
@@ -93,8 +94,8 @@ const columnWidthFor = (columns: number, room: number): number =>
   Math.max(columnWidthMin, Math.min(columnWidthMax, Math.floor(room / Math.max(1, columns))));
 
 /**
- * Returns one column per node, except that a role whose node count exceeds `most` gets one shared column. Only the
- * roles in `roles` are merged in this way; null means all roles.
+ * Returns the diagram's columns, normally one per node. If more than `most` nodes have the same role, they share a
+ * single column. `roles` limits this merging to the given roles; pass null to allow it for every role.
  */
 function groupByRole(
   nodes: readonly NodeId[],

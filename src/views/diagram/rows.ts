@@ -173,9 +173,9 @@ export class DiagramRows {
   }
 
   /**
-   * Finds an earlier row to merge `row` into: one in which other nodes did the same thing. Merging moves an event
-   * upwards, which must not put an effect above its cause. So the search stops where this event's node last acted or
-   * received a message.
+   * Finds an earlier row to merge `row` into: one in which other nodes did the same thing. Merging moves `row` upwards,
+   * which must not put an effect above its cause. So the search stops where the node of `row` last acted or received a
+   * message.
    */
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;
@@ -206,8 +206,8 @@ const textWithoutDebugLines = ({ lines }: DiagramRow): string =>
   lines.map(({ level, text }) => (level === 'debug' ? '' : text)).join(' ');
 
 /**
- * Returns the first event that has certainly lost none of its items. Old items are dropped one by one, so the oldest
- * event in `items` may be incomplete.
+ * One event can produce several items, such as log lines or messages. Old items are dropped one by one, so the oldest
+ * event in `items` may be incomplete. Returns the first event that is certainly complete.
  */
 const firstCompleteEvent = (items: readonly NumberedItem[], { dropped }: { readonly dropped: number }): number =>
   dropped === 0 ? 0 : (items[0]?.event ?? 0) + 1;

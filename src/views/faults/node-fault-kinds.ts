@@ -83,7 +83,10 @@ type NodeFaultKind<Name extends NodeFaultName> = {
   readonly breaksPaxos: boolean;
   /** Returns the reason why the fault is impossible now, as one sentence, or null. */
   problem(fault: NodeFault<Name>, target: FaultTarget): string | null;
-  /** The node's state, such as "has a lying disk". This text and the next two are printed after the node's label. */
+  /**
+   * The node's state, such as "has a lying disk". The caller prints the node's label in front of `stateText`,
+   * `eventText` and `scenarioText`.
+   */
   stateText(fault: NodeFault<Name>): string;
   /** Reports that the fault was set or cleared, and the consequence. For the event log and the faults panel. */
   eventText(fault: NodeFault<Name>): string;

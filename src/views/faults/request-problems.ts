@@ -228,8 +228,8 @@ export type ProcessPhase = 'down' | 'starting' | 'up' | 'paused' | 'stopping' | 
 type ProcessRequest = 'start' | 'stop' | 'kill' | 'pause' | 'resume' | 'release' | 'plan-crash';
 
 /**
- * For each request, the process states that refuse it, and the reason. All other states allow the request. The user
- * sees the reason after the node's label: "a3 is not running".
+ * A request such as 'start' is refused if the process is in certain states. This table lists those states for each
+ * request, with the reason. The user sees the reason after the node's label: "a3 is not running".
  */
 const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life in ProcessPhase]?: string } } = {
   start: {

@@ -372,8 +372,9 @@ function promiseSentence(
 }
 
 /**
- * Whether the node is resending this `promise` or `accepted`. A correct node persists only in the step that first sends
- * the message. A broken node may never persist, so we also ask `voteTracker` whether it was sent before.
+ * Whether the node is resending this `promise` or `accepted`. A correct node writes its promise or vote to disk in the
+ * step that first sends the message. So a step without that write is normally a resend. But a broken node may skip the
+ * write, so we also ask `voteTracker` whether the node has sent the message before.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

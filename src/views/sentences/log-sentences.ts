@@ -38,8 +38,9 @@ export const isPrepareInput = (input: Input): boolean =>
   input.type === 'message' && input.message.type === 'slot-prepare';
 
 /**
- * Returns `text` at level info, or at level debug if it is a repeat: the last sentence with this `key` had the same
- * `detail`.
+ * Returns `text` at level info the first time, and at level debug when it is repeated. `key` names the subject of the
+ * sentence, and `detail` is the part that may change. A sentence is a repeat if `detail` is the same as in the last
+ * sentence with this `key`.
  */
 export const infoOnce = (logTracker: LogTracker, text: string, key: string, detail?: string): Sentence =>
   logTracker.isFirstMention(key, detail) ? info(text) : debug(text);

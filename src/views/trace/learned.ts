@@ -192,7 +192,8 @@ export class LearnedValuesFold implements LearnedValuesView {
     for (const [index, value] of lines.entries()) {
       const line = from + index - this.first;
       if (line < 0) continue; // A restarted learner reprints output from before the trace began.
-      // `order` cannot have gaps, so stop if the trace lacks the output before this line.
+      // `order` is the learners' common output, and can only grow at its end. If the trace lacks some earlier lines, we
+      // cannot place this line, so we stop.
       if (line > this.order.length) return;
       if (line === this.order.length) {
         this.order.add(value);

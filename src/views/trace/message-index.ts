@@ -34,8 +34,9 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // A step's messages have consecutive ids, so normally `id` is at most `first + key.part`. A higher id means that
-    // the trace contains this step twice. Index the second occurrence.
+    // We remember the id of each step's first message. `key.part` is a message's position within its step, and the ids
+    // of a step are consecutive. So `id` is normally at most `first + key.part`. A higher id cannot belong to the same
+    // occurrence of the step: the trace contains the step twice. We then index the second occurrence.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 
@@ -43,8 +44,9 @@ export class MessageIndex<Message extends IndexedMessage> {
     const first = this.#incarnationOf(key).firstIdByStep.get(key.step);
     if (first === undefined) return undefined;
     const start = first - (this.messages[0]?.id ?? 0);
-    // The step's messages begin at index `start`, and `key.part` is this message's position among them. But the list
-    // omits messages that a node sends to itself, so ours may come earlier: search backwards.
+    // The step's messages begin at index `start`, so we expect the wanted message at `start + key.part`. But the list
+    // omits messages that a node sends to itself. The wanted message may thus have a lower index, so we search
+    // backwards.
     for (let at = Math.min(start + key.part, this.messages.length - 1); at >= Math.max(0, start); at--) {
       const message = this.messages[at];
       if (message !== undefined && isSameMessageKey(message.key, key)) return message;

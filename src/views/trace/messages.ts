@@ -50,7 +50,7 @@ export type MessageView = {
   readonly message: Message;
   readonly sentAtMs: number;
   readonly state: MessageState;
-  /** The time at which the message arrived, was lost or was refused; null while it is in flight. */
+  /** The time at which the message arrived or was discarded; null while it is in flight. */
   readonly endedAtMs: number | null;
   /** For a refused, rejected or late message, the reason. For a delayed message, the delay. Otherwise empty. */
   readonly stateDetail: string;

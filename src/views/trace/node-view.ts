@@ -63,8 +63,8 @@ export type NodeView = {
   /** Whether the node has lost its disk. Then the node neither votes nor proposes. */
   readonly mustAbstain: boolean;
   /**
-   * The node's state in a replicated log or an atomic broadcast; null for clients and in other protocols.
-   * If set, the field `ballot` is the ballot at which the node leads, campaigns or follows.
+   * The node's state in a replicated log or an atomic broadcast; null for clients and in other protocols. For a node
+   * with this state, `NodeView.ballot` is the ballot at which the node leads, campaigns or follows.
    */
   readonly replica: ReplicaView | null;
   /** The state of a client of a replicated log; null for all other nodes. */

@@ -56,8 +56,9 @@ class TimeSamples {
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
   /**
-   * When the last stale read (one that lacked this value) began; initially `acknowledgedAtMs`. We report `lackedAtMs -
-   * acknowledgedAtMs` as the time that the value took to reach all nodes.
+   * A read is stale if its result lacks this value. This field is the start time of the latest stale read, and
+   * initially equals `acknowledgedAtMs`. We report `lackedAtMs - acknowledgedAtMs` as the time that the value took to
+   * reach all nodes.
    */
   lackedAtMs: number;
   readonly shownBy: Set<NodeId>;

@@ -218,8 +218,8 @@ class SlotsFold implements UpdatableSlotsView {
     const known = this.slots.get(slot) ?? emptySlotView(decreeNumber(slot), atMs);
     const changed = change(known);
     this.slots.set(slot, changed);
-    // `last` is the highest slot with a proposal or a decision. It must not advance to a future slot that is stored
-    // only because a new configuration takes effect there.
+    // `last` is the highest slot with a proposal or a decision. We also store an entry for the future slot at which a
+    // new configuration will take effect. That slot is still empty, so it must not move `last`.
     const isOpen = changed.proposals.length > 0 || changed.decision !== null;
     if (slot > this.last && isOpen) this.last = slot;
     if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();

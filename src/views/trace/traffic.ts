@@ -35,8 +35,8 @@ export type TrafficView = {
   /** Returns the message count and response times. Measured only if users' own programs run as the nodes; else null. */
   cost(): RunCost | null;
   /**
-   * Whether a fault has been injected so far. Tracked only for runs of users' own programs. Always true for other runs,
-   * which suppresses the warning "no faults or delays so far".
+   * Whether a fault has been injected so far. If not, the screen warns "no faults or delays so far". The warning is
+   * meant only for runs of users' own programs, so in all other runs this field is always true.
    */
   readonly hadFaults: boolean;
 };

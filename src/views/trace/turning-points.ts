@@ -14,7 +14,10 @@ import { forkInto } from './fork.js';
 /** The state of each node. A node without an entry has not started yet, or does not report. */
 export type PresenceByNode = ReadonlyMap<NodeId, 'here' | 'gone' | 'paused'>;
 
-/** Reports that `count` consecutive decrees (slots) each got a chosen value. The other fields describe the first. */
+/**
+ * Reports that `count` consecutive decrees (slots) each got a chosen value. `decree`, `proposal` and `voters` describe
+ * the first of these decrees.
+ */
 export type ChosenValue = {
   readonly type: 'chosen';
   readonly decree: Decree;
@@ -43,12 +46,14 @@ export type TurningPoint = {
 export type TurningPoints = {
   /** The turning points, the oldest first. */
   readonly turningPoints: readonly TurningPoint[];
-  /** Number of older turning points that were dropped. */
+  /** Number of old entries that were dropped from `turningPoints`. */
   readonly dropped: number;
   fold(record: TraceRecord): void;
   /** The turning points and the votes as plain data, so that a checkpoint can store them on disk. */
   readonly savedState: SavedTurningPoints;
-  /** Returns an independent copy. If `kept` (an earlier `savedState`) is given, the copy is rolled back to it. */
+  /**
+   * Returns an independent copy. To get a copy of an earlier state instead, pass that state's `savedState` as `kept`.
+   */
   fork(kept?: SavedTurningPoints): TurningPoints;
 };
 

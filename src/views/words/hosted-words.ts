@@ -17,7 +17,9 @@ type HostedMessageParts = {
 const typeLengthMax = 40;
 /** Maximum length of the text that describes a message's fields. No screen shows more of one message. */
 const fieldsLengthMax = 300;
-/** Maximum length of a message's label in a diagram, about two lines. Enter on the row shows the full message. */
+/**
+ * Maximum length of a message's label in a diagram, about two lines. The user can press Enter to see the full message.
+ */
 const shortTextLengthMax = 90;
 
 /** Returns a text such as "write key 3, value 4". */

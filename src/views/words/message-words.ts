@@ -1,6 +1,6 @@
 /**
- * Names and describes messages for the screen and for commands, and words the reasons for refusing a message. The names
- * are those of the papers: "prepare", not the internal `slot-prepare`.
+ * The texts for messages, as used on the screen and in commands: their names, their descriptions, and the reasons for
+ * refusing them. The names are those of the papers: "prepare", not the internal `slot-prepare`.
  */
 import { type BallotFormatter, nodeId } from '../../paxos/ballot.js';
 import { answersOf } from '../../paxos/command.js';

@@ -1,8 +1,9 @@
 /**
- * Rewords two kinds of strings for display, because their originals in the protocol code must never change:
+ * Two kinds of strings in the protocol code must never change:
  * - results of the state machine, which must be identical on all replicas
  * - reasons for ignoring a message, which a replay compares with the recording
  *
+ * So we cannot improve their wording at the source. Instead, this file translates them just before they are displayed.
  * Strings that are not listed here are shown unchanged.
  */
 
@@ -85,8 +86,9 @@ export const plainResult = (result: string): string =>
 const stopped = 'so this replica stops. Its log may be wrong: empty its disk before you restart the replica';
 
 /**
- * When you edit this table, keep each text's node names, numbers and quotations exactly. Users' scenario files compare
- * them with their expected output. See src/sim/scenario/released-wording.ts.
+ * Users' scenario files contain these texts as expected output. A reworded text still passes only if its node names,
+ * numbers and quotations stay exactly the same. So keep those parts when you edit this table. See
+ * src/sim/scenario/released-wording.ts.
  */
 const ignoredReasons: readonly Rewording[] = [
   [

@@ -58,8 +58,8 @@ export function searchByWords<Item extends object>(
 }
 
 /**
- * The fraction of the query's words that an item must contain. Rare words count more (see `createWeights`), so matching
- * only a filler word like "what" is not enough.
+ * An item is a match only if it contains at least this share of the query. The share is measured by weight, and rare
+ * words weigh more (see `createWeights`). So a filler word like "what" is not enough for a match.
  */
 const shareMin = 0.1;
 const fittingShareMin = 0.4;

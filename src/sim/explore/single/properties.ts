@@ -273,8 +273,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // `lower` has only the ballots in which some acceptor voted. All other lower ballots are safe if a quorum has
-      // promised the proposal's ballot, since that quorum will never vote in them.
+      // A lower ballot in which nobody has voted needs no check of its own. Once a quorum has promised the proposal's
+      // ballot, that quorum can never vote in a lower one. So `lower` lists only the ballots that have a vote.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);

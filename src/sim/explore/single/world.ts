@@ -170,8 +170,9 @@ type InternedParts = {
 };
 
 /**
- * The interned values that accompany a batch of states to another thread. Only values that were not sent before are
- * included. Each list is in the order of the sending thread's ids.
+ * A state refers to its nodes and messages by numeric ids. This type holds the values behind those ids, and travels to
+ * another thread together with a batch of states. Each value is sent only once. Each list is sorted by the id that the
+ * sender gave to the value.
  */
 type InternedDefinitions = {
   readonly envelopes: readonly Envelope[];

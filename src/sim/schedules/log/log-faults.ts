@@ -240,7 +240,9 @@ export type LogFaultProfile = NetworkFaultProfile & {
   readonly windowChoices: readonly number[];
   readonly batchMaxChoices: readonly number[];
   readonly snapshotEveryChoices: readonly number[];
-  /** One run in this many writes very large values, which split promises and snapshots into several messages. */
+  /**
+   * With a value of n, one run in n uses very large values. These split promises and snapshots into several messages.
+   */
   readonly runsPerLargeValues: number;
   /**
    * With a value of n, one run in n simulates high load; 0 means never. Under high load, messages queue up during each

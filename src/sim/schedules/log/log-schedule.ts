@@ -1,8 +1,10 @@
 /**
  * A randomized fault test ("schedule") for a replicated log. It alternates between faults and recovery. First, random
- * faults happen while clients send requests. Then the cluster heals, except perhaps for a few replicas that the quorums
- * do not need. To pass, every client must get its answers, all healthy replicas must reach the same history, and all
- * healthy members must follow the same leader.
+ * faults happen while clients send requests. Then the faults end. A few replicas may stay faulty if the quorums do not
+ * need them.
+ *
+ * To pass, every client must get its answers, and all healthy replicas must reach the same history. Those replicas that
+ * are voting members must also follow the same leader.
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import { isMembersOperation, parseMembershipChange } from '../../../paxos/log/membership/membership.js';
@@ -160,9 +162,11 @@ const hasPermanentFaults = (seed: number, { runsPerPermanentFault }: LogFaultPro
 const shouldPauseLeader = (seed: number): boolean => hashNumbers(seed, 0xa3) % 4 === 0;
 
 /**
- * Runs until the healthy clients have their answers and the healthy replicas have the same log. `isWhole` adds a
- * condition: all healthy voting members follow the same leader. Set it to false after a permanent fault, since a cut
- * link may keep a member from hearing the leader.
+ * Runs until the healthy clients have their answers and the healthy replicas have the same log.
+ *
+ * `isWhole` means that the cluster has no permanent fault. In that case, we also wait until all healthy voting members
+ * follow the same leader. We cannot require this after a permanent fault, since a cut link may keep a member from
+ * hearing the leader.
  */
 function awaitRecovery(
   { world, preset, progress, logSettings }: LogFaultContext,
@@ -245,8 +249,9 @@ function drawPreset(random: Random, preset: Preset, profile: LogFaultProfile): P
 }
 
 /**
- * Picks the quorum sizes for a run. Some runs use Flexible Paxos: one phase, picked at random, needs a majority plus
- * one. The other needs just enough votes for the quorums to intersect. With five members, that is 4+2 or 2+4.
+ * Picks the quorum sizes for a run. Some runs use Flexible Paxos: the quorum of one phase, picked at random, is a
+ * majority plus one. The quorum of the other phase is just large enough to intersect it. With five members, one phase
+ * then needs four members and the other needs two.
  */
 export function drawQuorums(random: Random, { members, quorums }: LogSettings): LogSettings['quorums'] {
   const isUsual = random.between(0, 3) > 0 || members.length < 4;

@@ -49,9 +49,9 @@ const canProposeOperations = (logFaultContext: LogFaultContext, healthyNodes: Re
   dataOperationsOf(logFaultContext).length > 0;
 
 /**
- * Tempts a leader with stale information into a membership change that would destroy the quorum:
+ * Tempts a leader with stale information into a membership change that would stall the log:
  * 1. The leader is paused, and members are cut off until a bare quorum is left.
- * 2. A client asks to remove a member of that quorum.
+ * 2. A client asks to remove a member of that quorum. Too few reachable members would remain to form a quorum.
  * 3. The leader resumes. Old replies from the cut-off members may make it think that the removal is safe.
  *
  * Call this function only when every earlier request has been answered.
@@ -120,9 +120,11 @@ const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
 };
 
 /**
- * Tests flexible quorums where phase 2 needs fewer votes than phase 1. Only the leader and a phase-2 quorum stay
- * connected: enough to decide slots, but too few to elect a new leader. The leader is then isolated for a while, and
- * must resume deciding slots once it can reach that quorum again.
+ * Tests flexible quorums where phase 2 needs fewer votes than phase 1:
+ * 1. All members are cut off, except the leader and a phase-2 quorum. These can decide slots, but are too few to elect
+ *    a new leader.
+ * 2. For a while, the leader is cut off too.
+ * 3. The leader is reconnected, and must resume deciding slots.
  */
 const keepFewestMembers: PermanentFault = (logFaultContext, healthyNodes, random) => {
   const { world, progress, logSettings } = logFaultContext;
@@ -232,7 +234,8 @@ function leaderOf({ world, progress }: LogFaultContext, healthyNodes: ReadonlySe
   const ballot = voter === undefined ? null : progress.leaderBallotAt(voter);
   if (ballot === null || findVoterWithoutLeader(world, progress, remain) !== undefined) return null;
   const leader = nodeOfMemberId(ballot.node);
-  // A leader that has just restarted no longer leads, though the voters may still follow it. So check its own state.
+  // The voters may still follow a leader that has restarted and no longer leads. So we also check that the leader
+  // itself still holds this ballot.
   const leads = isUp(world.nodes, leader) && isSameBallot(progress.leaderBallotAt(leader), ballot);
   return healthyNodes.has(leader) && leads ? leader : null;
 }
@@ -252,8 +255,8 @@ function advanceTime({ world }: LogFaultContext, ms: number): void {
   world.runUntil(() => false, { atMs: world.nowMs() + ms, events: Number.MAX_SAFE_INTEGER });
 }
 
-// At the end of a schedule, we stop members for good until only a bare quorum is left. The cluster must still answer
-// new requests, including the request to remove the stopped members.
+// At the end of the test, we stop members for good until only a bare quorum is left. The cluster must still answer new
+// requests, including the request to remove the stopped members.
 
 /**
  * Picks at random the nodes that keep running at the end of the test. Returns null if the cluster needs every node.

@@ -30,8 +30,8 @@ export function findVoterWithoutLeader(
 }
 
 /**
- * Returns the newest configuration and the older ones that are still in use. A configuration is in use until the newest
- * members have applied all of its slots.
+ * Returns the newest configuration, and the older ones that are still in use. Each configuration governs a range of
+ * slots. An older configuration stays in use until every member of the newest configuration has applied that range.
  */
 export function configurationsInUse(world: World, progress: LogProgress): readonly MemberConfiguration[] {
   const { configurations } = progress;
@@ -60,8 +60,8 @@ export function canFormQuorums(
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // Only replicas that already know the member list count towards the quorums. A cluster bootstraps only once, so a
-  // replica can learn the list only from another replica. If too few knew the list, the log would stall for good.
+  // A wiped replica cannot take part in a quorum until it has learned the member list from another replica. We do not
+  // rely on that happening. The replicas that already know the list must be able to form the quorums by themselves.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 
