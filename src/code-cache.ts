@@ -20,8 +20,8 @@ const cacheFilesMax = 12;
  */
 const cacheSaveDelayMs = 10_000;
 /**
- * We overwrite the cache file only if the new cache is larger by this factor. A much smaller file was probably saved by
- * a paxos-tui command that runs less code.
+ * Several paxos-tui commands share a cache file, and some run more code than others. We overwrite the file only if our
+ * cache is larger by this factor, so the file ends up with the most complete cache.
  */
 const worthwhileGrowth = 1.1;
 
@@ -42,8 +42,8 @@ export function runCached(name: string): void {
 }
 
 /**
- * Chooses the code cache for this command line. A cache holds only code that has run, so each kind of command needs its
- * own. With the cache from `--help` instead of its own, the home screen would start almost twice as slowly.
+ * Chooses the code cache for this command line. A cache holds only code that has run, so each kind of command needs a
+ * separate cache. For example, the home screen would take almost twice as long to start with the cache from `--help`.
  */
 function startKind(words: readonly string[]): string {
   if (words.length === 0) return 'bare';

@@ -95,7 +95,8 @@ export class DashboardReporting {
    */
   report(record: NodeRecord): boolean {
     const isHoldings = record.kind === 'step' && this.#stateDumps.has(record.input);
-    // Each dashboard first gets the state dump that was made for it. Until then, we send nothing.
+    // A dashboard that has just connected needs the node's current state first (`#pendingStateDump`). We start
+    // reporting with that record.
     if (isHoldings && record.input === this.#pendingStateDump) this.#isReporting = true;
     if (this.#isReporting) this.#link.report(record);
     return isHoldings;

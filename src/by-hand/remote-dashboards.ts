@@ -68,7 +68,10 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
   };
 }
 
-/** How often to repeat the query. A replica forwards a dashboard's announcements only to those who asked recently. */
+/**
+ * Interval between our requests for a dashboard's announcement. We must keep asking, since a replica forwards
+ * announcements only to processes that have asked recently.
+ */
 const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;
 

@@ -151,7 +151,8 @@ export class StandaloneNodes implements RequestReceivers {
     });
     // Record the connection first: the node may send its own records as soon as it gets our first frame.
     this.#record(node, incarnation, { type: 'reporting', port, disk, ...(clock === undefined ? {} : { clock }) });
-    // `onFound` tracks restarts by node id, so we do not call it for nodes that pick a new id at each start.
+    // Some nodes pick a new id at each start. We do not pass them to `onFound`, which needs a fixed id to recognize a
+    // restart.
     if (this.#isNumbered(node)) this.onFound(node, incarnation);
     link.send({ type: 'faults', settings: this.runtimeSettings.faultSettings });
     link.send({ type: 'pace', pace: this.runtimeSettings.pace });

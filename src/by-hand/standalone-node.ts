@@ -314,7 +314,8 @@ function createPeerTracker(
     known,
     /** Learns the sender's address from a datagram, if the node will accept the datagram. */
     learnAddress({ bytes, sender, peerIndex }: ReceivedDatagram): void {
-      // A client learns addresses only from authenticated datagrams (those with a `peerIndex`).
+      // A client learns addresses only from authenticated datagrams. The socket sets `peerIndex` only on such
+      // datagrams.
       if (!replicas.has(node) && peerIndex === undefined) return;
       const decoded = decodeHeader(bytes);
       if (!decoded.ok) return;
@@ -397,11 +398,11 @@ function readStartCount(path: string): number {
   }
 }
 
-// Duplicate-id check: detects two processes that run the same replica on different hosts. Each would miss some of the
-// replica's messages. (On one host, the second process simply fails to bind the port.)
+// Duplicate-id check: detects two processes that run the same replica on different hosts. Each message to the replica
+// would reach only one of the two. (On one host, the second process simply fails to bind the port.)
 //
-// If the configuration file puts replica 1 on host A and the user starts it on host B, the new process asks host A
-// whether replica 1 is already running there.
+// Suppose that the configuration file puts replica 1 on host A, and the user starts replica 1 on host B. The process on
+// host B then asks host A whether replica 1 is already running there.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
 type DuplicateIdMessage = {
@@ -424,7 +425,7 @@ class DuplicateIdCheck {
     this.#self = { cluster, replica, process: randomBytes(8).toString('hex') };
   }
 
-  /** Answers a duplicate-id query from another process, or handles the answer to our own query. */
+  /** Handles the question "are you running this replica?" from another process, or the answer to our own question. */
   handleNotice(bytes: Uint8Array, from: number, socket: NotifyingSocket): void {
     const said = parseMessage(bytes);
     if (said === null || said.cluster !== this.#self.cluster || said.replica !== this.#self.replica) return;

@@ -92,7 +92,8 @@ export function undecidedReason(
  * Returns the outcome of a recording that was cut short. `last` is the result at its end. `inTime` is the result that
  * we would get if the deadline had not passed yet.
  *
- * A success stands, and so does a failure for any reason but the deadline. Everything else is 'unknown'.
+ * If the expectation was simply not met yet, the missing part of the run might have met it. The outcome is then
+ * 'unknown'. In all other cases we return `last`.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;
@@ -196,8 +197,8 @@ class LogAnswerTracker {
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
   /**
-   * For each replica, the step that sent its latest answer to a client. If the replica's trace has not reached that
-   * step yet, `#applied` may be out of date.
+   * For each replica, the step in which it last answered a client. We learn this step from the client's record, which
+   * may arrive before the replica's own records. Until those arrive, `#applied` may be out of date.
    */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;

@@ -202,8 +202,8 @@ export class WebSocketHub {
   }
 
   /**
-   * Sends a batch of records to a viewer, and resolves when the batch is sent. For backpressure, the journal waits for
-   * each batch of old records. It does not wait for live records.
+   * Sends a batch of records to a viewer, and resolves when the batch is sent. A new viewer first gets the run's past
+   * records. For backpressure, the caller awaits each of those batches. It does not await batches of new records.
    */
   async #sendBatch(socket: WebSocket, { lines }: RecordBatch): Promise<void> {
     if (socket.bufferedAmount > viewerBufferBytesMax) {

@@ -145,7 +145,7 @@ export class Journal {
       await copyFile(this.path, path);
       return null;
     } catch {
-      // Try `rename` next. We report an error only if `writeWholeLines` fails too.
+      // The copy failed, so we go on to the fallbacks below.
     }
     try {
       await rename(this.path, path);

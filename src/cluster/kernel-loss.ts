@@ -24,8 +24,8 @@ export type PacketLossPlan =
   | { readonly ok: false; readonly reason: string };
 
 /**
- * Splits the injection of message loss between the kernel and the workers. The kernel applies only loss that affects
- * all messages, since it cannot tell links or message types apart. The workers apply the other rules.
+ * Splits the injection of message loss between the kernel and the workers. The kernel cannot tell links or message
+ * types apart. So it gets only a rule such as "drop 10% of all messages", and the workers apply the other rules.
  */
 export function planPacketLoss(preset: Preset): PacketLossPlan {
   const { multicast } = preset.configuration;

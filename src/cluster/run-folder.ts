@@ -60,8 +60,10 @@ export function runtimeFolderPath(): string {
 }
 
 /**
- * Chooses the path of a run folder, without creating it. The guard process, which removes the folder if we are killed,
- * must get the path first. Throws if `runtimeFolderPath` is a symlink or belongs to another user.
+ * Chooses the path of a run folder, without creating it. A guard process removes the folder if we are killed, so the
+ * guard must know the path before the folder exists.
+ *
+ * Throws if the parent folder (`runtimeFolderPath`) is a symlink or belongs to another user.
  */
 export function planRunFolder(): RunFolder {
   const runtimeFolder = runtimeFolderPath();
@@ -102,8 +104,10 @@ export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
 }
 
 /**
- * Returns eight hex digits derived from the kernel's boot id. They go into a run folder's name, since the folder's lock
- * is a Unix socket, which only processes under the same kernel can check.
+ * Returns eight hex digits derived from the kernel's boot id, for use in a run folder's name.
+ *
+ * A run folder's lock is a Unix socket. Under a different kernel, the lock would look free even if the run is alive.
+ * The digits tell us whether we can trust the lock.
  */
 function kernelId(): string {
   const name = machineBootId();

@@ -76,9 +76,8 @@ export const pythonMainPath = 'src/main.py';
 export const fixedConfPath = 'logs/config.json';
 
 /**
- * Returns how to start and configure programs of the course's 2025 edition. `conf` is the text of the submission's JSON
- * configuration file, or null if there is none. A missing file is normal, since the course's test harness generates the
- * file.
+ * Returns how to start and configure programs of the course's 2025 edition. `conf` is the text of the student's JSON
+ * configuration file, or null. Students often have no such file, since the course's test harness generates it.
  */
 export function pythonConventions(conf: string | null): ProgramConventions {
   const started = (role: GroupName): string => `${pythonMainPath} -r ${role.slice(0, -1)}`;

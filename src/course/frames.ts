@@ -7,8 +7,8 @@ import type { NodeId } from '../paxos/ballot.js';
 import type { GroupName } from '../paxos/groups.js';
 
 /**
- * The addresses in one program's configuration file. Each program gets its own multicast group and ports, so that all
- * its datagrams pass through the relay.
+ * The addresses in one program's configuration file. Each program gets a different multicast group and different ports.
+ * So programs cannot hear each other directly, and the relay forwards all their datagrams.
  */
 export type ProgramAddress = {
   readonly node: NodeId;
@@ -18,7 +18,10 @@ export type ProgramAddress = {
   readonly own: GroupName;
 };
 
-/** Returns the address on which a program listens. The relay also listens there, for multicasts to the same role. */
+/**
+ * Returns the address on which a program listens. A proposer also sends to this address, to reach the other proposers.
+ * So the relay listens there, too.
+ */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
 export type RelayCommand =
@@ -31,11 +34,12 @@ export type RelayEvent =
   | { readonly type: 'ready'; readonly isLocal: boolean }
   | { readonly type: 'opened' }
   | { readonly type: 'failed'; readonly reason: string }
-  /** The node's process now listens to its group. */
+  /** The node's process now listens on its multicast address. */
   | { readonly type: 'listens'; readonly node: NodeId }
   /**
-   * The relay (the process that forwards all datagrams) could not share the port on which this node listens. The node's
-   * multicasts to its own role, such as a proposer's to all proposers, go to that port and are lost.
+   * The relay (the process that forwards all datagrams) could not bind the port on which this node listens. A proposer
+   * sends to its own port to reach the other proposers, and the same goes for every role. The relay cannot receive
+   * those multicasts, so they are lost.
    */
   | { readonly type: 'deaf'; readonly node: NodeId }
   /** Datagrams for this node were dropped, since its program did not read them in time. */

@@ -31,8 +31,8 @@ type RelayedProgram = ProgramAddress & {
   /**
    * Receives the program's multicasts to its own role, such as a proposer's messages to all proposers.
    *
-   * Null until the program is listening. This socket needs the same port as the program. If we bound the port first, a
-   * program that does not enable port sharing could not bind.
+   * This socket needs the same port as the program. If we bound the port first, a program that does not enable port
+   * sharing could not bind. So the field is null until the program is listening.
    */
   ownRoleSocket: Socket | null;
   /** The source address of the program's latest datagram. Unicast replies to the program go there. */
@@ -50,9 +50,10 @@ const pollIntervalMs = 40;
 /** If the system does not list open sockets, we assume that a program needs this long to start listening. */
 const assumedStartDurationMs = 1_500;
 /**
- * Flow control. A program's receive buffer holds only about 200 small datagrams, so we queue the rest of a burst. We
- * send at most `socketCapacityMax` datagrams between checks of the buffer, and fill it to at most
- * `socketBufferBytesMax`. A program then loses datagrams only if it stops reading.
+ * Flow control. A program's receive buffer holds only about 200 small datagrams, so we queue the rest of a burst. A
+ * program then loses datagrams only if it stops reading.
+ * - `socketCapacityMax`: how many datagrams we may send before we check again how full the buffer is.
+ * - `socketBufferBytesMax`: how full we let the buffer get.
  */
 const socketCapacityMax = 60;
 const socketBufferBytesMax = 100_000;
@@ -111,8 +112,9 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   socket.addMembership(program.group);
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
-    // The sender is normally `program`, since no other program's configuration lists this socket's address. But another
-    // program may learn the address from a message, so we first try to identify the sender by its source port.
+    // Each program has its own relay sockets, so a datagram on this socket normally comes from `program`. But a
+    // different program may have learned this address from a message. So we first try to identify the sender by its
+    // source port. Datagrams from `proxyPorts` were sent by the relay itself.
     if (proxyPorts.has(port)) return;
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
@@ -301,9 +303,10 @@ type UdpListener = {
 };
 
 /**
- * Options for a socket that shares its port with a program's socket. Both sockets must set the same option, and a
- * program may use SO_REUSEADDR (`reuseAddr`) or SO_REUSEPORT (`reusePort`). We set `reusePort` only on Linux, since
- * macOS refuses it. `reusePort` needs Node.js 22.12 or later; for older versions, see `inheritedSockets`.
+ * Options for a socket that shares its port with a program's socket. Sharing works only if both sockets set the same
+ * option. A program may choose SO_REUSEADDR or SO_REUSEPORT, so we set both. On macOS, Node.js refuses `reusePort`.
+ *
+ * Node.js before 22.12 lacks `reusePort`. For those versions, a Perl script opens the sockets (`inheritedSockets`).
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 

@@ -63,8 +63,9 @@ for (@addresses) {
 exec $node, $relay, @words;`;
 
 /**
- * Shell command that starts the relay. If Perl is installed, `perlSocketScript` first opens sockets with SO_REUSEPORT,
- * which an older Node.js cannot set. Without Perl, the relay may be unable to share a port with a user's program.
+ * Shell command that starts the relay. The relay needs sockets with SO_REUSEPORT, and older versions of Node.js cannot
+ * set that option. So if Perl is installed, `perlSocketScript` opens the sockets first. Without Perl, the relay may be
+ * unable to share a port with a user's program.
  */
 const relayStartScript = 'if command -v perl >/dev/null 2>&1; then exec perl -e "$0" "$@"; else exec "$1" "$2"; fi';
 

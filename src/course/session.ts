@@ -266,8 +266,9 @@ class CourseSession {
       commandArguments,
       folder: this.#folderOf(name),
       encoding: 'latin1',
-      // The program under test may be paxos-tui itself, which normally derives its cluster id from the multicast
-      // addresses. Here those addresses differ for each node, so PAXOS_RUN gives all nodes the same id.
+      // The program under test may be our own Paxos implementation from the course kit. Its nodes normally derive their
+      // cluster id from their multicast addresses. But we give each node different addresses, so they take the id from
+      // PAXOS_RUN instead.
       environment: { PAXOS_RUN: this.#run.runId },
       onOutput: (lines) => this.#handleOutput(node, lines),
     });
@@ -472,8 +473,8 @@ class CourseSession {
   #endOfLearning(): string | null {
     if (this.#clientsWithInput > 0) return null;
     if (this.#isDecidable && notLearnedReason(this.#view) === null) return 'every learner has every value';
-    // Also stop once every learner has printed as many lines as there are submitted values. If a value is still
-    // missing, the learner printed a wrong line instead, and waiting longer would not help.
+    // A learner may have printed a wrong line in place of a submitted value, and we would wait for that value in vain.
+    // So we also stop waiting once every learner has printed as many lines as there are submitted values.
     const submitted = this.#view.learnedValues?.submittedCount ?? 0;
     const learners = this.#nodesOf('learners').filter(({ program }) => program !== null);
     const isFull =
@@ -573,8 +574,8 @@ const externalTrafficText =
   'To allow it, add --may-leave';
 
 /**
- * Returns a multicast address and ports that no other program uses. A unique address alone is not enough: some programs
- * receive every datagram sent to their port, whatever the address.
+ * Returns a multicast address and ports that no other node of this run uses. A unique address alone is not enough: some
+ * programs receive every datagram sent to their port, whatever the address.
  */
 function programAddressOf(node: NodeId, own: GroupName, seed: number): ProgramAddress {
   // Concurrent runs may share the host's network. Derive the ports from the seed, so that they rarely collide.

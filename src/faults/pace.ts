@@ -15,8 +15,8 @@ export type Pace = {
   readonly baseDelayMaxMs: number;
   readonly timeScale: number;
   /**
-   * Factor that shortens the base delay for the messages of the ring election. The election token makes a dozen hops
-   * before anything is proposed, which would be a long wait at the normal delay.
+   * Messages of the ring election get only this fraction of the base delay. The election token makes a dozen hops
+   * before anything is proposed, which would be a long wait at the full base delay.
    */
   readonly electionDelayRatio?: number;
 };

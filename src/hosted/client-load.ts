@@ -124,7 +124,7 @@ export class ClientLoad {
    */
   async #waitForRecovery(): Promise<readonly NetworkParticipant[]> {
     const { run, programs, workload } = this.#options;
-    // If no request has ever succeeded, the run is inconclusive whether or not the nodes recover.
+    // If no request has ever succeeded, the run is inconclusive anyway, so there is no point in waiting.
     if (!this.hasFulfilledRequest) return [];
     const beganMs = run.loadAdjustedTimeMs();
     for (let round = 0; ; round++) {

@@ -68,8 +68,8 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * The id of the last timed-out request, to detect a program that prints each answer only when its next input arrives.
-   * 0 (no request) if the program had other traffic while we waited, which would have flushed the answer.
+   * The id of the last timed-out request. If its answer arrives during the next request, we suspect that the program is
+   * always one answer behind. 0 if the timeout does not fit that pattern (see `#handleTimeout`).
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -182,8 +182,8 @@ export class HostedClient {
   #handleTimeout(): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // A common bug: the program prints each answer only when its next input arrives. Other traffic would have flushed
-    // the answer, so we suspect this bug only if our request was the program's last message, in or out.
+    // A common bug: the program prints each answer only when its next input arrives. We suspect this bug only if the
+    // program has neither received nor printed anything since our request (`isAlone`).
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

@@ -32,8 +32,9 @@ const slowStartPollsMax = 60;
 const progressTicksMin = 5;
 
 /**
- * Waits up to `limitMs` for a program's first answer. If all CPUs are busy, keeps waiting while `processorTicks` grows.
- * `processorTicks` also counts time spent waiting for a CPU, since such a program is slow, not stuck.
+ * Waits up to `limitMs` for a program's first answer. If all CPUs are busy, the program may be slow rather than stuck,
+ * so we keep waiting while `processorTicks` grows. The ticks count the time that the program spends running or waiting
+ * for a CPU.
  */
 export async function waitForStart<Answer>(
   limitMs: number,

@@ -14,7 +14,7 @@ export type ProcessorTimes = {
   readonly ownProcessesMs: number;
 };
 
-/** An interval counts as busy if `processorShareOfOthers`, the CPU time lost to other software, is above this share. */
+/** An interval counts as busy if other software took more than this fraction of the CPU time. */
 const busyProcessorShareMin = 0.5;
 /** Under load we slow down the clock for timeouts, but never below this speed. So a timeout can at most double. */
 const clockSpeedMin = 0.5;
@@ -95,7 +95,7 @@ function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): nu
   const passedMs = now.totalMs - before.totalMs;
   if (passedMs <= 0) return 0;
   const idleMs = Math.max(0, now.idleMs - before.idleMs);
-  // Clamp at 0: `ownProcessesMs` loses the CPU time of a process that exits without its parent calling wait().
+  // `ownProcessesMs` can decrease: it stops counting a process that exits without its parent calling wait().
   const ownMs = Math.max(0, now.ownProcessesMs - before.ownProcessesMs);
   return Math.min(1, Math.max(0, (passedMs - 2 * idleMs - ownMs) / passedMs));
 }

@@ -72,7 +72,8 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // Client messages get no burst loss, since `bursts` is valid only for the rules in `faultSettings`.
+    // Client messages have separate fault rules (`#clientFaults`). `bursts` was computed for the other set of rules, so
+    // client messages get no burst loss.
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,

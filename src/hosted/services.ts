@@ -101,8 +101,9 @@ function createSequentialStore(random: Random): KeyValueStore {
   return {
     read(key, from) {
       const all = writes.get(key) ?? [];
-      // A stale read: returns the key's value as of a random write. We never go back before the last write that this
-      // reader has seen. If old values of the key were dropped, we also never go back before the oldest stored one.
+      // A stale read: we pick a random moment in the past and return the key's value at that moment. The moment is at
+      // least as late as anything that this reader has already seen. It is also late enough that we still store the
+      // value.
       const knownFrom = all.length < oldValuesPerKeyMax ? 0 : (all[0]?.writeNumber ?? 0);
       const moment = Math.max(knownFrom, random.between(seen.get(from) ?? 0, now));
       seen.set(from, moment);

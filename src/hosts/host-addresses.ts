@@ -60,7 +60,8 @@ const udpHeaderBytes = 28;
  * Returns a function that gives the maximum datagram size for an address.
  *
  * Some networks drop IP fragments, so a datagram to another host must fit the MTU. `ways` lists the local addresses
- * from which we send to other hosts. We use the smallest MTU among those network interfaces.
+ * from which we send to other hosts. Each address belongs to a network interface, and we use the smallest of their
+ * MTUs.
  */
 export function createPathMtuLookup(ways: readonly string[]): HostAddresses['pathMtuTo'] {
   const frameBytes = Math.min(ethernetMtu, ...ways.map(interfaceMtu)) - udpHeaderBytes;

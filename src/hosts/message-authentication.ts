@@ -5,15 +5,15 @@
  * Each process picks 16 random bytes when it starts: its incarnation id. An authenticated datagram has these fields:
  * 'PS' (2 bytes), the version (1), the tag (16), the sender's incarnation id (16), the datagram's number (6), the
  * receiver's incarnation id (16), the index of this part (1), the number of parts (1), and the content. The tag covers
- * everything after it.
+ * everything after it. Content that is too long for one datagram is split into parts.
  *
  * - Reusing a key and nonce would let an attacker forge tags. So each process has its own ChaCha20 key: the HMAC of its
  *   incarnation id under the cluster's key.
  * - The nonce is the datagram's number, which only increases: a resent message is a new datagram. It takes years to use
  *   up all 6-byte numbers; after that, sending throws.
  * - The tag is not truncated. The chance of guessing the tag of a 64 KB datagram is below 2^-90.
- * - A receiver accepts only datagrams addressed to its current incarnation id. A sender asks for that id by sending 16
- *   zero bytes in its place, and 0 as the number of parts.
+ * - A receiver accepts only datagrams addressed to its current incarnation id. To ask for that id, a sender sets the
+ *   receiver's incarnation id and the number of parts to zero.
  * - A receiver accepts each datagram number only once per sender incarnation id, so replayed datagrams have no effect.
  * - A receiver remembers an incarnation id only after a correct tag, so that strangers cannot fill its memory.
  */
@@ -70,8 +70,8 @@ type VerifiedDatagram = {
   /**
    * The random id that the sending process picked at startup.
    *
-   * As long as the sender stays in our LRU cache, its datagrams share one Buffer object, so `===` can compare these
-   * ids.
+   * We cache the ids of recent senders, and reuse one Buffer object for each id. So `===` can compare two ids, as long
+   * as the sender stays in the cache.
    */
   readonly incarnationId: Buffer;
   /**
@@ -172,7 +172,8 @@ export function createMessageAuthentication(clusterKey: Uint8Array): MessageAuth
 }
 
 /**
- * Whether `bytes` contains the incarnation id `start` at offset `at`. Ids are not secret, so timing leaks are harmless.
+ * Whether the bytes at offset `at` equal the given incarnation id. Ids are not secret, so we do not need a
+ * constant-time comparison.
  */
 function hasIncarnationIdAt(bytes: Buffer, at: number, start: Buffer): boolean {
   for (let index = 0; index < incarnationIdBytes; index++) if (bytes[at + index] !== start[index]) return false;
@@ -189,8 +190,9 @@ export const hasOtherProtocolVersion = (bytes: Uint8Array): boolean =>
 const hasMagic = (bytes: Uint8Array): boolean => bytes[0] === magic[0] && bytes[1] === magic[1];
 
 /**
- * If the datagram is a request for our incarnation id, returns the sender's incarnation id; otherwise null. Does not
- * check the tag: a node with the wrong key needs our answer to notice that the keys differ and warn its user.
+ * If the datagram is a request for our incarnation id, returns the sender's incarnation id; otherwise null. We do not
+ * authenticate the request. A node with the wrong key needs our answer to notice that the keys differ and warn its
+ * user.
  */
 export function requesterIncarnationId(bytes: Buffer): Buffer | null {
   const isQuestion =

@@ -57,8 +57,8 @@ export type SealedSocketOptions = {
 export type SealedSocket = UdpSocket & {
   readonly address: string;
   /**
-   * Sends a notice: a datagram by which nodes and dashboards find each other. Callers must repeat their notices, since
-   * a notice is dropped if the handshake with its receiver is not complete.
+   * Sends a notice: a datagram by which nodes and dashboards find each other. Until the handshake with the receiver is
+   * complete, we drop notices instead of queuing them. So callers must repeat their notices.
    */
   notify(bytes: Uint8Array, place: number): void;
   /** Returns the recent senders that are not replicas, as indexes that `send` and `notify` accept. */
@@ -70,9 +70,9 @@ const payloadBytesOf = (datagramBytes: number): number => datagramBytes - header
 const noticePartCount = 255;
 
 /**
- * We keep two queues for each peer. A full queue drops its oldest datagram.
- * - `waitingDatagramsMax`: outgoing datagrams, held until the handshake gives us the peer's incarnation id.
- * - `partialDatagramsMax`: incoming datagrams that still lack some of their parts.
+ * Size limits of the two queues that we keep for each peer. A full queue drops its oldest datagram.
+ * - `waitingDatagramsMax` limits outgoing datagrams, held until the handshake gives us the peer's incarnation id.
+ * - `partialDatagramsMax` limits incoming datagrams that still lack some of their parts.
  */
 const waitingDatagramsMax = 16;
 const partialDatagramsMax = 64;
@@ -194,8 +194,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     }
     if (sealed === 'other key') {
       refuse(sealed);
-      // The peer uses a different cluster key. We still answer a handshake request, so that the peer sees our wrong tag
-      // and can report the key mismatch too. Answering is safe:
+      // The peer uses a different cluster key. We still answer a handshake request. The peer will fail to authenticate
+      // our answer, and so can report the key mismatch too. Answering is safe:
       // - The answer is not larger than the request, so it cannot amplify an attack.
       // - The answer asks for nothing, so the two nodes cannot keep answering each other.
       const asker = requesterIncarnationId(bytes);

@@ -17,8 +17,8 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * Schedule n may reuse a prefix only from schedules up to n - `scheduleDistance`. It need not wait for the schedules in
- * between, so this many can run in parallel.
+ * A schedule may reuse a prefix of an earlier schedule, but only of one whose number is lower by at least this much.
+ * For example, schedule 20 may build on schedule 4, and can run in parallel with schedules 5 to 19.
  *
  * Parallel schedules finish in any order. Without the distance, that order would affect the search, and the same seed
  * would not always give the same result.
@@ -26,16 +26,17 @@ type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readon
 export const scheduleDistance = 16;
 
 /**
- * Maximum number of client requests in a schedule. A bug in consensus on one value shows after a few requests, but logs
- * and transactions need many.
+ * Maximum number of client requests in a schedule. A few requests are enough to expose a bug in consensus on one value.
+ * Bugs in logs and transactions take many more requests.
  */
 const requestsMaxOf = (workload: HostedWorkloadName): number => (workload === 'consensus' ? 5 : 128);
 
 export class Explorer {
   readonly #options: ExplorerOptions;
   /**
-   * The search's measure of coverage: all behaviours seen so far. A behaviour is a pair of successive commands at one
-   * node, with the programs' reactions. Numbers and string values are blanked out (see `behaviourOf`).
+   * The search's measure of coverage: all behaviours seen so far. A behaviour describes two commands in a row at the
+   * same node, such as "deliver a prepare, then an accept", and the reaction to each. Numbers and string values are
+   * blanked out (see `behaviourOf`).
    */
   readonly #behaviours = new Set<string>();
   readonly #beginnings: KnownBeginning[] = [];
@@ -49,8 +50,8 @@ export class Explorer {
   }
 
   /**
-   * Plans the schedule with this number. It may reuse a prefix of any schedule up to `schedule - scheduleDistance`, so
-   * first pass the results of all those schedules to `learn`.
+   * Plans the schedule with this number. The plan may build on earlier schedules, so first pass their results to
+   * `learn`. Only the schedules that are at least `scheduleDistance` older are needed.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;
@@ -67,8 +68,8 @@ export class Explorer {
   }
 
   /**
-   * Adds a finished schedule to the coverage (`#behaviours`). If the coverage grew, saves the commands up to the last
-   * one that added to it, so that later schedules can begin with them.
+   * Adds a finished schedule to the coverage (`#behaviours`). If the schedule showed new behaviours, we save its
+   * commands up to the last new behaviour. Later schedules can begin with these commands.
    */
   learn(schedule: number, played: readonly PlayedCommand[]): void {
     const before = new Map<string, string>();

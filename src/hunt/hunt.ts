@@ -46,7 +46,10 @@ export type Habits = {
 
 /** The longest time that we wait for a program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
-/** After a trial run, we wait for such a message at most this many times the longest pause seen in that run. */
+/**
+ * A trial run measures the longest pause before a program sends a message on its own. We then shorten our timeout to
+ * that pause multiplied by this factor.
+ */
 const patiencePauses = 4;
 /**
  * Number of clusters for each processor. While one cluster waits for its programs, another one can use the processor.

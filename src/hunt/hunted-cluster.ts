@@ -36,7 +36,7 @@ export type HuntedProgram = {
   readonly environmentMarker: string;
   /** How long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. */
   patienceMs: number;
-  /** The longest wait so far that ended with an idle program sending a message on its own. Initially 0. */
+  /** An idle program may send a message on its own, after a pause. This is the longest such pause so far, or 0. */
   longestPauseMs: number;
 };
 

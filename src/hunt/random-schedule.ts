@@ -77,8 +77,8 @@ export async function playRandomSchedule(
   const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
   const isLucky = (one: number): boolean => random.between(1, one) === 1;
   /**
-   * Each link's spread: a random number that is fixed for the whole schedule. With a spread of n, a message on the link
-   * is delayed by 2^(n-1) to 2^n commands of the schedule.
+   * Some links are fast and others are slow. Each link gets a random exponent n, its spread, for the whole schedule. A
+   * message on the link waits while 2^(n-1) to 2^n other commands are played.
    */
   const spreads = new Map<string, number>();
   const drawDelay = ({ from, to }: InFlight): number => {
@@ -109,8 +109,8 @@ export async function playRandomSchedule(
   for (const node of names.filter((name) => !cluster.isUp(name))) await play({ type: 'restart', node });
   const hasKill = faults.includes('kill') && isLucky(2);
   /**
-   * Whether to avoid killing a node for which a client is waiting. True in three of four schedules: if we always
-   * allowed such kills, few clients would get an answer.
+   * Whether we avoid killing a node while it has an unanswered client request. True in three of four schedules: if we
+   * always allowed such kills, few clients would get an answer.
    */
   const sparesBusyNodes = !isLucky(4);
   /**

@@ -117,6 +117,7 @@ function isTreeAsleep(pid: number): boolean {
       childrenOf(pid).every(isTreeAsleep)
     );
   } catch {
-    return false; // The process has just exited. That may wake its parent, so the program may still be busy.
+    // One of the program's processes has just exited. Its exit may wake another one, so we count the program as busy.
+    return false;
   }
 }

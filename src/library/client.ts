@@ -263,8 +263,9 @@ class AnswerFinder {
   }
 
   /**
-   * Moves the request that an `invoke` effect carries out from `#waiting` to `#started`. The match is by text, which
-   * the client node may have reworded: "hello" may become "say hello", and "add r3" may become "add 3".
+   * The client node has begun an operation (an `invoke` effect). Finds the matching request, and moves it from
+   * `#waiting` to `#started`. We match by text, which the client node may have reworded: "hello" may become "say
+   * hello", and "add r3" may become "add 3".
    */
   #start(client: NodeId, { session, sequence, operation }: Effect & { type: 'invoke' }): void {
     const wasTypedAs = (text: string): boolean => [text, `say ${text}`, withNodeNumbers(text)].includes(operation);

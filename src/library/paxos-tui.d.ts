@@ -30,7 +30,7 @@ export interface SimulateOptions<State = unknown> {
   readonly protocol?: Protocol | string;
   /** The seed of all random choices, from 0 to 4294967295. Default: 1 */
   readonly seed?: number;
-  /** Planned faults, as under `faults` in a preset. `random` chooses random faults of all kinds. */
+  /** The faults to inject, in the format of a preset's `faults` list. `random` chooses random faults of all kinds. */
   readonly faults?: readonly Fault[] | 'random';
 }
 
@@ -63,7 +63,7 @@ export interface StateMachine<State = unknown> {
 export interface Protocol<Node extends ProtocolNode = ProtocolNode> {
   /** The number of nodes. Their ids are 0, 1, 2, ... */
   readonly nodes: number;
-  /** Called when a node first starts, and after each crash. `disk` is the value that it saved last, or undefined. */
+  /** Called when a node first starts, and after each crash. `disk` is the node's last saved state, or undefined. */
   create(id: number, nodes: readonly number[], disk: unknown): Node;
   /**
    * Invariants to check after each step. Each key describes an invariant in words. The value is a function that gets
@@ -143,8 +143,8 @@ export interface ConnectOptions extends RequestOptions {
   /** The key file, if the replicas run on several hosts. */
   readonly key?: string;
   /**
-   * The application that the replicas run. Needed only if all replicas run on other hosts. Default: the same as the
-   * replicas on this host, or `chat` if there are none.
+   * The application that the replicas run. If a replica runs on this host, its application is the default. Otherwise
+   * the default is `chat`, and you must set this option for any other application.
    */
   readonly app?: 'kv' | 'chat' | 'bank' | 'register' | 'custom';
 }

@@ -99,8 +99,9 @@ export function createDatagramReceiver(options: {
     if (named !== null) options.reportMessageFate({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // The delay is computed again if the user changes the speed (`pace`) while the message waits. The same message
-      // always gets the same random numbers, so it cannot turn into a lost message.
+      // If the user changes the speed (`pace`) while the message waits, we call `drawDeliveryDelays` again. That
+      // function also decides whether the message is lost. It uses the same random numbers as before, so only the delay
+      // changes.
       else
         scheduler.hold(
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,

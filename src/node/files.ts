@@ -6,7 +6,7 @@ import { mkdirSync, writeSync, closeSync, openSync, readSync } from 'node:fs';
 
 /**
  * Creates a folder, but deliberately not its parents. One parent is the run's folder, which may be removed while this
- * worker is still starting. If we recreated it, nothing would ever remove it again.
+ * worker is still starting. Creating the parents would bring the run's folder back, and nothing would remove it again.
  */
 export function makeFolder(path: string): void {
   try {

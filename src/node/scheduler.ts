@@ -91,9 +91,9 @@ export function createScheduler(options: {
   /**
    * Prevents false timeouts in slow motion, after the process has stalled.
    *
-   * Replies that arrived during the stall have only now been read from the socket. Slow motion holds them for up to
-   * `baseDelayMaxMs` more, so the overdue timers would fire first. We therefore postpone each overdue timer by that
-   * long. No timer is postponed twice.
+   * In slow motion, we delay each incoming message by up to `baseDelayMaxMs`, counted from when we read it. Replies
+   * that arrived during the stall have only now been read, so the overdue timers would fire before them. We therefore
+   * postpone each overdue timer by `baseDelayMaxMs`. No timer is postponed twice.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;

@@ -45,8 +45,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
   let owed: PersistRecord[] = [];
   let isPaying = false;
   /**
-   * An `append` that arrived while `owed` was being flushed to `disk`. There is at most one, since the node waits for
-   * each `append` to finish.
+   * An `append` that has to wait, because the disk has stopped lying and is still writing the records from memory.
+   * There is at most one, since the node waits for each `append` to finish.
    */
   let waiting: (() => void) | null = null;
 
@@ -67,8 +67,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     if (isPaying) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // Reports success without writing, and saves the records in `owed` for later. A checkpoint replaces all earlier
-      // records, which keeps that list short.
+      // We report success without writing. `owed` keeps the records until the disk stops lying. A checkpoint replaces
+      // all earlier records, so `owed` stays short.
       owed = writing.replacesAllRecords ? [...records] : [...owed, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);
@@ -79,8 +79,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // Skips the torn write while the disk only pretends to write (`lies`). Also skips it during the flush of `owed`
-      // (`isPaying`), since both writes would go to the same file offset.
+      // A lying disk writes nothing, not even a torn batch. When it stops lying, it first writes the records from
+      // memory (`isPaying`). A torn batch would go to the same file offset as those records, so we skip it then, too.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

@@ -92,9 +92,7 @@ export class PlayPage {
     return this.#playground.state();
   }
 
-  /**
-   * Returns the diagram data for the commands played so far. Leaves out the first command, which only sets things up.
-   */
+  /** Returns the run so far, in the form that the diagram needs. Leaves out the first command, which is only setup. */
   #storyOfTable(): RunStory {
     const [setup] = this.#state.playedCommands;
     return runStoryOf(this.#playground.records(), { fromEvent: (setup?.eventCount ?? 0) + 1 });

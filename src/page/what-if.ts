@@ -50,7 +50,8 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   return {
     lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
     branch([first, ...later]) {
-      // The replay lacks the recording's final `end` record. If the user branches off there, use the record before it.
+      // The user may branch at the recording's final `end` record, which our replay does not produce. We then branch
+      // one record earlier.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
       return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);
     },

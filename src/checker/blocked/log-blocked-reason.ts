@@ -89,7 +89,7 @@ export class LogBlockedReason {
 
   waitingText({ nodes }: ClusterView): string | null {
     const all = [...nodes.values()];
-    // A node that is not reporting might be down, which would explain why clients are waiting. So we do not warn.
+    // If a node is not reporting, it might be down, and waiting clients are no surprise. We do not report a stall then.
     if (all.some(({ processState }) => processState === 'unheard')) return null;
     const clients = new Set(this.pendingRequests.values());
     const waiting = all.filter(({ node, processState }) => clients.has(node) && processState === 'up');
@@ -208,8 +208,8 @@ export class LogBlockedReason {
   }
 
   /**
-   * Returns the first slot that no running replica has applied. Stopped replicas do not count: the running replicas
-   * need a quorum to decide even a slot that a stopped replica has applied.
+   * Returns the first slot that no running replica has applied. A stopped replica may be further ahead, but it cannot
+   * pass its decisions on. The running replicas need a quorum to learn those slots.
    */
   #nextOf({ nodes }: ClusterView): number {
     const living = [...nodes.values()].filter(({ processState, lossRatio }) => processState === 'up' && lossRatio < 1);
@@ -400,17 +400,18 @@ const partitionCause = ({ groups }: FaultSettings): string =>
   groups.length > 0 ? 'the partition separates' : 'cut links separate';
 
 /**
- * Returns the last word of "2 acceptors are available". If some node does not report to the dashboard, we cannot know
- * whether it is available, so the word is "reporting".
+ * Chooses between "2 acceptors are available" and "2 acceptors are reporting". We say "reporting" if some node does not
+ * report to the dashboard, since we cannot know whether that node is available.
  */
 const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Returns advice to append to the "no quorum" sentence, such as ". To continue, bring back r1". The advice names only
- * the `silent` members that still have their disks. Returns '' if no disk is lost.
+ * Returns advice to append to the "no quorum" sentence if some of the `silent` members have lost their disks. Otherwise
+ * returns ''.
  *
- * If too few disks are left for a quorum, the log cannot continue: even a membership change needs a quorum.
+ * A member without its disk cannot vote again, so the advice names the others: ". To continue, bring back r1". If too
+ * few disks are left for a quorum, the advice is to start a new cluster. Even a membership change would need a quorum.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

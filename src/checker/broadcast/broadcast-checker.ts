@@ -101,7 +101,7 @@ class BroadcastChecker {
       return;
     }
     // If a client's own trace record is lost, we infer the submission from the receiver's record of the `submit`
-    // message. Copies that a proposer forwards add nothing new, so we skip them.
+    // message. Proposers also forward `submit` messages, but we need only the original from the client.
     const isHeard = senderLost && input.type === 'message' && isClient(input.from);
     if (isHeard && input.message.type === 'submit') {
       const { session, commands } = input.message;

@@ -52,9 +52,10 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Checks that the configuration that an acceptor has just persisted may follow the acceptor's previous one.
+   * Checks that an acceptor may replace its previous configuration with the one that it has just persisted.
    *
-   * On disk, the length of `configurations` serves as a flag: an active configuration is listed twice.
+   * The disk record has no field that says whether the configuration is already active. Instead, `configurations` lists
+   * an active configuration twice.
    */
   recordPersistedConfigurations(
     node: NodeId,

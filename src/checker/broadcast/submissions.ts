@@ -117,8 +117,10 @@ export class SubmittedValues {
   }
 
   /**
-   * Whether a client was killed, and so may have submitted a value without reporting it. If so, the verdict becomes
-   * 'unknown'. `found` describes the value for the user, such as 'slot 7 contains "42"'.
+   * Called for a value that no client has reported submitting. A killed client may have submitted the value without
+   * reporting it. So if any client was killed, this makes the verdict 'unknown' and returns true.
+   *
+   * `found` describes the value for the user, such as 'slot 7 contains "42"'.
    */
   isSubmitterUnknown(found: string): boolean {
     if (!this.#wasClientKilled) return false;

@@ -20,7 +20,7 @@ import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js
 type CertificateNames = {
   /** Returns the label for a node id, or for the proposer id in a ballot (see `nodeOf`). */
   readonly nodeLabel: (node: NodeId) => string;
-  /** Returns a client's label. The id is used as it is, since clients have no proposer ids. */
+  /** Returns a client's label. */
   readonly clientLabel: (node: NodeId) => string;
   readonly ballotText: BallotFormatter;
   readonly value: (value: string) => string;
@@ -29,8 +29,8 @@ type CertificateNames = {
 
 type ProtocolWording = Pick<CertificateNames, 'value' | 'operation'> & {
   /**
-   * Converts the proposer id in a ballot to a node id. In a replicated log, a node that is removed and added again gets
-   * a proposer id that is higher by 100: node 3 then proposes as 103.
+   * Converts the id in a ballot to a node id. The two ids differ in a replicated log, if a node was removed and added
+   * again. For example, node 3 then uses the id 103 in its ballots.
    */
   nodeOf(node: NodeId): NodeId;
 };

@@ -37,7 +37,7 @@ export type Vote = {
    * own record is lost.
    */
   readonly promised: Ballot | null;
-  /** Set if the acceptor restarted without the `promised` ballot on its disk. */
+  /** Set if the acceptor had promised the ballot `promised`, but lost that promise in a restart. */
   readonly isPromiseForgotten?: true;
   /** The node that received the vote. Set only if the acceptor's trace record of the vote is lost. */
   readonly heardBy: NodeId | null;
@@ -76,8 +76,8 @@ export class HighestPromises {
   }
 
   /**
-   * Assumes that a restarted acceptor has forgotten its promise, until `record` is called with the promise from its
-   * disk.
+   * Marks a restarted acceptor's promise as forgotten. If the promise turns out to be on the acceptor's disk, the
+   * caller passes it to `record`, which clears the mark.
    */
   restart(acceptor: NodeId): void {
     const { promised } = this.beforeVoteOf(acceptor);

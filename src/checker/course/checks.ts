@@ -115,7 +115,8 @@ function findWrongCounts(learned: ValueFile, counts: TallyByValue, proposed: Tal
     const times = (seen.get(value) ?? 0) + 1;
     seen.set(value, times);
     const count = counts.get(value)?.count ?? 0;
-    // Report each value at one line only: its first surplus line, or its last line if it was learned too rarely.
+    // We report each value only once. If a value was proposed twice but learned five times, we point to its third line.
+    // If it was learned fewer times than proposed, we point to its last line.
     if (times !== Math.min(wanted + 1, count)) continue;
     const line = index + 1;
     const than = count > wanted ? 'too often' : 'too rarely';
@@ -233,7 +234,10 @@ export type CourseCheck = {
   /** The check's number in the course assignment; null for a check that we added. */
   readonly number: 1 | 2 | 3 | null;
   readonly state: 'OK' | 'Failed' | 'not asked';
-  /** Whether this check is expected to fail. For example, values cannot be learned without a quorum of acceptors. */
+  /**
+   * Whether a failure of this check is the correct outcome. For example, if too few acceptors are running for a quorum,
+   * the check that all values were learned must fail.
+   */
   readonly mustFail: boolean;
   /** A sentence without a full stop. */
   readonly text: string;
@@ -358,7 +362,7 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
-  // Values that were never proposed (check 2) or never learned (check 3) fail here, too. We do not list them again.
+  // This check also fails if a value was never proposed or never learned. Checks 2 and 3 already list those values.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const others = 'some values were learned but never proposed (see check 2), or proposed but never learned (check 3)';
   const bad =

@@ -18,8 +18,8 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * How often the value had been submitted when a quorum of acceptors was last running. Later submissions cannot have
-   * been decided, so a learner may print the value at most this many times.
+   * Like `submittedCount`, but without the submissions made since the acceptors lost their quorum. Those submissions
+   * cannot have been decided yet, so a learner may print the value at most this many times.
    */
   countWithQuorum: number;
 };

@@ -17,7 +17,9 @@ type FinalReadProblem = {
 const timeoutErrorCode = 0;
 
 abstract class FinalReadChecker implements WorkloadChecker {
-  /** The last successful final read of each node. */
+  /**
+   * At the end of a run, we read each node's state (the final read). This holds each node's last successful attempt.
+   */
   protected readonly finalReads = new Map<NodeId, HostedOperation>();
   /** The last failed final read of each node. */
   readonly #failed = new Map<NodeId, HostedOperation>();
@@ -182,8 +184,8 @@ export class ElementSetChecker extends FinalReadChecker {
 }
 
 /**
- * We enumerate at most this many possible sums. If there are more, we accept any value between the lowest and the
- * highest sum.
+ * Each unanswered addition may or may not have taken effect, so the counter has many possible values. We list at most
+ * this many. If there are more, we accept any value between the lowest and the highest.
  */
 const possibleSumsMax = 20_000;
 

@@ -10,7 +10,7 @@
  * - `openWrite`: like `write`, but T1 or T2 got no answer, and so may have been aborted.
  * - `read`: T2 read what T1 had written.
  * - `overwrite`: T2 replaced what T1 had read (anti-dependency).
- * - `staleRead`: like `overwrite`, but only real time shows that T2's write is newer than what T1 read.
+ * - `staleRead`: T1 read a value, and T2 began another write of the key after that value's write had been answered.
  */
 export const dependencyKinds = { write: 0, openWrite: 1, read: 2, overwrite: 3, staleRead: 4 } as const;
 export type DependencyKind = (typeof dependencyKinds)[keyof typeof dependencyKinds];
@@ -23,8 +23,9 @@ export type Dependency = {
 };
 
 /**
- * Restricts which edges a search may follow. `memory` is one bit about the path so far, such as "the previous edge was
- * an `overwrite`". Returns the new bit, or null if the path must not continue with an edge of this kind.
+ * Restricts which edges a search may follow. A rule can remember one bit about the path so far, called `memory`. For
+ * example, the rule for snapshot isolation remembers whether the previous edge was an anti-dependency. Returns the new
+ * bit, or null if the path must not continue with an edge of this kind.
  *
  * A search `state` packs a transaction's index and that bit into one number: 2 * index + memory.
  */
@@ -66,15 +67,15 @@ export class DependencyGraph {
    * Finds a path of dependencies that contradicts real time: the path leads from T1 to T2, but T2 was answered before
    * T1 began. Returns the edges of the path, or null.
    *
-   * Such a path is a cycle with one real-time edge. A cycle with more of them can always be shortened to this form: if
-   * A -> B and C -> D are real-time edges, then A -> D or C -> B is a real-time edge, too.
+   * Such a path is a cycle with one real-time edge, from T2 to T1. We need not look for cycles with two real-time
+   * edges, A -> B and C -> D. In that case A -> D or C -> B is also a real-time edge, which gives a shorter cycle.
    *
    * If the dependencies alone form a cycle, this search may miss a path, but `findCycle` then reports that cycle.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
-    // For each transaction, finds the earliest answer among the transactions that are reachable from it. One pass is
-    // enough, since `finished` lists each transaction after its successors.
+    // For each transaction T, we look at all transactions that are reachable from T, and store their lowest
+    // `answeredAt`. One pass is enough, since `finished` lists each transaction after its successors.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
     for (const state of finished) {
@@ -136,7 +137,8 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Starts a depth-first search at each transaction. Transaction t has the states 2t and 2t + 1; paths begin at 2t.
+    // Starts a depth-first search at each transaction. A state is 2 * transaction + `memory`, the bit that a `PathRule`
+    // keeps about the path so far. Every path begins with `memory` 0, so the roots are the even states.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

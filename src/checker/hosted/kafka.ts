@@ -153,8 +153,10 @@ export class KafkaChecker implements WorkloadChecker {
 
   /**
    * Checks the committed offsets that a program returned. An offset that is too high is a violation, since a client
-   * that resumed there would skip messages. If the highest requested commit is 5, the program may return at most 6, the
-   * next offset to read. Before any commit, it may return at most 0.
+   * that resumed there would skip messages.
+   *
+   * After a client commits offset 5, some programs return 5 and others return 6, the next offset to read. We allow
+   * both. Before any commit, a program may return at most 0.
    *
    * An offset that is too low only gets a remark in the verdict, since this workload allows clients to read messages
    * again.

@@ -99,7 +99,8 @@ export class RegisterChecker implements WorkloadChecker {
     }
     const [one, other, ...rest] = told;
     if (one === undefined || other === undefined) return;
-    // Not `addViolation`: in an incomplete trace, a missing write could make the history linearizable.
+    // If the trace is incomplete, it may lack a write that would explain these results. So we do not call
+    // `addViolation` directly: this method reports a violation only if the trace is complete.
     this.violations.addNeverReportedEvent(
       'linearizability',
       counterexampleSummary(shortenedText(name), proof, label),
@@ -146,8 +147,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // Looks for proof that `seen` was stale. That is an operation with a different value, which ran entirely between the
-  // write of `seen` and the call of `culprit`.
+  // The faulty operation (`culprit`) saw the value `seen`. We look for another operation that proves this value stale.
+  // It must have read or written a different value, after `seen` was written and before `culprit` began.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -283,21 +284,25 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
 /**
  * Drops old operations that can no longer affect the linearizability check.
  *
- * We cut the history at a pause in which no operation is running and the register's value is certain. For example, if 5
- * is written once before the pause and read after it, the register held 5 during the pause.
+ * We cut the history at a moment when no operation is running and the register's value is certain. For example, suppose
+ * that 5 is written only once, before that moment, and is read after it. Then the register held 5 at that moment.
  *
  * `pendingFrom` is the index of the earliest call that may still be answered. We never cut later than that.
  */
 export function relevantAccesses(accesses: readonly Access[], pendingFrom: number): readonly Access[] {
   const spans = [...accesses].sort((a, b) => a.from - b.from);
   const writerOf = new Map(spans.flatMap((span, at) => (span.writtenValue === null ? [] : [[span.writtenValue, at]])));
-  // A read reveals the register's earlier value only if no value is written twice.
+  // We must know which write each read saw. If some value was written twice, we cannot know, so we drop nothing.
   if (writerOf.size < spans.filter(({ writtenValue }) => writtenValue !== null).length) return accesses;
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // Finds the latest pause at which we know the register's value: an operation from `at` on reads a value that was
-  // written before `at`. `earliest` is the oldest write that those operations read.
+  // We walk backwards and try to cut the history just before operation `at`. A cut has two conditions:
+  // - No operation is running at the cut (`isCalm`).
+  // - We know the register's value at the cut. That is so if an operation after the cut read a value that was written
+  //   before the cut.
+  //
+  // `earliest` is the oldest write whose value was read by operation `at` or a later one.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -319,8 +324,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
  * - the write at `wroteAt`, which set the register's current value
  * - unanswered operations that may still take effect
  *
- * Returns null if an unanswered operation would be kept and a failed `cas` dropped. That operation may have made the
- * `cas` fail, and the shortened history would let it take effect a second time.
+ * Returns null if we would keep an unanswered write but drop a failed `cas`. The failed `cas` may be the only proof
+ * that the write has already taken effect. Without that proof, the check would let the write take effect again later.
  */
 function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: number): readonly Access[] | null {
   const [past, rest] = [spans.slice(0, at), spans.slice(at)];
@@ -340,7 +345,7 @@ function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: numbe
   return [{ ...writer, observedValue: null }, ...open, ...rest];
 }
 
-/** Returns the history up to index `place`. Later calls and later answers are left out. */
+/** Returns the history as it was known at event number `place`. Operations answered after it count as unanswered. */
 const accessesKnownAt = (accesses: readonly Access[], place: number): readonly Access[] =>
   accesses.filter(({ operation }) => operation.callIndex <= place).map((access) => accessAsOf(access, place));
 
@@ -387,8 +392,10 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether the result of operation `one` may depend on the given write. A failed `cas` may depend on any write of a
- * value that it did not expect, unless that write was certainly overwritten before the `cas` began.
+ * Whether the result of operation `one` may depend on the given write.
+ *
+ * A failed `cas` does not show which value it saw. If it expected 1, a write of any other value may have made it fail.
+ * We rule out only the writes that were certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;

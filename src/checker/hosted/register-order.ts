@@ -3,8 +3,8 @@
  * is then current for a single period: from its write, through all its reads, until it is overwritten. It is enough to
  * check that these periods can be arranged without overlap, rather than to try all orders of operations.
  *
- * A failed compare-and-set (`cas`) needs backtracking. If cas(1, 2) failed, it ran either before 1 was written or after
- * 1 was overwritten, and we try both.
+ * A failed compare-and-set (`cas`) needs backtracking. Suppose that a `cas` expected the value 1 and failed. Either 1
+ * was not written yet, or 1 was already overwritten. We try both explanations.
  */
 
 /** The span of an operation, from its call to its answer. Its end is infinite if there is no answer. */
@@ -39,7 +39,7 @@ type ValueChain = readonly RegisterValue[];
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
-  /** The pair [1, 7] means that the `ValueChain` that begins with 1 comes before the one that begins with 7. */
+  /** Pairs of `ValueChain`s, each named by its first value. The pair ['1', '7'] puts 1 -> 2 -> 3 before 7 -> 8. */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
   readonly assumedWrites: readonly RegisterAccess[];
@@ -137,7 +137,8 @@ function valueChainsOf(accesses: readonly RegisterAccess[]): readonly ValueChain
     for (let { replacedBy } = founder; replacedBy !== null; { replacedBy } = replacedBy) chain.push(replacedBy);
     return chain;
   });
-  // `chains` omits values that form a cycle, as in cas(1, 2), cas(2, 1). Such a history is impossible.
+  // If one `cas` replaced 1 with 2 and another replaced 2 with 1, the values form a cycle. A cycle has no first value,
+  // so its values are missing from `chains`. Such a history is impossible.
   return chains.flat().length === registerValues.size ? chains : null;
 }
 
@@ -166,8 +167,9 @@ function orderChains(
 }
 
 /**
- * Returns the time of the last call and of the first answer among a chain's operations. `orderChains` compares chains
- * by these times. Returns null if the order within the chain contradicts real time.
+ * Looks at all operations on the values of a `ValueChain`, and returns their latest start time and their earliest end
+ * time. `orderChains` compares chains by these two times. Returns null if the order within the chain contradicts real
+ * time.
  */
 function boundsOf(
   valueChain: ValueChain,
@@ -188,10 +190,13 @@ function boundsOf(
 }
 
 /**
- * Tries to fit each failed `cas` (`refused`) into `order`, at a point where the register does not hold the expected
- * value. Returns the first `cas` that does not fit, or null. The caller then backtracks on that `cas`.
+ * `refused` lists the failed `cas` operations. Each needs a point in `order` at which the register does not hold its
+ * expected value. Returns null if all of them fit. Otherwise returns a `cas` for which the search should next guess why
+ * it failed: normally the first one that does not fit.
  *
- * If the caller has already done so (`decided`), returns an earlier `cas` outside `decided`, if there is one.
+ * `decided` holds the `cas` operations that already have a guess. One of these may still not fit, because it has to
+ * follow another failed `cas` that was placed too late. So we then return a preceding `cas` without a guess, if there
+ * is one.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -218,8 +223,8 @@ function firstUnplacedAccess(
 }
 
 /**
- * Returns one copy of `assumptions` for each possible reason why the `cas` (`access`) failed, with that reason added.
- * The likeliest comes last, since the caller tries them in reverse order.
+ * `access` is a failed `cas`, and there may be several explanations for its failure. For each explanation, returns a
+ * copy of `assumptions` that includes it. The likeliest comes last, since the caller tries them in reverse order.
  */
 function assumptionsFor(
   access: RegisterAccess,
@@ -261,8 +266,8 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // Picks the unanswered writes that may have replaced the expected value. A write's value matters only if some
-    // failed `cas` expects it. We try all such writes, but only the earliest of the rest.
+    // An unanswered write may have replaced the expected value. We try each write whose value some failed `cas` expects
+    // (`told`). The values of the other writes make no difference, so we try only the earliest (`first`).
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

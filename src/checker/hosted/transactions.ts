@@ -44,10 +44,10 @@ type Transaction = {
   place: number;
 };
 
-/** What the transactions have shown about one key. */
+/** The writes and reads of one key. */
 class KeyHistory {
   readonly writers = new Map<string, Transaction>();
-  /** The longest list that any transaction has read at this key. Each element comes with one of its readers. */
+  /** The longest list that any transaction has read at this key. `reader` is a transaction that saw the element. */
   readonly order: { readonly element: string; readonly reader: Transaction }[] = [];
   readonly places = new Map<string, number>();
   /** Reads that contradict `order`. */
@@ -83,8 +83,8 @@ const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
 /**
- * In the dependency graph, a read normally has one edge, to the write that replaced the value it read. If that write is
- * unknown, the read gets edges to at most this many candidates.
+ * If T1 read a value and T2 overwrote it, the dependency graph gets an edge from T1 to T2. Sometimes we cannot tell
+ * which of several writers came next. T1 then gets edges to at most this many of them.
  */
 const unorderedWritesMax = 8;
 
@@ -274,7 +274,7 @@ export class TransactionChecker implements WorkloadChecker {
     );
   }
 
-  /** Reports the anomaly with the fewest transactions. In a tie, the one that violates the weakest model wins. */
+  /** Reports the anomaly with the fewest transactions. In a tie, we prefer the weakest consistency model. */
   #judgeAll(): void {
     this.#judgedAnswerCount = this.#answerCount;
     const [anomaly] = this.#findAnomalies().sort(
@@ -321,8 +321,8 @@ export class TransactionChecker implements WorkloadChecker {
     const models = consistencyModels.slice(0, consistencyModels.indexOf(this.#model) + 1);
     const graph = this.#createGraph();
     const found = this.#findWrongReads().filter(({ model }) => models.includes(model));
-    // A cycle that a weaker model forbids is also forbidden by the requested model, so we check that one first. If it
-    // is violated, we check every model, so that the report can name the weakest violated one.
+    // Usually there is no cycle, and one search with the requested model proves it: weaker models forbid fewer cycles.
+    // If there is a cycle, we also search with each weaker model, so that the report can name the weakest violated one.
     if (graph.findCycle(cycleRules[this.#model]) !== null) {
       for (const model of models) {
         const cycle = graph.findCycle(cycleRules[model]);
@@ -401,8 +401,8 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // An unanswered transaction may have been aborted, so its edges are `openWrite` edges. These count toward a cycle
-      // in every model except `read-uncommitted`, which allows aborted writes to be visible.
+      // An unanswered transaction may have been aborted, so its edges are `openWrite` edges. Under `read-uncommitted`,
+      // an aborted write may be visible, so these edges prove nothing and are ignored. All other models count them.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -520,8 +520,8 @@ export class TransactionChecker implements WorkloadChecker {
   /**
    * Reports two reads of one key that show different orders, such as [a, b] and [b, a].
    *
-   * If the reads still conflict after all uncommitted elements are removed, they violate `read-uncommitted`. Otherwise
-   * they violate only `read-committed` and stronger models.
+   * If the reads disagree about committed elements, even the weakest model, `read-uncommitted`, is violated. If they
+   * disagree only about uncommitted elements, the weakest violated model is `read-committed`.
    */
   #judgeConflict(key: KeyHistory, reader: Transaction, elements: readonly string[], report: ReportAnomaly): void {
     const longest = key.order.map(({ element }) => element);
@@ -538,8 +538,8 @@ export class TransactionChecker implements WorkloadChecker {
   /**
    * Explains why no order of these transactions is possible, with one sentence for each dependency.
    *
-   * If `isBackInTime` is true, `cycle` is a path that real time closes: A must come before B and B before C, but C was
-   * answered before A began.
+   * If `isBackInTime` is true, `cycle` is only a path, which contradicts real time. For example, A must come before B
+   * and B before C, but C was answered before A began.
    */
   #tellCycle(model: ConsistencyModel, cycle: readonly Dependency[], isBackInTime = false): Anomaly {
     const places = [...new Set(cycle.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b);

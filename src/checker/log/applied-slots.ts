@@ -1,9 +1,9 @@
 /**
- * Checks what each replica applies. R2 to R4 are invariants from the paper "Paxos Made Moderately Complex".
+ * Checks what each replica applies. The labels R2, R3 and R4 name invariants in "Paxos Made Moderately Complex".
  *
  * - Total order (R2, R4): a replica applies every slot in order, or installs a snapshot in place of some slots.
  * - Applied-is-prefix (R3): all replicas have the same history hash at the same slot.
- * - Snapshots: a snapshot covers all slots below its own slot. A replica drops only slots that its snapshot covers.
+ * - Snapshots: a snapshot at slot 10 covers slots 0 to 9. A replica drops only slots that its snapshot covers.
  */
 import type { NodeId, Slot } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/app.js';
@@ -160,7 +160,7 @@ export class AppliedSlots {
       keepNewest(this.#states, reportedStatesMax);
       return;
     }
-    // The checker computes snapshots, too (`node` is null). We prefer those as the reference for later comparisons.
+    // A snapshot without a node was computed by the checker itself. It becomes the reference for later comparisons.
     if (told.origin.node === null) this.#states.set(slot, told);
     if (known.value.digest === told.value.digest) return;
     // Another version of the program may write the same state differently, so we convert both states to this version's

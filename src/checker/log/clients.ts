@@ -274,8 +274,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // A null in `results` is an answer that we cannot compute yet. It might match the client's, so we check again
-    // later.
+    // A null in `results` is an answer that we cannot compute yet. It may turn out to be the answer that the client
+    // got, so we check again later.
     if (!isOver && results.includes(null)) {
       if (this.#isAhead(asked) && this.#readsAhead.size < answersWithoutSlotMax) this.#readsAhead.add(asked);
       return;

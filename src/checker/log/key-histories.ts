@@ -119,7 +119,7 @@ export class KeyHistories {
     const history = this.#historyOf(this.#model, key, clock.name);
     if (!clock.isMonotonic || clock.name !== history.clockName) history.isAbandoned = true;
     if (history.isAbandoned) return;
-    // Give up on this key if the event comes too late: the linearizability search cannot go back in time.
+    // The linearizability search cannot go back in time. If it has already passed this event, we give up on the key.
     if (atMs < history.searchedUntilMs) history.isAbandoned = true;
     let at = history.pendingEvents.length;
     while (at > 0 && isAfter(history.pendingEvents[at - 1], timed)) at--;
@@ -213,7 +213,8 @@ function createAppModel(app: AppName): SequentialModel {
 // algorithm is from Wing & Gong (1993) and Lowe (2017).
 //
 // An unanswered operation may take effect at any time, or never, so the object could be in several states. The search
-// tracks them all. Answered operations are forgotten, since those states already include their effects.
+// tracks all these states. Once an operation is answered, every state includes its effect, and we can forget the
+// operation.
 
 /**
  * An object that executes one operation at a time. States are serialised as strings, and equal states must give equal
@@ -226,8 +227,8 @@ export type SequentialModel = {
 
 export type HistoryEvent =
   /**
-   * A client's call. If the client got an answer and then made this call at the same timestamp, `after` lists the
-   * answered operation, to preserve that order.
+   * A client's call. A client may get an answer and make its next call at the same timestamp, so timestamps do not show
+   * the order. `after` then lists the answered operation, which must take effect before this one.
    */
   | { readonly type: 'call'; readonly id: number; readonly operation: string; readonly after?: readonly number[] }
   | { readonly type: 'answer'; readonly id: number; readonly result: string };

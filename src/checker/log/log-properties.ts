@@ -35,7 +35,10 @@ type LogPropertiesOptions = {
    * in its log, and its learners are separate from its acceptors.
    */
   readonly isBroadcast: boolean;
-  /** Called when a slot's value is chosen. May be called again if a late configuration forces a recount. */
+  /**
+   * Called when a slot's value is chosen. If we learn the slot's configuration only later, we count the votes again,
+   * and may call this a second time.
+   */
   readonly chosen?: (history: SlotHistory) => void;
 };
 
@@ -291,8 +294,8 @@ export class LogProperties {
   }
 
   /**
-   * Checks that the slot's voters so far are members of its configuration. This waits until the slot is first applied,
-   * since the configuration may be unknown before then. After that, each vote is checked as it arrives.
+   * Checks that everyone who has voted in the slot is a member of the slot's configuration. Called when the slot is
+   * first applied, since the configuration may be unknown earlier. Later votes are checked as they arrive.
    */
   #judgeSeats(history: SlotHistory): void {
     for (const candidate of history.candidates) {

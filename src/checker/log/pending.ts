@@ -45,16 +45,16 @@ export class ReportTimes {
   }
 
   /**
-   * Remembers the supervisor's latest record. A node that has exited reports nothing, so `hasReportedSince` uses the
-   * time of this record instead.
+   * Remembers the supervisor's latest record. A node that has exited sends no more records. For such a node,
+   * `hasReportedSince` uses the supervisor's records to tell how much time has passed.
    */
   recordSupervisorReport(origin: EvidenceRecord): void {
     this.#lastSupervisorReport = origin;
   }
 
   /**
-   * Whether the node's trace is complete up to the time of the record `before`. We assume so once the node has reported
-   * something more than `eventReportDelayMaxMs` later. False if the clocks are not comparable.
+   * Whether we have all of the node's records up to the time of `before`. We assume so if the node's latest record is
+   * newer than `before` by more than `eventReportDelayMaxMs`. False if the clocks are not comparable.
    */
   hasReportedSince(node: NodeId, before: EvidenceRecord): boolean {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;
@@ -119,8 +119,9 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Whether the acceptor made this promise, or may have been killed before reporting it. After a restart, the disk
-   * settles that doubt: it must hold this ballot or a higher one.
+   * Whether the acceptor made this promise, as far as we can tell. A killed acceptor may have promised without
+   * reporting it, so we assume that it did. Once the acceptor restarts, we require this ballot or a higher one on its
+   * disk.
    */
   #wasGiven({ acceptor, ballot }: CountedPromise): boolean {
     if (this.#promised.get(acceptor)?.has(ballotKey(ballot)) === true) return true;
@@ -148,8 +149,8 @@ export class PromiseCrossCheck {
 
 // Checks that a replica applies a value only after a quorum has accepted the value.
 //
-// At trace level `decisions`, we may hear that a slot was applied before we hear of the votes. So if votes are missing,
-// we wait until each missing voter has reported everything up to the time at which the slot was applied.
+// If the trace is reduced to level `decisions`, we may hear that a slot was applied before we hear of the votes. So if
+// votes are missing, we wait until the reports of those acceptors have caught up.
 //
 // A killed acceptor may have voted without reporting the vote. If such votes could complete the quorum, the verdict is
 // unknown.
@@ -198,8 +199,9 @@ export class PendingQuorums {
   }
 
   /**
-   * Schedules a check that a quorum accepted the value that `node` applied. The check waits for late votes, unless
-   * `isCausal` says that we have already seen every step that led to `origin`, including the votes.
+   * Schedules a check that a quorum accepted the value that `node` applied in the record `origin`. The check normally
+   * waits for votes that are reported late. If `isCausal` is true, we have already seen every step that led to
+   * `origin`, so we check at once.
    */
   addPendingQuorum(
     history: SlotHistory,
@@ -248,8 +250,9 @@ export class PendingQuorums {
       return;
     }
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
-    // One more vote could complete a quorum in any of the ballots that proposed this value. So we wait for a member
-    // unless it has voted in all of those ballots.
+    // We have seen too few votes for the applied value. Before we report that, we wait for members whose votes may
+    // still arrive (`silent`). The value may have been proposed in several ballots, and a quorum in any one is enough.
+    // So a member counts as silent if its vote is missing in at least one of those ballots.
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));

@@ -101,8 +101,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // When a dashboard attaches to a running hand-started node, `boot.recovered` comes from the node's memory and may
-  // omit records that are on disk. So we cannot check the disk of such a node.
+  // `byHand` marks a boot record that a running node made up for a dashboard that has just attached. Its `recovered`
+  // list comes from the node's memory and may omit records that are on disk, so we skip this check.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -137,8 +137,9 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // `recordBoot` has already checked `held.promised`, the highest ballot of any promise or vote on the disk. That check
-  // misses one case: the `log-promised` record is lost, but the disk has a vote with an equal or higher ballot.
+  // An acceptor persists a promise as a `log-promised` record, and that record must survive a restart. `recordBoot`
+  // notices its loss only if no vote on the disk implies the same promise. Here we report the remaining case, in which
+  // a vote hides the loss.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost its promise for ballot ${violations.ballotText(before)}`;
@@ -190,7 +191,7 @@ export function judgeCheckpoint(
   judgeVotesOnDisk(logProperties, acceptor, held, 'compacts its data on disk and wrongly forgets', origin);
 }
 
-/** Whether `value` has this digest. Hashing is skipped if `history` already has the same text for the digest. */
+/** Whether `value` has this digest. To save hashing, we first compare `value` with the text stored in `history`. */
 const hasDigest = (value: string, digest: number, history: SlotHistory): boolean =>
   value === valueTextOf(history, digest) || digestOfText(value) === digest;
 

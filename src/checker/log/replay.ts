@@ -204,8 +204,9 @@ export class LogReplay {
     const history = this.slots.findHistory(this.nextSlot);
     if (history === null) return null;
     const { slot, firstAppliedBy, chosen } = history;
-    // We normally execute a slot once a replica reports applying it, but a killed replica may never send that report.
-    // So we also execute a chosen slot if the trace has ended or a later slot has been applied.
+    // The checker runs its own copy of the state machine. It normally executes a slot once a replica reports applying
+    // the slot, but a killed replica may never send that report. So the checker also executes a chosen slot if the
+    // trace has ended or a later slot has been applied.
     const mayPass = this.#isOver || slot < this.highestAppliedSlot();
     const isPassed = firstAppliedBy === null && chosen !== null && mayPass;
     const decided = isPassed ? { ...chosen, node: nodeOfMemberId(chosen.ballot.node) } : firstAppliedBy;

@@ -55,8 +55,8 @@ type SlotRunCheckerOptions = {
   readonly chosen?: (history: SlotHistory) => void;
   readonly protocolChecker: ProtocolChecker;
   /**
-   * Selects the verdict of a dashboard that attached in the middle of a run and missed the earlier events: "no
-   * violation seen" if true, "unknown" if false.
+   * A dashboard that attaches in the middle of a run has missed the earlier events. If this is true, its verdict can
+   * still be "no violation seen". If false, the verdict is "unknown".
    */
   readonly ignoresEventsBeforeTrace: boolean;
 };
@@ -78,8 +78,8 @@ export class SlotRunChecker {
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
   /**
-   * For each node, the incarnations whose kill was reported before we processed their first record. The call of
-   * `observeKill` is postponed until that record.
+   * The news of a kill can arrive before the first record of the killed process. This map holds such incarnations for
+   * each node. We call `observeKill` for each one when we reach its first record.
    */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */

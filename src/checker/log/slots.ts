@@ -26,7 +26,10 @@ export type Candidate = {
   readonly voters: Acceptor[];
   /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
   lastVote: EvidenceRecord | null;
-  /** The length of `voters` when `lastVote` was set. A violation message omits voters that came after the quorum. */
+  /**
+   * The number of votes up to and including `lastVote`. `voters` can grow after the quorum is complete, but a violation
+   * message names only the voters that formed the quorum.
+   */
   votesAtLastVote: number;
   /** Whether we have checked that the leader was allowed to propose this value, or found that we cannot check it. */
   isProposalJudged: boolean;
@@ -56,8 +59,8 @@ type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 /** The `SlotHistory`, with all proposals and votes, is kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * If we have seen too few votes for an applied slot, the missing votes may just be late. So we keep its `SlotHistory`
- * until this many more slots are applied, which takes a few seconds even at the highest throughput.
+ * A slot may be applied before we have seen a quorum of its votes, since votes can be reported late. We keep the
+ * history of such a slot until this many more slots are applied. That takes a few seconds even at top throughput.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
@@ -117,7 +120,7 @@ export class SlotLedger {
     return this.#whole.get(slot - 1)?.historyHash ?? this.retiredSlot(slot - 1)?.historyHash ?? null;
   }
 
-  /** Drops the histories of slots far below this one. */
+  /** Drops the histories of slots far below `highestApplied`. */
   retireSlots(highestApplied: number): void {
     const floor = highestApplied - liveSlotsMax;
     // For speed, histories are dropped in batches of at least 1,024. Most calls return here.

@@ -147,7 +147,7 @@ function readProposal(logProperties: LogProperties, record: StepRecord, slot: Sl
   logProperties.phaseOne.judgeProposal(record.node, slot, proposal, record);
 }
 
-/** Checks that a sent promise matches the acceptor's disk and reports the accepted values. */
+/** Checks a sent promise: it must match the acceptor's disk, and must list the values that the acceptor accepted. */
 function judgePromiseSent(
   logProperties: LogProperties,
   record: StepRecord,
@@ -276,8 +276,8 @@ const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
 /**
- * Whether this is an atomic broadcast and `value` is the slot's chosen value. An acceptor may list that value in a
- * promise without having voted for it.
+ * In an atomic broadcast, an acceptor's promise may list a slot's chosen value, even if the acceptor never voted for
+ * that value. Returns whether this exception applies to `value`.
  */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
@@ -365,7 +365,8 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Allows `receiver` to apply the slots before `below`, even though the checker has not yet seen their votes.
+ * Notes that `receiver` has learned the decisions of all slots lower than `below`. If it applies these slots before we
+ * have seen their votes, we do not report a violation.
  *
  * Votes normally reach the checker before the decision. They may come later if `receiver` learns the decision from a
  * node whose trace records are lost.

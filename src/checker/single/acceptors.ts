@@ -3,7 +3,8 @@
  *
  * - Votes and promises are kept for the latest 512 decrees. If a restarted node has lost a promise in an older decree,
  *   we do not notice.
- * - Decided values are kept for the latest 100,000 decrees, so agreement and integrity are checked even in a long run.
+ * - Decided values are kept for the latest 100,000 decrees. So even in a long run, we notice if two nodes disagree or a
+ *   node changes its decision.
  */
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { evidence, type EvidenceRecord, type Violations } from '../verdict/violations.js';
@@ -31,8 +32,8 @@ export type AcceptorHistory = {
     readonly origin: EvidenceRecord;
   } | null;
   /**
-   * The latest step in which the acceptor wrote a lower promise to its disk. If that step also sends the promise, we
-   * report one violation instead of two.
+   * The latest step in which the acceptor replaced its promise on disk with a lower one. We report that write as a
+   * violation. If the same step also sends the lower promise, we do not report it again.
    */
   lastViolatingStep: EvidenceRecord | null;
 };
@@ -297,8 +298,8 @@ export function judgeRecovery(
 }
 
 /**
- * Handles a promise or vote that we know only from the node that `received` it, because the acceptor was killed before
- * reporting. After a restart, the acceptor's disk must hold this ballot or a higher one.
+ * Checks a promise or vote that an acceptor sent, but never reported because it was killed. We know the ballot only
+ * from the receiver's record. After a restart, the acceptor's disk must hold this ballot or a higher one.
  */
 export function judgeUnreportedBallot(
   violations: Violations,

@@ -346,8 +346,8 @@ const reportText = (violations: Violations, report: Proposal | null): string =>
 
 export class ValidityChecker {
   /**
-   * Values whose submission may have been in a lost record. Maps "DECREE VALUE" to a sentence that says why the verdict
-   * is unknown.
+   * Values that no client has reported submitting, perhaps because the client's record was lost. We cannot tell whether
+   * such a value is valid. Maps "DECREE VALUE" to a sentence that explains this to the user.
    */
   readonly #unproven = new Map<string, string>();
   /** Increases with each change of `#unproven`. */

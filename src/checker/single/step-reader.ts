@@ -116,8 +116,8 @@ export class DecreeStepReader {
   #persist(record: StepRecord, written: PersistRecord): void {
     if (written.type !== 'promised' && written.type !== 'accepted') return;
     const history = this.#decreeHistories.historyOf(written.decree);
-    // A node that has lost its original disk no longer counts as an acceptor, so we ignore its writes. `#send` checks
-    // that the node sends no promise or vote.
+    // A node that has lost its original disk no longer counts as an acceptor, so we ignore its writes. If such a node
+    // sends a promise or a vote, `#send` reports a violation.
     if (history === null || !this.#canVote(record.node)) return;
     const acceptor = promises.acceptorHistoryOf(history, record.node);
     if (written.type === 'promised') {
@@ -250,8 +250,8 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // The acceptor has restarted since it sent the message `cause`. Its boot record had no entry for this decree, so
-      // its disk held no promise at the restart.
+      // The acceptor has restarted since it sent this message. It recovered nothing for this decree, so its disk held
+      // no promise at the restart.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });

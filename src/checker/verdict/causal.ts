@@ -64,7 +64,10 @@ type IncarnationRecords = {
   readonly sequenceGaps: { readonly from: number; readonly to: number }[];
   /** The incarnations that are waiting for a record from this one. */
   blockedIncarnations: IncarnationRecords[];
-  /** Set if this incarnation's records from number `sequence` on may depend on an unreported step of `node`. */
+  /**
+   * Set if this incarnation may have been affected by a step that `node` never reported. `sequence` is the number of
+   * the first affected record.
+   */
   lostCause: { readonly sequence: number; readonly node: NodeId } | null;
 };
 
@@ -236,8 +239,8 @@ export class CausalOrder {
   }
 
   /**
-   * Returns the node whose unreported step may have produced the data that a restarted node `recovered` from its disk,
-   * or null. This can be the restarted node itself.
+   * A restarted node's disk may hold data from a step that was never reported. Returns the node that took that step, or
+   * null. The result can be the restarted node itself.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -280,8 +283,9 @@ export class CausalOrder {
   }
 
   /**
-   * Returns the stream that blocks the next record of `stream`, or null. The blocking stream belongs to an earlier
-   * incarnation of the same node, or to the sender of the message `cause`.
+   * A stream holds the records of one incarnation of a node. Returns the stream that the next record of `stream` must
+   * wait for, or null. A record waits for the node's earlier incarnations, and for the sender of the message that
+   * caused it.
    */
   #blockerOf(stream: IncarnationRecords, cause: MessageKey | null): IncarnationRecords | null {
     if (stream.nextDeliverySequence === 0) {
@@ -302,8 +306,8 @@ export class CausalOrder {
   /**
    * Yields the node's earlier incarnations (process lifetimes), newest first.
    *
-   * Stops after the first incarnation with a delivered record. Delivery began only after all older incarnations were
-   * finished, so we need not check them again.
+   * We stop at the first incarnation that has had a record delivered. That record had to wait until all older
+   * incarnations were finished, so none of them can still have records to deliver.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;

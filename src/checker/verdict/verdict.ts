@@ -29,7 +29,7 @@ export type PropertyName =
 
 /** The slot and the nodes that a piece of evidence is about. The dashboard uses them to explain the violation. */
 export type EvidenceSubject = {
-  /** The slot or decree. Only one of a violation's pieces of evidence needs to have it. */
+  /** The slot or decree. A violation has several pieces of evidence, and it is enough to set this on one of them. */
   readonly slot?: number | undefined;
   /** The nodes involved, such as the members of a quorum. May omit the node that is already in `Evidence.node`. */
   readonly nodes?: readonly NodeId[];

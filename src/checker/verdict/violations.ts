@@ -82,7 +82,8 @@ export class Violations {
   }
 
   /**
-   * Sets the lookup for `followsLostStep`. It returns the killed node whose unreported step led to a record, or null.
+   * Sets the function that `followsLostStep` uses. If a record follows a step that a killed node never reported,
+   * `lostBefore` must return that node. Otherwise it must return null.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;

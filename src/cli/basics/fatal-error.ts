@@ -11,8 +11,10 @@ export function exitOnFatalError(): void {
   terminalDescriptors = [0, 1, 2].filter(isatty);
   process.on('uncaughtException', exitWithError);
   process.on('unhandledRejection', exitWithError);
-  // Remember the first failed write to standard output, since the stream does not keep the error. Exit here only if
-  // nobody else listens for the error: a run adds its own listener, which shuts the run down before exiting.
+  // We remember the first failed write to standard output, since the stream does not keep the error.
+  //
+  // While a cluster is running, it has its own error listener, which stops the nodes before exiting. So we exit here
+  // only if ours is the only listener.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     stdoutError ??= error;
     if (process.stdout.listenerCount('error') === 1) exitOnOutputError(error, signalExitCodes.SIGPIPE);
@@ -64,8 +66,8 @@ export function exitProcess(code: number): never {
  */
 export function exitAfterFlush(code: number): void {
   const { stdout, stderr } = process;
-  // The flush below can block forever if nobody reads the pipe, so signals must still end the process. We can exit at
-  // once, since no cluster is left to shut down.
+  // The flush below blocks forever if nobody reads the pipe. These handlers let the user end the process anyway. They
+  // exit at once, since no cluster is left to shut down.
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => exitProcess(signalExitCodes[signal]));
   }

@@ -197,7 +197,8 @@ function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }
       apiVersion: 'v1',
       kind: 'Service',
       metadata: { name },
-      // Publish pods that are not ready yet. Otherwise no replica would become ready: each must first find its peers.
+      // By default, Kubernetes gives a pod a DNS entry only when the pod is ready. But a replica becomes ready only
+      // after it has found its peers, so we need `publishNotReadyAddresses`.
       spec: { clusterIP: 'None', publishNotReadyAddresses: true, selector: labels, ports: servicePorts(ports) },
     },
     {

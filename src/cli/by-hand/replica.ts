@@ -240,7 +240,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
         'Start all replicas with the same version',
     ];
   };
-  /** The candidate's ballot that this replica has promised. Reset to null once that ballot has won the election. */
+  /** The ballot that this replica has promised in the current election. Null once that ballot has won. */
   let candidate: Ballot | null = null;
   /** This replica's disk id; null until it has started. */
   let disk: string | null = null;
@@ -297,8 +297,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     }
   };
   /**
-   * Returns a line that announces the winner of an election. The ballot that this replica promised (`candidate`) has
-   * won once it appears in a heartbeat or an accept message.
+   * Returns a line that announces the winner of an election. This replica has promised the ballot `candidate`. A
+   * heartbeat or an accept message with that ballot shows that the ballot has won.
    */
   const newLeaderLines = (input: Input): string[] => {
     if (candidate === null || input.type !== 'message') return [];

@@ -231,7 +231,7 @@ export function createClientRequestLog(
       const request = pendingRequests.get(sequence);
       if (request === undefined) return;
       pendingRequests.delete(sequence);
-      // The client has a session at the replicas from its first operation other than a read, until `end-session`.
+      // Any operation except a read opens a session at the replicas. `end-session` closes the session.
       if (!isRead(request.operation)) hasSession = request.operation !== endSessionCommand;
       const latencyMs = nowMs() - request.sentAtMs;
       const { requestNumber, operation } = request;

@@ -6,7 +6,7 @@ import type { Installation } from '../basics/installation.js';
 import { exitWithUsageError } from '../basics/say.js';
 import { errorReason } from '../../schema/system-reason.js';
 
-/** We recognize an earlier kit by the opening of its main file. A folder that holds a kit may be overwritten. */
+/** The first words of the course kit's main file. If a folder has this file, we wrote it and may overwrite it. */
 const courseKitMarker = { file: 'paxos.cjs', opening: '// The course kit of paxos-tui' };
 
 /** Writes the kit. Resolves to the exit code. */

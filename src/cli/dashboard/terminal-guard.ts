@@ -5,7 +5,7 @@ import type { Installation } from '../basics/installation.js';
 
 /** Starts the guard. Call it before the terminal is changed. */
 export function guardTerminal({ guardPath }: Installation): OrphanGuard {
-  // We do not warn if the guard process exits early, since its only job is to restore the terminal.
+  // If this guard exits early, the only risk is a terminal that is not restored. That is not worth a warning.
   const onUnexpectedExit = () => undefined;
   return startOrphanGuard({
     guardPath,

@@ -177,8 +177,8 @@ async function runTest(
       return { attempt: result, busyTime: cluster.busyTime() ?? (await measureOtherLoad()) };
     },
   });
-  // If time is up or a signal has arrived, we cannot retry the test. So we discard a failure that a slow machine could
-  // explain. A pass or a conclusive failure still counts.
+  // A failure that a slow machine could explain normally gets a retry. If time is up or a signal has arrived, we cannot
+  // retry, so we discard such a failure. A pass or a conclusive failure still counts.
   const isOpen = last !== null && shouldStop() && last.state !== 'passed' && !isConclusiveCause(last.cause);
   if (isOpen) removeRecording();
   return isOpen ? null : last;
@@ -246,8 +246,8 @@ export type RetryOptions = {
 type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
 
 /**
- * We blame a failure on the machine only if other software kept the machine busy for longer than this. A node does not
- * give up on a peer that is held up for less.
+ * We blame a failure on the machine only if other software kept the machine busy for longer than this. A shorter delay
+ * is too brief to make one node give up on another, so it cannot explain a failure.
  */
 const toleratedBusyMs = 1_500;
 const busyRetriesMax = 3;

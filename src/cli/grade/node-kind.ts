@@ -34,7 +34,10 @@ const nodeTests = {
 } as const satisfies { readonly [name: string]: NodeTest };
 
 const timeLimitMs = 15_000;
-/** Failures that a correct but slow program can have: a timeout, or a lagging node's incomplete final read. */
+/**
+ * Failures that a correct but slow program can have. The program may time out, or a node may not have caught up when we
+ * read its state at the end of the run.
+ */
 const slownessViolations: readonly Attempt['cause'][] = ['late', 'nothing-lost', 'right-sum'];
 
 export type NodeGradingOptions = {

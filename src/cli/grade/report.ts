@@ -29,7 +29,7 @@ const resultLabelOf = (result: TestResult | undefined): string =>
 export const countPassed = ({ results }: Grade): number =>
   [...results.values()].filter(({ state }) => state === 'passed').length;
 
-/** Whether every test either passed or was left unjudged because the machine was too busy. */
+/** Whether nothing has failed. Some tests may have no result, because the machine was too busy. */
 export const isInconclusive = ({ problem, results }: Grade): boolean =>
   problem === null && [...results.values()].every(({ state }) => state === 'passed' || state === 'too busy');
 

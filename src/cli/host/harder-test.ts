@@ -13,10 +13,12 @@ export type SeenFaults = {
 const faultsWanted = 4;
 
 /**
- * Returns lines that suggest a harder test: the user's own command line (`words`) plus options that inject faults.
+ * After a run without faults, returns lines that suggest a harder test: the user's own command line (`words`) plus
+ * options that inject faults.
  *
- * Returns no lines if the run already had faults. With `--nemesis`, a partition, pause or restart must have occurred.
- * Without `--nemesis`, latency or loss is enough.
+ * We suggest nothing in two cases:
+ * - A partition, pause or restart occurred.
+ * - The run had latency or loss, and the user did not ask for more with `--nemesis`.
  */
 export function harderTestLines(
   words: readonly string[],

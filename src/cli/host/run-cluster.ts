@@ -95,8 +95,8 @@ async function judgeCluster(
   const start = await Promise.race([cluster.ready, interruption.firstSignal]);
   const isStarted = typeof start !== 'string' && start.ok;
   const end = isStarted ? await Promise.race([cluster.finishedAtMs, cluster.ended, interruption.firstSignal]) : null;
-  // Let the checker process the whole run first. Without --record, closing the cluster deletes the recording unless the
-  // checker has already found a violation.
+  // The checker must process the whole run before we close the cluster. Closing deletes the recording, unless the user
+  // passed --record or the checker has found a violation by then.
   if (typeof end === 'number')
     await waitForJudge(watch, () => watch.lastRecordMs() >= end || interruption.receivedSignal() !== null);
   isEnding = true;

@@ -96,10 +96,10 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // A recording that is cut off during the shutdown can make a successful run look unfinished. So we use the result
-      // from before the shutdown if the expectation held then and has not failed since.
+      // If a recording is cut off while the nodes shut down, a successful run can look unfinished. So if the run had
+      // succeeded before the shutdown (`beforeEnd`), we use that result, unless something failed afterwards.
       //
-      // `state(0)` ignores the expectation's deadline, by evaluating it as if no time had passed.
+      // A missed deadline does not count as such a failure, so we evaluate the expectation at time 0.
       const inTime = expectation.state(0);
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -113,8 +113,9 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // Saves the result from just before the final shutdown. An `ending` record (a request to stop a node) may also
-        // occur in mid-run, so each new series of these records overwrites `beforeEnd`.
+        // We want the result from just before the final shutdown. A shutdown is a series of `ending` records, one for
+        // each node that is asked to stop. Nodes can also be stopped in mid-run, and we cannot tell yet which series is
+        // the last. So we start over with `beforeEnd` at each new series.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -133,7 +134,7 @@ export function watchSession(
   return watch;
 }
 
-/** Keeps the earlier result, if there is one, unless only the new result meets the expectation. */
+/** Returns the first of the two results that meets the expectation. If neither does, returns `before ?? now`. */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 

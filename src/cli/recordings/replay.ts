@@ -102,8 +102,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // If records are still held, the run ended soon after the last stop request, so that was the final shutdown. A
-    // truncated recording does not show when the run ended.
+    // We hold back records after a stop request, and release them if many more follow. If we still hold them now, few
+    // records followed, so that request began the final shutdown. In a truncated recording, we cannot tell.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

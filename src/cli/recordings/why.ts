@@ -92,8 +92,8 @@ class DecisionSearch {
   }
 
   /**
-   * Passes a record to the checkers only. For the synthetic end record of a truncated recording, use this instead of
-   * `fold`, which would mistake the last stop of a node for the run's shutdown.
+   * Passes a record to the checkers, but not to `#finalReason`. Use this for the `end` record that we add to a
+   * truncated recording. Otherwise `#finalReason` would assume that the run was shut down when a node was last stopped.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);

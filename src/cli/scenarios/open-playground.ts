@@ -108,8 +108,8 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 }
 
 /**
- * Opens the example run for a question of `paxos-tui ask`, shortly before the decisive moment. If `withoutRule` is 0,
- * the nodes run correct Paxos. If it is 1, they break the first of the question's `rules`, and so on.
+ * Opens the example run for a question of `paxos-tui ask`, shortly before the decisive moment. `withoutRule` says which
+ * of the question's `rules` the nodes break, counting from 1. With 0, they run correct Paxos.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,
