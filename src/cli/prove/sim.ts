@@ -209,7 +209,7 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   const onRecord = (record: TraceRecord): void => {
     records++;
     progress.show(
-      () => `${formatThousands(records)} events, at ${(record.atMs / 1000).toFixed(1)} s of simulated time`,
+      () => `${formatThousands(records)} records, at ${(record.atMs / 1000).toFixed(1)} s of simulated time`,
     );
     if (options.record !== undefined) recording.push(record);
     if (options.json === true) lines.push(recordingLine(record));
