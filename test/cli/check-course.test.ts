@@ -30,7 +30,8 @@ test('the files of a correct run pass, and the report lists each check', async (
   expect(await check('--course', learn1, learn2, '--proposed', prop1, prop2)).toEqual({
     code: 0,
     stderr: '',
-    stdout: `check 1  same-order     OK         learn1 and learn2 hold the same 3 lines in the same order
+    stdout: `\
+check 1  same-order     OK         the learners' files learn1 and learn2 hold the same 3 lines in the same order
 check 2  only-proposed  OK         every learned value was proposed (6 lines checked)
 check 3  all-learned    OK         learn1 and learn2 hold each of 2 distinct proposed values
 
@@ -102,17 +103,14 @@ test('ten megabytes of binary data are checked to the end', async () => {
 describe('check refuses with one sentence', () => {
   test.each([
     [[], 'nothing to check: give a recording, or use --course and --proposed'],
-    [
-      ['--proposed', prop1],
-      '--proposed and --acceptors also need the files that the learners printed, as in --course learn1 learn2',
-    ],
+    [['--proposed', prop1], 'missing --course: give the files that the learners wrote, as in --course learn1 learn2'],
     [['--course', 'nowhere', '--proposed', prop1], 'nowhere: there is no such file'],
     [['--course', folder, '--proposed', prop1], 'this is a folder; expected a file with one value in each line'],
     [
       ['--course', learn1, `${folder}/./learn1`, '--proposed', prop1],
       'learn1: this file is listed twice; expected one file for each client',
     ],
-    [['--course', learn1, '--proposed', prop1, '--acceptors', '4'], 'expected how many of the 3 acceptors run'],
+    [['--course', learn1, '--proposed', prop1, '--acceptors', '4'], 'expected how many of the three acceptors run'],
   ])('%j', async (words, reason) => {
     const { code, stdout, stderr } = await check(...words);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });

@@ -86,7 +86,7 @@ describe('a recording', () => {
     expect(stdout).toMatch(/^VIOLATED {2}learned-means-chosen {5}\S.*\n {12}\d+\.\d{3} s: .*\n {12}\d+\.\d{3} s: /m);
     expect(stdout).toMatch(/^safety is VIOLATED: \d+ violations?$/m);
     expect(stdout).toMatch(/^replay: .* The first difference .* step of l\d at .*"incarnation":1 and "sequence":\d+$/m);
-    expect(stdout).toMatch(/^ {2}- counts a quorum: .* is decided\n {2}\+ \(nothing\)$/m);
+    expect(stdout).toMatch(/^ {2}- counts a quorum of votes: .* is decided\n {2}\+ \(nothing\)$/m);
   });
 
   test('with a gap makes all properties unknown, with exit code 4', async () => {
@@ -153,9 +153,7 @@ describe('a recording with one harmless fact changed', () => {
     await change(true);
     const { code, stdout } = await run('check', file);
     expect(code).toBe(5);
-    expect(stdout).toMatch(
-      /^replay: .*\. The same version of paxos-tui wrote the recording, so .* The first difference /m,
-    );
+    expect(stdout).toMatch(/^replay: .*\. The version of paxos-tui is the same, so .* The first difference /m);
     expect(stdout).toMatch(/\nthe recording cannot be trusted: [^\n]*\n$/);
     const junit = await run('check', file, '--junit');
     expect(junit.code).toBe(5);

@@ -127,7 +127,11 @@ test('a client that gets no answer in time exits with code 1 and explains why', 
   asked.ask('get a');
   expect(await asked.code).toBe(1);
   expect(asked.stderr()).toMatch(
-    /^paxos-tui: line 1: no answer within 0\.5 s from the replicas at ports \d+, \d+ and \d+; check that a majority of the replicas are running and were started with --app kv$/m,
+    new RegExp(
+      '^paxos-tui: line 1: no answer within 0\\.5 s from the replicas at ports \\d+, \\d+ and \\d+; ' +
+        'check that a majority of the replicas are running, and that they use --app kv$',
+      'm',
+    ),
   );
   expect(asked.stdout()).toBe('');
 });

@@ -35,25 +35,25 @@ test.each<readonly [words: string, sentence: string]>([
   ],
   ['run2 --headless --set los=20%', '--set los=20%: los: unknown key; did you mean loss?'],
   ['run2 --headless --set acceptors=5', '--set acceptors=5: acceptors: unknown key; did you mean nodes.acceptors?'],
-  ['run2 --headless --set', '--set <key=value>: the value is missing; see --help'],
+  ['run2 --headless --set', '--set <key=value>: this option needs a value; see --help'],
   ['run2 --headless --pace quick', '--pace quick: expected one of slow, normal, fast, full; see --help'],
   ['run2 --headless --seed -1', '--seed -1: expected a whole number from 0 to 4294967295; see --help'],
   ['run2 --headless --record ./none/x.ndjson', `--record ./none/x.ndjson: there is no folder ${path.resolve('none')}`],
   ['run2 --headless --record .', '--record needs a file, but "." is a folder, a device, a pipe or a socket'],
   [
     'replicas --headless --set clients=[{}]',
-    'the preset "replicas" needs you to type commands in the dashboard, but this run has no dashboard; ' +
-      "tell a client what to send, for example with --set 'clients.0.lanes=[[put A 9]]'",
+    'the preset "replicas" expects you to type commands, but this run has no dashboard; ' +
+      "make a client send a command, for example with --set 'clients.0.lanes=[[put A 9]]'",
   ],
   [
     'stress --headless --set clients=0',
     'the preset "stress" has no clients; ' +
-      "add a client and tell it what to send, for example with --set 'clients.0.lanes=[[hello]]'",
+      "add a client that sends a command, for example with --set 'clients.0.lanes=[[hello]]'",
   ],
   [
     'replicas --headless --set clients=[{load:{}}]',
     'the preset "replicas" would never end, because one of its clients sends requests forever; ' +
-      "limit the requests, for example with --set 'clients=[{load: {operations: 1000}}]'",
+      "limit the number of operations, for example with --set 'clients=[{load: {operations: 1000}}]'",
   ],
   ['run2 --sim --set seed=3', 'in a simulation, use --seed instead of --set seed'],
   ['--sim --json', 'give a preset, such as run2; run "paxos-tui presets" for a list'],
@@ -76,12 +76,15 @@ test.each<readonly [words: string, sentence: string]>([
   ['sim run2 --seeds 1..9 --record x', '--record needs one seed: use --seed instead of --seeds'],
   ['sim run2 --repeat-every 4', '--repeat-every needs --seeds'],
   ['sim run2 --set seed=4', 'in a simulation, use --seed instead of --set seed'],
-  ['sim run2 --seeds 1..9 --shrink', '--shrink needs one seed: use --seed instead of --seeds'],
+  [
+    'sim run2 --seeds 1..9 --shrink',
+    '--shrink shortens a single run: give one seed, as in --seed 7, instead of --seeds',
+  ],
   ['sim run2 --shrink --record x', 'give --record or --shrink, not both'],
   ['sim run2 --out x', '--out needs --shrink'],
   ['sim run2 --shrink --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],
   ['sim run2 --shard 1/2', '--shard needs --seeds'],
-  ['sim run2 --seeds 1..3 --shard 1/4', '--shard 1/4: cannot split the seeds into more parts than there are seeds'],
+  ['sim run2 --seeds 1..3 --shard 1/4', '--shard 1/4: too few seeds for 4 parts; use fewer parts'],
   ['sim run2 --merge x', '--merge takes only report files; leave out the preset run2'],
   ['sim --merge ./none', './none: cannot be read (no such file or directory)'],
   ['sim --merge package.json', 'package.json: this is not a report written by "sim --seeds A..B --report FILE"'],
@@ -91,12 +94,12 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or the word "any"; see --help'],
   [
     'explore --loss --duplicate any',
-    'leave out --loss: with "--duplicate any", the search already includes lost messages',
+    'leave out --loss: it does not work with "--duplicate any". The search still includes lost messages',
   ],
   [
     'explore --quirk answers-before-sync',
-    '--quirk answers-before-sync cannot be explored: the search assumes that nodes save their state to disk ' +
-      'before they answer, and never lose a disk; see paxos-tui gallery answers-before-sync',
+    '"explore" cannot find the bug answers-before-sync, because it assumes that disks are never slow ' +
+      'and never lose data. To see the bug, run "paxos-tui gallery answers-before-sync"',
   ],
   [
     'explore --quirk forgets-promis',
@@ -109,24 +112,29 @@ test.each<readonly [words: string, sentence: string]>([
       'accept-respects-promise, one-value-per-ballot, learned-means-chosen',
   ],
   ['explore --log --learners 1', 'leave out --learners: in a replicated log, every replica is a learner'],
-  ['explore --log --loss', 'leave out --loss: a replicated log is always explored with lost and duplicated messages'],
+  [
+    'explore --log --loss',
+    'leave out --loss: the search of a replicated log always includes lost and duplicated messages',
+  ],
   ['explore --log --timers 1', 'leave out --timers: this option does not apply to a replicated log (--log)'],
   [
     'explore --quirk unites-runs',
-    '--quirk unites-runs is a bug of the atomic broadcast, and "explore" cannot check that protocol; ' +
-      'see paxos-tui gallery unites-runs',
+    '"explore" cannot find the bug unites-runs, because it does not support atomic broadcast. ' +
+      'To see the bug, run "paxos-tui gallery unites-runs"',
   ],
-  ['explore --quirk executes-again', '--quirk executes-again is a bug of replicated logs; add --log to explore it'],
+  [
+    'explore --quirk executes-again',
+    'executes-again is a bug in the replicated log; add --log to explore that protocol',
+  ],
   ['explore --log --proposers 4', '--proposers 4: expected at most 3 for 5 replicas'],
   [
     'explore --log --quirk forgets-promise',
-    '--quirk forgets-promise does not affect replicated logs: leave out --log; see paxos-tui gallery forgets-promise',
+    'forgets-promise is a bug in single-decree Paxos; leave out --log to explore it',
   ],
   [
     'explore --log --quirk joiner-votes',
-    '--quirk joiner-votes cannot be explored: ' +
-      'the search covers only ballots, votes and decisions, and this bug is elsewhere; ' +
-      'see paxos-tui gallery joiner-votes',
+    '"explore" cannot find the bug joiner-votes, because the search leaves out that part of the protocol. ' +
+      'To see the bug, run "paxos-tui gallery joiner-votes"',
   ],
   ['explore --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],
   ['explore run2', 'too many arguments: expected 0, found 1; see --help'],

@@ -32,7 +32,7 @@ async function warningsOf(seconds: number, answeredAtS: number | null): Promise<
 test('a proposer warns once if no acceptor answers', async () => {
   expect(await warningsOf(60, null)).toEqual([
     'the acceptors are not answering the prepare message. ' +
-      'Check that enough of them are running, and that they use the same version of paxos-tui',
+      'Check that a majority of the acceptors is running, and that all processes use the same version of paxos-tui',
   ]);
 });
 

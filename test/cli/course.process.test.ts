@@ -95,7 +95,7 @@ describe('the exit of one process does not affect the others', () => {
     expect(await client.exit).toEqual({ code: 2, signal: null });
     expect(client.err()).toBe(
       'client 1: line 3 of standard input is longer than the limit of 15900 bytes. ' +
-        'This line and all later lines were not submitted. All earlier values were decided\n',
+        'Only the earlier lines were submitted, and they were all decided\n',
     );
     await learner.lines(2);
     expect(learner.out()).toBe('1\n2\n');
@@ -185,7 +185,7 @@ describe('course-kit', () => {
     const folder = path.join(course.folder, 'mine');
     mkdirSync(folder);
     writeFileSync(path.join(folder, 'thesis.txt'), '');
-    const advice = 'choose an empty folder, or one that course-kit wrote earlier';
+    const advice = 'choose a new or empty folder';
     const sentence = `${folder}: the folder is not empty (it contains thesis.txt); ${advice}`;
     expect(await run('course-kit', folder)).toEqual({ code: 2, stdout: '', stderr: `paxos-tui: ${sentence}\n` });
     expect(readdirSync(folder)).toEqual(['thesis.txt']);

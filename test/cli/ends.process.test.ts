@@ -54,7 +54,7 @@ describe('the exit code says how the run ended', () => {
     expect(lines.at(-3)).toBe('safety holds: no property was violated');
     expect(lines.at(-2)).toMatch(/^the expectation held: /);
     expect(lines.filter((line) => line === lines.at(-2))).toHaveLength(2);
-    expect(stdout).not.toMatch(/is asked to stop|is gone/);
+    expect(stdout).not.toMatch(/is asked to stop|has ended/);
     expect(stdout).toMatch(/^seed 7 \(--seed 7 repeats the random choices, but .*\)\n$/m);
   });
 
@@ -163,7 +163,11 @@ describe('recordings', () => {
     const early = await runHere('replay', write('early.ndjson', records.slice(0, begun)), '--headless');
     expect(early.code).toBe(4);
     expect(early.stdout).toMatch(
-      /^the preset's expected outcome could not be checked: the recording stops too early\. At its end, 0 of the \d+ /m,
+      new RegExp(
+        "^the preset's expected outcome could not be checked: " +
+          'the recording stops before the outcome is known\\. At that point, 0 of the \\d+ ',
+        'm',
+      ),
     );
     const late = await runHere('replay', write('late.ndjson', records.slice(0, -1)), '--headless');
     expect(late.code).toBe(0);

@@ -158,10 +158,10 @@ test.skipIf(bridge === null || !isLong)(
       return program.stderr();
     };
     expect(await refused(0, 3)).toBe(
-      'paxos-tui: replica 0 is already running on one; to move it to this host, first stop the running copy\n',
+      'paxos-tui: replica 0 is already running on one; stop it there before you start it on this host\n',
     );
     expect(await refused(0, 1)).toMatch(
-      / it is in use; you are on two, where the config file expects replica 1\. Use --id 1 instead of --id 0\n$/,
+      / it is in use; the config file says that this host \(two\) runs replica 1\. Use --id 1 instead of --id 0\n$/,
     );
 
     // While replica 0 is down, another host starts with its id. Then the original replica restarts.
@@ -169,7 +169,10 @@ test.skipIf(bridge === null || !isLong)(
     await replicas[0]?.exit;
     const stray = replica(0, 3);
     await stray.waitFor(
-      /on every network interface of this host \(10\.77\.0\.4\); the config file puts it on one, but running it here /,
+      new RegExp(
+        'on every network interface of this host \\(10\\.77\\.0\\.4\\); ' +
+          'this replica runs here, although the config file says one',
+      ),
     );
     await stray.waitFor(/replicas 0, 1 and 2 keep the log/);
     replica(0, 0);
@@ -181,7 +184,7 @@ test.skipIf(bridge === null || !isLong)(
 
 test.each([
   ['', 0o600, 'found an empty file'],
-  ['5a'.repeat(20), 0o600, 'found only 40 digits: copy the file again'],
+  ['5a'.repeat(20), 0o600, 'found only 40 digits. Copy the original key file again'],
   ['r0 10000', 0o600, 'found other text'],
   ['5a'.repeat(32), 0o640, 'other users can read this secret key; to fix this, run: chmod 600 KEY'],
 ])('a key file that is invalid, or readable by other users, is refused: %j', async (text, mode, sentence) => {
@@ -258,16 +261,11 @@ test.skipIf(process.platform !== 'linux')('the script for ssh starts each replic
 
 test.each([
   ['ssh', '10.0.0.1 10000', 'a cluster on several hosts needs --key FILE; create the file with "paxos-tui key FILE"'],
-  [
-    'compose',
-    '10.0.0.1 10000',
-    'CONFIG: every replica needs its own host name without dots, such as r0, because Docker Compose names its ' +
-      'services after the hosts. The config file has "10.0.0.1"',
-  ],
+  ['compose', '10.0.0.1 10000', 'CONFIG: Docker Compose needs host names without dots, such as r0; found "10.0.0.1"'],
   [
     'kubernetes',
     'r0 10000',
-    'CONFIG: Kubernetes gives each replica a fixed host name, ' +
+    'CONFIG: Kubernetes gives each replica a host name of the form POD.SERVICE, ' +
       'so the config file must say "paxos-0.paxos" instead of "r0"',
   ],
 ])('hosts --print %s refuses unsuitable input in one sentence', async (tool, line, sentence) => {

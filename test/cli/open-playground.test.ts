@@ -31,7 +31,9 @@ test('a challenge with a hidden bug does not begin with the output of the cluste
 test('a proposer whose own promise is a quorum is told so', () => {
   const commands = ['cluster friends=Amy,Ben quorum=1', 'propose Amy value=x', 'deliver Amy->Amy', 'deliver Amy->Amy'];
   const { playedCommands } = createTourPlayground(commands, null).state();
-  expect(playedCommands.flatMap(({ explanation }) => explanation).join(' ')).toContain("Amy's own promise is enough");
+  expect(playedCommands.flatMap(({ explanation }) => explanation).join(' ')).toContain(
+    'Amy has a quorum: its own promise is the only one needed',
+  );
 });
 
 test('the home screen finds a challenge by its name', () => {

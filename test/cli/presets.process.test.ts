@@ -113,9 +113,9 @@ describe('users’ own files', () => {
       code: 2,
       stdout: '',
       stderr:
-        `paxos-tui: the preset "${file}" needs you to type a value in the dashboard, ` +
+        `paxos-tui: the preset "${file}" expects you to type a value, ` +
         'but this run has no dashboard; ' +
-        'give a client a value with --set clients.0.value=55\n',
+        'make a client propose a value, for example with --set clients.0.value=55\n',
     });
     const given = await run(file, '--headless', '--set', 'clients[0].value=55');
     expect(given.code).toBe(0);

@@ -114,8 +114,8 @@ test.each([
   const { code, stdout } = await runHere('check', toldBy(trace));
   expect(code).toBe(0);
   expect(stdout).toContain(
-    `\ndecided values are not listed: this recording has too little detail (trace=${trace}); ` +
-      'record again with --set trace=steps\n',
+    `\nthis recording (trace=${trace}) has too little detail to list the decided values. ` +
+      'To record every step, run again with --set trace=steps\n',
   );
   expect(stdout.trimEnd().split('\n').at(-1)).toBe(closing);
 });
@@ -211,12 +211,11 @@ describe('an invalid request is refused in one sentence with exit code 2', () =>
       'package.json is not a recording of a run. To make a recording, use --record, ' +
         'as in "paxos-tui run2 --record run.ndjson"',
     ],
-    [['why', decided, '7'], `${decided}: there is no decree 7: the run has only decree 0`],
-    [['why', twoDecrees, '2'], `${twoDecrees}: there is no decree 2: the run has decrees 0 to 1`],
+    [['why', decided, '7'], `${decided}: there is no decree 7: the run's only decree is decree 0`],
+    [['why', twoDecrees, '2'], `${twoDecrees}: there is no decree 2: the run's decrees are numbered 0 to 1`],
     [
       ['why', toldBy('decisions')],
-      `${toldBy('decisions')}: this recording leaves out steps (trace=decisions), ` +
-        'but an explanation needs every step; ' +
+      `${toldBy('decisions')}: this recording has too little detail for an explanation (trace=decisions); ` +
         'record again with --set trace=steps',
     ],
     [['why', decided, 'x'], 'expected the number of a decree or slot (0 or greater), found "x"'],

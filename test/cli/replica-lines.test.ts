@@ -68,8 +68,8 @@ describe('membership and leadership', () => {
       return lines.formatStep({ type: 'message', from: nodeId(from), message }, message.type === 'join' ? [asks] : []);
     };
     const sentence =
-      'replica 1 does not answer, perhaps because it runs an older version: ' +
-      'start all replicas with the same version of paxos-tui';
+      'replica 1 does not answer, perhaps because it runs an older version of paxos-tui. ' +
+      'Start all replicas with the same version';
     const joins = Array.from({ length: 12 }, () => hear(1, { type: 'join' }));
     expect(joins.flat()).toEqual([sentence]);
     const answered = Array.from({ length: 12 }, () => [
@@ -109,9 +109,9 @@ describe('membership and leadership', () => {
     };
     expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
-      'this replica cannot vote, because its disk is new; it only learns decisions. ' +
-        'To let the replica vote again, remove it from the cluster and add it back. ' +
-        'One command does both: type "members add 0 remove 0" in a client',
+      'this replica cannot vote, because its disk is new, so it may have forgotten earlier promises. ' +
+        'It only learns decisions. To vote again, the replica must rejoin the cluster with its new disk. ' +
+        'Type "members add 0 remove 0" in a client: "add" admits the new disk, and "remove" retires the old disk',
     );
   });
 
@@ -122,7 +122,7 @@ describe('membership and leadership', () => {
     lines.formatStep({ ...boot, disk: 'f'.repeat(16) }, []);
     const printed = lines.formatStep(timer, [{ type: 'configured', configuration }]);
     expect(printed[0]).toBe('replicas 1 and 2 keep the log');
-    expect(printed.at(-1)).toContain('this replica cannot vote, because it is not a member of the cluster;');
+    expect(printed.at(-1)).toContain('this replica cannot vote, because it is not a member of the cluster.');
   });
 
   test('a replica prints when it campaigns, leads, follows a re-added replica, or loses the leader', () => {

@@ -28,7 +28,7 @@ describe('a scenario', () => {
     expect(await runHere('scenario', scenario)).toEqual({
       code: 0,
       stdout: right,
-      stderr: `paxos-tui: ${scenario}: 12 commands, every answer as expected\n`,
+      stderr: `paxos-tui: ${scenario}: ran 12 commands; the output was as expected\n`,
     });
   });
 
@@ -41,14 +41,14 @@ describe('a scenario', () => {
         '  a1 receives prepare 1.p0 from p0\n    persists promised 1.p0\n' +
         '-   a1 -> p0 promise 2.p0\n+   a1 -> p0 promise 1.p0\n',
     );
-    expect(stderr).toContain('the answers to 1 of 12 commands differ from those in the file; use --write to save');
+    expect(stderr).toContain('1 of 12 commands gave unexpected output; use --write to save');
   });
 
   test('is rewritten by --write, and then passes', async () => {
     const wrong = file('rewritten.txt', right.replace('a1 -> p0 promise 1.p0', 'a1 -> p0 promise 2.p0'));
     expect(await runHere('scenario', '--quiet', '--write', wrong)).toMatchObject({
       code: 0,
-      stderr: `paxos-tui: ${wrong}: updated, 1 answer changed\n`,
+      stderr: `paxos-tui: ${wrong}: updated, 1 output changed\n`,
     });
     expect(readFileSync(wrong, 'utf8')).toBe(right);
     expect((await runHere('scenario', '--quiet', wrong)).code).toBe(0);
@@ -59,9 +59,9 @@ describe('a scenario', () => {
     const played = await runHere('scenario', '--quiet', bare);
     expect(played).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining('the file has no answer for 2 of 2 commands'),
+      stderr: expect.stringContaining('the file has no expected output for 2 of 2 commands'),
     });
-    expect((await runHere('scenario', '--quiet', '--write', bare)).stderr).toMatch(/: updated, \d+ answers added\n$/);
+    expect((await runHere('scenario', '--quiet', '--write', bare)).stderr).toMatch(/: updated, \d+ outputs added\n$/);
     expect(readFileSync(bare, 'utf8')).toContain('\n----\nc3 is asked to propose x\n');
   });
 
@@ -73,7 +73,7 @@ describe('a scenario', () => {
     const [first, second, third] = stderr.split('\n');
     expect(first).toContain(`paxos-tui: ${bad}:2: unknown command "clutser"; did you mean cluster?`);
     expect(second).toMatch(/none\.txt: there is no such file$/);
-    expect(third).toMatch(/12 commands, every answer as expected$/);
+    expect(third).toMatch(/ran 12 commands; the output was as expected$/);
   });
 
   test('without a command is refused', async () => {
@@ -112,7 +112,7 @@ describe('the shipped scenarios', () => {
     expect(played).toMatchObject({
       code: 0,
       stdout: right,
-      stderr: 'paxos-tui: one-value-is-chosen: 12 commands, every answer as expected\n',
+      stderr: 'paxos-tui: one-value-is-chosen: ran 12 commands; the output was as expected\n',
     });
     expect((await runHere('scenario', 'basics/one-value-is-chosen')).stdout).toBe(right);
   });
@@ -120,7 +120,7 @@ describe('the shipped scenarios', () => {
   test('also work by the names that they had in earlier versions', async () => {
     for (const name of ['a-lost-submit-is-said-again', 'broadcast/a-lost-submit-is-said-again']) {
       const { code, stderr } = await runHere('scenario', '--quiet', name);
-      expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringContaining('every answer as expected') });
+      expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringContaining('the output was as expected') });
     }
     const names = new Set((await listShippedScenarios(scenariosFolder)).map(({ name }) => name));
     for (const [earlier, current] of renamedScenarios) {

@@ -139,13 +139,11 @@ describe('the summary', () => {
 
   test('names the goals that no seed reached, and says what that means after many seeds', () => {
     const missing =
-      '25 of 26 situations worth testing occurred in these runs; ' +
-      `never occurred: ${describeCoverageGoal('a duel')}`;
+      '25 of 26 tricky situations occurred in these runs. ' + `These did not: ${describeCoverageGoal('a duel')}`;
     expect(linesOf(1_000, duelless).slice(2)).toEqual([missing]);
     expect(linesOf(1_001, duelless).slice(2)).toEqual([
       missing,
-      '1,001 runs never led to these situations, so ' +
-        'they may be impossible in this cluster (for example, a duel needs two proposers)',
+      'some situations may be impossible in this cluster; for example, a duel needs two proposers',
     ]);
   });
 
@@ -160,7 +158,7 @@ describe('the summary', () => {
   test('describes a missing goal in plain words if its name is unclear', () => {
     const { 'a wiped acceptor asked to vote': _wiped, ...others } = all;
     expect(linesOf(1_000, others).slice(2)).toEqual([
-      '25 of 26 situations worth testing occurred in these runs; never occurred: ' +
+      '25 of 26 tricky situations occurred in these runs. These did not: ' +
         'an acceptor that was asked to vote after it had lost its disk',
     ]);
   });
@@ -168,8 +166,8 @@ describe('the summary', () => {
   test('is short if every goal was reached', () => {
     expect(linesOf(10_000, all)).toEqual([
       'run3, seeds 1 to 10000: 10,000 runs finished, no property was violated',
-      '20,000,000 events, 0 decrees; no seed was repeated to check that it gives the same run',
-      '26 of 26 situations worth testing occurred in these runs',
+      '20,000,000 events, 0 decrees; no run was repeated to check that the same seed gives the same result',
+      '26 of 26 tricky situations occurred in these runs',
     ]);
   });
 });

@@ -33,7 +33,7 @@ describe('one seed', () => {
     const first = await run('sim', 'run3', '--seed', '6');
     expect(first).toMatchObject({ code: 0, stderr: '' });
     expect(first.stdout).toMatch(/^ {3}0\.\d{3} {5}p0 -> a2 {2}prepare 1\.p0$/m);
-    expect(first.stdout).toMatch(/^ {3}0\.\d{3} {11}p0 {2}counts a quorum: 1\.p0 = \d+ is chosen$/m);
+    expect(first.stdout).toMatch(/^ {3}0\.\d{3} {11}p0 {2}counts a quorum of votes: 1\.p0 = \d+ is chosen$/m);
     expect(first.stdout).toMatch(
       /^safety holds: no property was violated\nthe expectation held: .*\nseed 6 \(repeat with --seed 6\)\n/m,
     );
@@ -76,14 +76,14 @@ describe('one seed', () => {
     expect(sound).toEqual({
       code: 0,
       stdout:
-        'seed 6: no property was violated, so --shrink has no failing run to shorten\n' +
-        'to search for a failing seed, use --seeds 1..1000 instead of --shrink and --seed\n',
+        'seed 6: no property was violated, so --shrink has no failing run to shorten.\n' +
+        'To search for a failing seed, use --seeds 1..1000 instead of --shrink and --seed\n',
       stderr: '',
     });
     const stuck = await runHere('sim', 'run3', '--set', 'loss=100%', '--shrink');
     expect(stuck).toMatchObject({ code: 3, stderr: '' });
     expect(stuck.stdout).toMatch(
-      /^seed 1: this run failed, but violated no property; --shrink can shorten only a safety violation\n/,
+      /^seed 1: this run was safe, but did not end as expected\. --shrink shortens only runs that violate safety\n/,
     );
   });
 
@@ -129,11 +129,13 @@ describe('many seeds', () => {
     expect(code).toBe(0);
     expect(stdout).toMatch(/^run3, seeds 1 to 4: 4 runs finished, no property was violated\n/);
     expect(stdout).toMatch(
-      /^[\d,]+ events, \d+ decrees; each seed ran twice, to check that a seed always gives the same run\n/m,
+      /^[\d,]+ events, \d+ decrees; repeated every run, to check that the same seed gives the same result\n/m,
     );
-    expect(stdout).toMatch(/^\d+ of \d+ situations worth testing occurred in these runs/m);
+    expect(stdout).toMatch(/^\d+ of \d+ tricky situations occurred in these runs/m);
     // On a slow machine, a progress line may precede this summary.
-    expect(stderr).toMatch(/(^|\n)paxos-tui: [\d,]+ events of 4 seeds in [\d.]+ s, [\d,]+ events a second\n$/);
+    expect(stderr).toMatch(
+      /(^|\n)paxos-tui: simulated 4 runs \([\d,]+ events\) in [\d.]+ s, [\d,]+ events a second\n$/,
+    );
     expect((await run('sim', 'run3', '--seeds', '1..4', '--cores', '1')).stdout).toBe(stdout);
   });
 
@@ -192,8 +194,8 @@ describe('seeds on many machines', () => {
     expect(early.code).toBe(4);
     const missing = 'sim run3 --seeds 3..4 --report 3-4.json';
     expect(early.stderr).toBe(
-      'paxos-tui: there are no results for 2 seeds (3..4); ' +
-        `run these seeds with "paxos-tui ${missing}", then merge the new file too\n`,
+      'paxos-tui: there are no results for 2 seeds (3..4). ' +
+        `To simulate these seeds, run "paxos-tui ${missing}". Then merge again, and include 3-4.json\n`,
     );
     const merged = await runHere('sim', '--merge', first, ...others, '--report', file('merged.json'));
     expect(merged).toMatchObject({ code: 0, stdout: whole.stdout, stderr: '' });

@@ -69,7 +69,7 @@ test('a line that is too long is refused once, after all earlier lines are decid
   decide(1, 2);
   expect(refusals).toEqual([
     'line 3 of standard input is longer than the limit of 15900 bytes. ' +
-      'This line and all later lines were not submitted. All earlier values were decided',
+      'Only the earlier lines were submitted, and they were all decided',
   ]);
 });
 

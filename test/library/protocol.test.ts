@@ -73,7 +73,9 @@ test('an invariant that breaks is named, with the step that broke it', () => {
   };
   const { verdict } = simulate({ protocol: { ...voting(3), invariants } });
   expect(verdict.text).toBe('invariants: nobody counts more than one vote');
-  expect(verdict.violations[0]?.evidence.at(-1)?.text).toMatch(/^n\d took the step that broke the invariant$/);
+  expect(verdict.violations[0]?.evidence.at(-1)?.text).toMatch(
+    /^n\d took a step, and afterwards the protocol's invariant was false$/,
+  );
 });
 
 test('a restarted node gets its saved state, unless its disk was wiped', () => {
@@ -103,7 +105,10 @@ test('a node that sends to itself for ever does not stop virtual time', () => {
 
 test.each([
   [() => [{ sent: 1 }], 'message() threw an error: expected an effect'],
-  [() => [{ send: 1, to: 9 }], 'message() threw an error: { send, to }: "to" names the node 9, which does not exist'],
+  [
+    () => [{ send: 1, to: 9 }],
+    'message() threw an error: cannot send the message: expected the id of an existing node in "to", found 9',
+  ],
   [() => 5, 'message() must return an array of effects'],
   [() => JSON.parse('{'), 'message() threw an error: '],
 ])('a mistake in %s is reported', (message, sentence) => {

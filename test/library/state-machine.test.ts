@@ -55,7 +55,11 @@ test('a single-decree preset refuses an app', () => {
 test.each([
   [{}, 'app: expected a state machine with the functions create() and apply(state, command)'],
   [{ ...counter, snapshot: String }, 'app: expected both snapshot(state) and restore(text), or neither'],
-  [{ ...counter, create: () => new Map() }, 'app: the state is not plain data: define snapshot() and restore()'],
+  [
+    { ...counter, create: () => new Map() },
+    'app: the state is not plain data, so it cannot be saved as JSON. ' +
+      'Add the functions snapshot(state) and restore(text) to your state machine',
+  ],
   [
     { ...counter, snapshot: () => '{}', restore: () => ({ count: 5 }), commands: 7 },
     'app: commands: expected an array',
