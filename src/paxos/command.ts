@@ -55,7 +55,10 @@ export function createCommandFormatter(
 ): (sequence: number, operation: string) => string {
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
-  /** `third` is the text between the sequence number and the operation. We rebuild it only when `length` changes. */
+  /**
+   * `third` caches the text between the sequence number and the operation. That text includes the operation's length,
+   * so we rebuild it whenever the length changes.
+   */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {
     if (operation.length !== length) {
@@ -161,8 +164,8 @@ export type CommandArrays = {
 };
 
 /**
- * A batch and its parsed commands. A leader needs the parsed form twice, when the batch arrives and when the batch is
- * decided, so we cache it.
+ * A batch of commands and its parsed form. A leader needs the parsed form twice: when a client sends the batch, and
+ * when the batch is decided. So we cache it.
  */
 type CachedBatch = { text: string; commandArrays: CommandArrays };
 const cachedBatchesMax = 16;

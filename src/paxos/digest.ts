@@ -32,7 +32,7 @@ export function utf8LengthBound(text: string): number {
 function cachedPropertiesOf(text: string): CachedProperties {
   const known = cachedProperties[cacheIndexOf(text)];
   if (known !== undefined) return known;
-  // Hashes the text's bytes, since V8 is slow at reading a concatenated string character by character.
+  // We encode the text and hash the bytes. Hashing character by character is slow in V8 if the string is concatenated.
   const { written } = encoder.encodeInto(text, encodeBuffer);
   return cacheAsciiProperties(text, encodeBuffer, 0, written) ?? cacheProperties(text, propertiesOf(text));
 }
@@ -41,8 +41,10 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * For ASCII text, bit 0x40 of this field is set exactly if no character code is below 32. The field is the AND of
-   * `code | (code << 1)` over all characters, which needs no branch: every code from 32 to 127 has bit 0x20 or 0x40.
+   * Tells whether an ASCII text has control characters (codes below 32): if it has none, bit 0x40 is set.
+   *
+   * Every code from 32 to 127 has bit 0x20 or bit 0x40, and lower codes have neither. The shift in `code | (code << 1)`
+   * copies bit 0x20 to bit 0x40. This field is the AND of that expression over all characters.
    */
   readonly andedCharacterBits: number;
 };

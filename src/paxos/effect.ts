@@ -81,9 +81,9 @@ export type Input =
       /** Id of this node's disk. Absent for single decrees. */
       readonly disk?: string;
       /**
-       * Set if users start the nodes by hand, without a supervisor. Initial members that have all lost their disks can
-       * then bootstrap a second log under the same cluster id. So replicas must verify that their peers' logs stem from
-       * the same bootstrap as their own.
+       * Set if users start the nodes by hand, so that no supervisor knows whether the cluster has run before. If all
+       * initial members lose their disks, they will bootstrap a second log under the same cluster id. So each replica
+       * must check that its peers have the same log as it does.
        */
       readonly byHand?: true;
     }
@@ -190,7 +190,7 @@ export type LogTimer =
   /** The leader resends accepts to members that have not voted. */
   | { readonly type: 'commander-resend'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'heartbeat'; readonly ballot: Ballot }
-  /** The election timeout, as in Raft. `heard` is the timer's serial number: only the latest timer counts. */
+  /** The election timeout, as in Raft. Each reset sets a new timer, numbered in `heard`. Only the latest one counts. */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }
   /** A replica checks whether it is missing decided slots. */
@@ -229,16 +229,18 @@ export type NonCheckpointRecord =
    */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
-   * Membership configurations. In a replicated log, `configurations` holds the initial members, or the configurations
-   * that a node received when it joined.
+   * Membership configurations. The two protocols use this record differently.
    *
-   * In an atomic broadcast, the last entry is the acceptor's latest configuration. If there are two entries, the first
-   * is the active configuration (persisted by a quorum). Version 0.1.0 always wrote a single entry.
+   * A replicated log stores the initial members here. A node that joined later stores the configurations it received.
+   *
+   * An acceptor of an atomic broadcast stores `[active, latest]`: the last configuration that it knows a quorum has
+   * persisted, and the last one that it has persisted itself. It stores just `[latest]` if it knows no active
+   * configuration. Version 0.1.0 always stored just `[latest]`.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**
    * A snapshot of the app, client sessions and membership after executing all slots below `slot`. `compactedBelow` is
-   * the first slot that is still in the log. Older versions did not write this field.
+   * the first slot that is still in the log; it is absent on disks from older versions of paxos-tui.
    */
   | {
       readonly type: 'log-snapshot';
@@ -285,10 +287,10 @@ export type LogEffect =
   /**
    * Reports that this node is waiting for `nodes`. An empty list means that the wait is over. There are three cases:
    *
-   * - Neither `change` nor `leaving` is set: a replica is waiting to learn who the members are.
-   * - `change` is a membership change that the leader delays, because too few members of the new configuration respond.
-   * - `leaving` lists the nodes that a membership change has removed. They must keep running until `nodes` have caught
-   *   up with the log, and the leader delays its reply until then.
+   * - Neither `change` nor `leaving` is set: a replica is waiting for `nodes` to tell it who the members are.
+   * - `change` is set: the leader delays this membership change, because the members in `nodes` do not respond.
+   * - `leaving` is set: a membership change has removed these nodes. They must keep running until the members in
+   *   `nodes` have caught up with the log. The leader delays its reply to the client until then.
    */
   | {
       readonly type: 'blocked';

@@ -24,10 +24,10 @@ export type MulticastSettings = {
   readonly acceptorsMax: number;
 };
 
-/** Exclusive upper bound of the ids within a role. */
+/** The nodes of each group are numbered from 1 to `idsPerGroup - 1`. */
 export const idsPerGroup = 20;
 
-/** Returns the node id for an id within a group (1 to `idsPerGroup - 1`), such as acceptor 2. */
+/** Converts a group and a number within that group, such as acceptor 2, to the cluster-wide node id. */
 export const nodeInGroup = (group: GroupName, id: number): NodeId =>
   nodeId(groupNames.indexOf(group) * idsPerGroup + id);
 

@@ -18,7 +18,7 @@ type SendPosition = { readonly effects: Effect[]; readonly index: number; readon
 /**
  * Merges messages in `steps` that have the same type and receivers, in place.
  *
- * The merged message is sent by the last of the steps involved. If an earlier step sent it, the checker would see
+ * The merged message is sent by the last of the steps involved. Sending it in an earlier step would show the checker
  * content that the node had not produced yet.
  *
  * Merged messages stay within `wholeBytesMax`, the largest datagram size that avoids IP fragmentation. With
@@ -50,7 +50,7 @@ export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POS
   for (const effects of thinned) removePlaceholders(effects);
 }
 
-/** Replaces a send that was merged into a later one, so that effect indexes stay valid while `joinSends` runs. */
+/** A dummy effect. It takes the place of a merged send, so that effect indexes stay valid while `joinSends` runs. */
 const joinedSendPlaceholder: Effect = { type: 'leader-changed', ballot: null };
 
 function removePlaceholders(effects: Effect[]): void {
@@ -100,8 +100,8 @@ function payloadBytes(message: LogMessage): number {
 }
 
 /**
- * Returns the largest payload of a merged message that is sure to fit in one datagram. Like `payloadBytes`, it counts
- * bytes for `slot-accept` and characters for other messages.
+ * Returns the largest payload of a merged message that is sure to fit in one datagram. The unit is the same as in
+ * `payloadBytes`: bytes for `slot-accept`, but, despite the name, characters for all other messages.
  */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;

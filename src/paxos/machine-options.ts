@@ -17,8 +17,8 @@ export type ClientTask = {
   /** Selects the proposer that the client asks first: an index into the list of proposers, modulo its length. */
   readonly proposerIndex: number;
   /**
-   * How long the client waits before it starts, in milliseconds at full speed. In single-decree Paxos, the wait begins
-   * when the client receives the result of the leader election (the `start` message).
+   * How long the client waits before its first request, in milliseconds. Slow motion stretches this time. In
+   * single-decree Paxos, the wait begins when the client receives the result of the leader election.
    */
   readonly afterMs: number;
   /** The workload, for a client of a replicated log. `value` is then null. */

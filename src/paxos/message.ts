@@ -31,13 +31,13 @@ export type LogMessage =
       readonly configuration?: MemberConfiguration;
     }
   /**
-   * Phase 1b: lists the proposals that the acceptor has accepted in slots starting at `from`. Slots below
+   * Phase 1b: lists the proposals that the acceptor has accepted, starting at the slot `from`. Slots below
    * `compactedBelow` are not covered, because the acceptor has compacted them.
    *
    * A long promise is split into parts. All parts must come from the same acceptor state (`stateVersion`).
    *
-   * In an atomic broadcast, the promise is multicast to all proposers. `to` is the disk id of the proposer that sent
-   * the prepare.
+   * In an atomic broadcast, all proposers receive the promise. So the field `to` names the proposer that sent the
+   * prepare, by its disk id.
    */
   | {
       readonly type: 'slot-promise';
@@ -90,7 +90,10 @@ export type LogMessage =
       readonly durable: Slot;
       /** One above the highest slot that the sender accepted or learned. */
       readonly endSlot: Slot;
-      /** The hash of all values that the announced snapshot covers, to detect divergence. Absent in other statuses. */
+      /**
+       * Present only if the sender has just taken a snapshot: the hash of all values that the snapshot covers.
+       * Receivers compare it with their own hash to detect divergence.
+       */
       readonly history?: number;
     }
   /** Pre-vote: asks whether the receiver still hears from a leader. No node's ballot changes. */
@@ -128,14 +131,16 @@ export type LogMessage =
       readonly text: string;
     }
   /**
-   * Asks who the members are. A joining node sends this message, but does not become a member by doing so. Other
-   * replicas send it to check that a peer's log comes from the same bootstrap as theirs (see bootstrap.ts).
+   * Asks who the members are. A joining node sends this message, but does not become a member by doing so. A replica
+   * that already knows the members may send it, too: the reply shows whether the peer has the same log (see
+   * bootstrap.ts).
    */
   | { readonly type: 'join' }
   /**
-   * Asks an initial member whether it already knows a configuration. Before a node creates the cluster, it asks all
-   * other initial members at least twice; `round` counts these passes. `start` is a random number that the sender draws
-   * at boot, so that it can ignore replies from before a restart.
+   * Asks an initial member whether it already knows a configuration. The node that creates the cluster asks all other
+   * initial members at least twice, to prove that all disks were empty at the same moment (see bootstrap.ts).
+   * - `round` is 1 for the first pass, 2 for the second, and so on. It has nothing to do with ballots.
+   * - `start` is a random number drawn at boot. It lets the sender ignore replies from before a restart.
    */
   | { readonly type: 'bootstrap-probe'; readonly start: number; readonly round: number }
   /** Reply to `bootstrap-probe`: "I know no members". A replica that knows the members sends `join-reply` instead. */
@@ -147,16 +152,17 @@ export type LogMessage =
   | { readonly type: 'join-reply'; readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
 /**
- * A long promise is sent in parts, which are combined only if they have the same `stateVersion` (the version of the
- * acceptor's state). At a restart, `stateVersion` jumps to a new multiple of this constant, so that old and new parts
- * are never combined. The versions wrap around after 2,048 restarts.
+ * A long promise is sent in parts, and all parts must describe the same acceptor state. So the proposer combines only
+ * parts with the same `stateVersion`. At each restart, the acceptor moves `stateVersion` to a new multiple of this
+ * constant, so that it does not reuse a version from before the restart. Versions repeat only after 2,048 restarts.
  */
 export const stateVersionsPerStart = 1 << 20;
 
-// Messages that only the atomic broadcast uses. It shares these with the replicated log: slot-prepare, slot-promise,
-// slot-accept, slot-rejected, heartbeat, catch-up and decisions. Nodes do not know each other beforehand, so each
-// message goes to a whole multicast group. Configurations identify an acceptor by the random disk id that it chooses at
-// its first start.
+// The messages below are used only by the atomic broadcast. The broadcast also uses some messages of the replicated
+// log: slot-prepare, slot-promise, slot-accept, slot-rejected, heartbeat, catch-up and decisions.
+//
+// Nodes do not know each other beforehand. So each message goes to a whole multicast group, and each acceptor
+// identifies itself by a random disk id that it chooses at its first start.
 
 export type BroadcastMessage =
   /**
@@ -207,8 +213,9 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * Normally the active configuration (persisted by a quorum). The acceptor sends the configuration that it
-       * persisted last if it knows no active one, or if the `acceptor-probe` contained a configuration.
+       * Normally the active configuration (persisted by a quorum). An acceptor that knows no active one sends the
+       * configuration that it persisted last. It does the same if the probe asked it to persist a configuration, so
+       * that the proposer can see whether it did.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;
@@ -432,8 +439,8 @@ export function ballotOf(message: Message): Ballot | null {
 }
 
 /**
- * Whether the type belongs to phase 1 or 2 of single-decree Paxos. A node ignores such a message if the sender's disk
- * was replaced, because the sender has then forgotten its ballots, promises and votes.
+ * Whether the type belongs to phase 1 or 2 of single-decree Paxos; all of these count as votes here. A node that has
+ * lost its disk has forgotten its ballots, promises and votes, so other nodes ignore these messages from it.
  */
 export function countsAsVote(type: MessageType): boolean {
   return type === 'prepare' || type === 'promise' || type === 'accept' || type === 'accepted' || type === 'rejected';

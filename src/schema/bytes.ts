@@ -13,7 +13,10 @@ export type ByteReader = {
   readonly bytes: Uint8Array;
   /** Position of the next byte. A read past the end still advances it, which is how truncated input is detected. */
   offset: number;
-  /** The first decoding error, unless the input was merely cut short. Use `faultSoFar`, which covers that case too. */
+  /**
+   * The first decoding error. Reading past the end does not set this field, so use `faultSoFar`, which detects that
+   * too.
+   */
   fault: ByteFault | null;
 };
 

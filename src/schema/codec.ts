@@ -81,7 +81,10 @@ export type LayoutTable<Value extends WithType> = {
 type LayoutWithCode<Value extends WithType> = ObjectEncoding<Value> & {
   readonly type: Value['type'];
   readonly code: number;
-  /** A type gets a new wire layout when it gains an optional field. This is that field, or null in the first layout. */
+  /**
+   * Each time a type gains an optional field, it gets an additional wire layout. This is the name of the field that
+   * this layout added. It is null in the type's original layout.
+   */
   readonly newFieldName: string | null;
 };
 

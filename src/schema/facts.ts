@@ -8,12 +8,15 @@ import type { Effect, Input, PersistRecord } from '../paxos/effect.js';
 import { digestOfText } from '../paxos/digest.js';
 import type { ProtocolEvent } from './trace.js';
 
-/** Maximum number of slots in one protocol event. Each added slot copies the event's list of value digests. */
+/**
+ * Maximum number of slots in one protocol event. To add a slot to an event, we copy the event's whole list of digests.
+ * Without a limit, that would take quadratic time.
+ */
 const digestsPerEventMax = 64;
 
 /**
- * Appends a step's protocol events, if any, to the list `facts`. Consecutive slots are merged into one proposal event
- * or one vote event. Promises and votes are reported only after they are durable.
+ * Appends a step's protocol events, if any, to `facts`. If the step proposes in slots 5, 6 and 7, we append one event
+ * for all three, and likewise for votes. Promises and votes are reported only after they are durable.
  */
 export function appendProtocolEvents(facts: ProtocolEvent[], input: Input, effects: readonly Effect[]): void {
   const booted = input.type === 'boot' ? bootedEvent(input) : null;

@@ -54,9 +54,15 @@ export type PlayMessage = {
   readonly deliverCommand: string;
   readonly dropCommand: string;
   readonly duplicateCommand: string;
-  /** The command that delivers all in-flight messages of this type to this receiver. If `isHeld`, only this message. */
+  /**
+   * The command that delivers all in-flight messages of this type to this receiver. For a held message, the command
+   * delivers just that message.
+   */
   readonly deliverSameTypeCommand: string;
-  /** The command that drops all in-flight messages of this type. If `isHeld`, it drops only this message. */
+  /**
+   * For an in-flight message, the command that drops all in-flight messages of its type. For a held message, the
+   * command that drops just that message.
+   */
   readonly dropSameTypeCommand: string;
 };
 

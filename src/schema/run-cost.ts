@@ -11,7 +11,10 @@ export const runCost = v.object({
   /** Messages per client request. Only messages among nodes and services count, not those of clients. */
   messagesPerRequest: figure,
   answers: timeDistribution,
-  /** Time from the acknowledgement of a write to the last read that missed it. Null if no write was timed. */
+  /**
+   * How long an acknowledged write took to become visible at all nodes. The time ends with the last read that did not
+   * yet return the written value. Null if no write was seen to reach all nodes.
+   */
   shownByAll: v.nullable(timeDistribution),
 });
 

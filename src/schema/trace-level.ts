@@ -193,8 +193,8 @@ export type LatencyCounter = {
 export function createLatencyCounter(): LatencyCounter {
   let counts = new Map<number, number>();
   /**
-   * The last `row.count` operations all took `row.us` microseconds, and are not yet added to `counts`. Consecutive
-   * operations often have equal latency, and adding them together saves many map updates.
+   * The current streak of operations with equal latency: `count` operations took `us` microseconds each. We add a
+   * streak to `counts` all at once, which saves many map updates.
    */
   const row = { us: 0, count: 0 };
   const count = (): void => {

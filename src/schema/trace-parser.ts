@@ -319,8 +319,9 @@ export function parseTraceRecord(value: unknown): { ok: true; record: TraceRecor
 }
 
 /**
- * Casts a parsed record to `ReleasedRecord`, whose ids have branded types. A call compiles only if `ParsedRecord` and
- * `ReleasedRecord` differ in nothing but brands and `readonly`.
+ * Casts a parsed record to `ReleasedRecord`, in which ids have types such as `NodeId` instead of plain `number`. The
+ * parameter type guards the cast: if the two record types differ in more than these id types and `readonly`, it becomes
+ * `never`, and callers fail to compile.
  */
 function toBrandedRecord(
   output: SameShape<ParsedRecord, ReleasedRecord> extends true ? ParsedRecord : never,

@@ -27,8 +27,8 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
     return;
   }
   if (probe.configuration !== null) considerConfiguration(acceptor, from, probe.configuration, probe.isActive, effects);
-  // If the probe asked us to persist a configuration, we reply with the one that we have persisted. Otherwise we reply
-  // with the latest one, since the proposer is looking for the configuration in use.
+  // A probe with a configuration asks us to persist it. The reply shows whether we did: it has the configuration that
+  // we persisted last, active or not. Any other probe gets our active configuration, if we have one.
   const configuration =
     probe.configuration === null ? latestConfigurationOf(acceptor) : acceptor.persistedConfiguration;
   effects.push(

@@ -1,21 +1,21 @@
 /**
  * Configurations of an atomic broadcast. A configuration lists the acceptors that are members, each by node id and disk
- * id. Over the life of a cluster (a "run"), members are added but never removed. Acceptors that start with empty disks
- * can begin a new run.
+ * id. Members are added but never removed. Acceptors that start with empty disks can form a new cluster; the code calls
+ * the life of one cluster a "run".
  *
  * A quorum is always a majority of the maximum number of acceptors (`acceptorsMax`). If that maximum is 5, a quorum is
  * 3, even with only 3 members. So any two quorums intersect, even across configurations, as long as no disk is lost.
  *
- * Each configuration has a number, which works like a ballot. Before a proposer uses a new configuration C, the
- * following must happen:
+ * Each configuration has a number, which works like a ballot. A proposer needs two rounds of messages before it can use
+ * a new configuration C:
  *
- * 1. The proposer asks the acceptors to persist C. An acceptor refuses if it has already persisted an equal or higher
- *    number. It also refuses if C drops a member of the last configuration that it persisted as active (step 3).
- * 2. A quorum of C's members persists C. From then on, we call C "active". If C never gets this far, it has no effect.
- * 3. The proposer asks the acceptors to persist the fact that C is active. An acceptor refuses if it has meanwhile
- *    persisted a higher number.
- * 4. A quorum persists that fact. No later configuration can now drop a member of C: every quorum includes an acceptor
- *    that would refuse in step 1.
+ * 1. The proposer asks the acceptors to persist C. Once a quorum of C's members has done so, C is "active". If C never
+ *    gets this far, it has no effect.
+ * 2. The proposer tells the acceptors that C is active, and waits until a quorum has persisted that fact.
+ *
+ * An acceptor refuses round 1 if it has persisted an equal or higher number, and round 2 if it has persisted a higher
+ * number. It also refuses round 1 if C drops a member of the last configuration that it knows to be active. So after
+ * round 2, no later configuration can drop a member of C: every quorum includes an acceptor that would refuse.
  */
 import type { NodeId } from '../ballot.js';
 import type { MemberConfiguration } from '../members.js';

@@ -65,8 +65,8 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // An unsolicited status could be stale, so it may update an earlier report from the same disk, but not create one. A
-  // new acceptor or disk must answer a probe first.
+  // A status that answers no probe could be very old, so it does not prove that its sender is running. We use such a
+  // status only if we already have a report from the same disk.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -79,17 +79,17 @@ export function handleAcceptorStatus(
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // The acceptor does not know yet that the configuration is active. A probe from the leader carries that news.
+  // If the acceptor does not know yet that the configuration is active, the leader sends a probe to tell it.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
 }
 
 /**
- * Check-quorum: the leader counts an acceptor as alive if its status shows that it follows our ballot. An idle leader
- * gets no votes, so it would otherwise step down.
+ * Records for check-quorum that an acceptor is alive, if its status shows that it follows our ballot. Votes alone would
+ * not do: an idle leader gets no votes, and would step down.
  *
- * If the acceptor has not promised our ballot yet, for example because it started late, resends the prepare.
+ * The acceptor may not have promised our ballot yet, for example because it started late. We then resend the prepare.
  */
 function recordActiveAcceptor(
   proposer: Proposer,
@@ -235,8 +235,8 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
   startCampaign(proposer, statuses, effects);
 }
 
-// Choosing the next configuration. We try to make every running acceptor a member, unless its node id already belongs
-// to a member with a different disk id.
+// Choosing the next configuration. We try to make every running acceptor a member. The exception is a member that comes
+// back with a different disk: each node id keeps the disk id with which it joined.
 //
 // A bad choice here cannot violate safety: the acceptors refuse an unsafe configuration (see configurations.ts).
 
@@ -248,8 +248,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   const { configuration, proposedConfiguration, acceptorsMax, quorum, probeCount, probesOutstanding } = proposer;
   const base = latestActiveConfiguration(proposer, answers) ?? latestLegacyConfiguration(answers);
   const members = nextMembers(proposer, base, answers);
-  // Collects the configuration that each of `members` has on disk, according to recent reports. We need a quorum of
-  // reports to choose a configuration number that a quorum will accept.
+  // An acceptor refuses a new configuration unless its number is higher than the one on the acceptor's disk. So before
+  // we choose a number, we need recent reports from a quorum that say which configuration each has on disk.
   const persistedConfigurations = members.flatMap(({ node, disk }) => {
     const report = answers.get(node);
     return report?.disk === disk && report.answeredProbe >= Math.max(1, probeCount - probesOutstanding)
@@ -258,16 +258,17 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // Reuses the latest active configuration (`base`) if there is no member to add and no acceptor reports a newer
-  // configuration. An acceptor with a newer one would refuse `base`.
+  // `base` is the latest active configuration. We keep using `base` if it already has all the members that we want. But
+  // if an acceptor has persisted a higher number, that acceptor would refuse `base`, so we need a new one.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
       : { configuration: base, isActive: true };
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
-  // Some acceptors may already have persisted a new configuration that is not active yet. We adopt it instead of
-  // competing with it, if it has all the members that we want and can still reach a quorum.
+  // Some acceptors may already have persisted a new configuration that is not active yet. We would rather finish that
+  // configuration than compete with it. It must have all the members that we want, and a quorum of acceptors must
+  // either have it on disk or still be able to persist it.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>
@@ -314,12 +315,11 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
   [...answers].filter(([node, { disk }]) => isMember(configuration, node, disk)).length;
 
 /**
- * Version 0.1.0 persisted configurations, but not which one was active. For such disks we have to guess. We consider
- * the acceptors that have promised or accepted something, and pick the configuration that is most common on their
- * disks.
+ * Guesses the active configuration from disks written by version 0.1.0, which did not record which one was active. We
+ * look at the acceptors that have promised or accepted something, and pick their most common configuration.
  *
- * The guess may be wrong, so it gets the number -1, lower than any persisted configuration. `nextConfiguration` then
- * treats it as outdated, and proposes its members as a new configuration.
+ * The guess may be wrong, so it must not be used directly. We give it the number -1, which is below all real numbers.
+ * That makes `nextConfiguration` propose a new configuration with the same members.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>

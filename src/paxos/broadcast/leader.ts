@@ -60,8 +60,8 @@ import {
 /**
  * Starts a campaign (phase 1), given recent `statuses` from a quorum.
  *
- * Suppose that 3 of 5 acceptors know all decisions below slot 100. Those decisions can then be fetched from any quorum
- * and need not be proposed again, so phase 1 starts at slot 100.
+ * Suppose that 3 of 5 acceptors know all decisions below slot 100. Every quorum includes one of those three, so the
+ * decisions can always be fetched. They need not be proposed again, and phase 1 starts at slot 100.
  *
  * If only two acceptors are up to date, phase 1 may have to start at a much older slot, and all later slots must be
  * proposed again. To avoid that work, we postpone the campaign for as long as the other acceptors keep catching up.

@@ -26,7 +26,10 @@ export type Proposer = {
    */
   session: number;
   probeCount: number;
-  /** The estimated round-trip time to the acceptors, in probe intervals. 0 on a fast network. */
+  /**
+   * How many further probes we expect to send before a probe's answer arrives. This is our estimate of the round-trip
+   * time, in probe intervals. It is 0 on a fast network.
+   */
   probesOutstanding: number;
   /** The highest round that this proposer has used or seen. Its next ballot is higher. */
   highestRound: number;
@@ -60,8 +63,9 @@ export type Proposer = {
   /** This proposer does not campaign until `probeCount` reaches this number. */
   backOffUntilProbe: number;
   /**
-   * A proposer postpones its campaign while lagging acceptors catch up. This is the first slot of phase 1 as computed
-   * at the last postponement; initially -1. We postpone again only if phase 1 can now start at a higher slot.
+   * A proposer postpones its campaign while lagging acceptors catch up. As they catch up, the slot at which phase 1
+   * would start rises. This field holds that slot as of the last postponement (initially -1). If the slot has not risen
+   * since, the acceptors are making no progress, and we stop waiting.
    */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
@@ -248,8 +252,8 @@ export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, di
   configuration !== null && mayVote(configuration, node, disk, bugs);
 
 /**
- * Raises `highestRound` to the round of a ballot that `node` reported. Non-members count, too: `node` may have been a
- * member earlier, or may join later and then reject lower ballots.
+ * Raises `highestRound` to the round of a ballot that `node` reported, even if `node` is not a member. A non-member may
+ * have been a member earlier. It may also become one later, and would then reject any lower ballot of ours.
  */
 export function raiseHighestRound(proposer: Proposer, node: NodeId, disk: string, heard: Ballot | null): void {
   if (heard === null) return;
@@ -334,8 +338,8 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce for a probe. In rare cases the result is 0, which marks a status that answers no probe. That is
- * harmless: the probe just seems unanswered.
+ * Returns the nonce for a probe. An acceptor uses the nonce 0 for a status that it sends unasked. In rare cases this
+ * function returns 0, too. That is harmless: the probe just seems unanswered.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 

@@ -53,8 +53,8 @@ export function dumpAcceptorState(acceptor: Acceptor): StateDump {
 }
 
 /**
- * Returns consecutive slots, starting at `first`, that fit in one `PersistRecord`. They have the same ballot, and this
- * acceptor voted in either all or none of them.
+ * Returns consecutive slots, starting at `first`, that fit in one `PersistRecord`. The range ends where the `ballot` or
+ * the `isAcceptedHere` of the entries changes.
  */
 function slotRangeFrom(entries: Acceptor['slots'], first: Slot): SlotState[] {
   const range: SlotState[] = [];

@@ -109,8 +109,8 @@ export function sendSubmitAcks(
 }
 
 // Forwarding helps a client that is cut off from the leader. All proposers receive the client's messages. If the client
-// keeps resending, a non-leading proposer relays its values to the leader, and relays the leader's acks back. If the
-// resends continue even then, the proposer assumes that the leader is faulty, and tries to replace it.
+// keeps resending, a non-leading proposer forwards the client's values to the leader, and the leader's acks to the
+// client. If the resends still continue, the proposer assumes that the leader is faulty, and tries to replace it.
 
 /**
  * After a client has resent its values this many times, a non-leading proposer forwards them to the leader. A few
@@ -120,8 +120,9 @@ const resendsBeforeForwarding = 5;
 /** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
 /**
- * Once a client's resends stop, we keep forwarding its new values for this many probe intervals. Then we stop, in case
- * the client can reach the leader directly again.
+ * How long a proposer keeps forwarding after the client's last resend, counted in the proposer's periodic probes.
+ * Forwarding itself ends the resends, so their end does not show that the client can reach the leader again. We find
+ * that out by stopping after this time.
  */
 const forwardingProbesMax = 100;
 /**

@@ -36,16 +36,18 @@ export const configurationWaitProbes = 3;
 /** A preempted proposer waits this many probe intervals (`probeWait`) before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * A proposer estimates the round-trip time of its probes, and ignores answers to probes that are older than that. One
- * late answer raises the estimate by at most this many probe intervals, so that an outlier cannot make stale answers
- * look recent. On a slow network, repeated raises reach the real delay.
+ * A proposer trusts only recent answers to its probes. An answer is recent if it arrives within the estimated
+ * round-trip time. A later answer is not trusted, but it raises the estimate by up to this many probe intervals.
+ *
+ * The limit keeps one very late answer from making all stale answers look recent. If the network really is slow, many
+ * answers are late, and the estimate grows step by step.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
 /**
- * A new leader must propose a decided slot again if too few acceptors know the decision. If there are more than this
- * many such slots, a candidate postpones its campaign, so that the lagging acceptors can catch up.
+ * If too few acceptors know a slot's decision, the next leader must propose that slot again, which takes time. If a
+ * proposer would have to repeat more than this many slots, it postpones its campaign and lets the acceptors catch up.
  */
 export const reportedSlotsMax = 256;
 /**
@@ -61,8 +63,10 @@ export const ticksForProbes = (self: NodeId, lag: number): number =>
 export const ticksPerProbe = 8;
 /**
  * A learner's timeout, in ticks of its `learn` timer. It has two uses:
- * - No proposal or vote for this long: the leader is presumably gone, so the learner drops its undecided slots.
- * - No message from its acceptors for this long, and no decision yet: the learner looks for another cluster.
+ * - If no proposal or vote arrives for this long, the leader is presumably gone. The learner discards the proposals and
+ *   votes that it has collected for undecided slots.
+ * - If a learner has no decision yet and its acceptors are silent for this long, it may have picked a dead cluster. The
+ *   learner then looks for other acceptors.
  */
 export const silentTicksMax = 20;
 
@@ -147,7 +151,7 @@ export function recordOverdueMessages(timeout: RetransmissionTimeout, late: numb
   return false;
 }
 
-/** Records that an answer arrived after `turns` ticks. */
+/** Records how long an answer took. `turns` is that time, in timer ticks. */
 export function recordReplyTime(timeout: RetransmissionTimeout, turns: number): void {
   if (turns >= timeout.ticks) {
     timeout.earlyReplies = 0;

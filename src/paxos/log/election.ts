@@ -2,8 +2,8 @@
  * Leader election. Two replicas may lead at once. Ballots (Raft: terms) keep the log consistent even then.
  *
  * 1. Election timeout: a replica that hears from no leader until its election timer fires starts a pre-vote.
- * 2. Pre-vote: the replica asks the other members whether they still hear from a leader. No ballot changes.
- * 3. Campaign: if a phase-1 quorum says no, the replica sends a prepare with a new, higher ballot (Raft: RequestVote).
+ * 2. Pre-vote: the replica asks the others for support. A member grants it if it hears no leader. No ballot changes.
+ * 3. Campaign: with grants from a phase-1 quorum, the replica sends a prepare with a higher ballot (Raft: RequestVote).
  * 4. Becoming leader: once a phase-1 quorum has promised that ballot, the replica leads and sends heartbeats.
  * 5. Check-quorum: a leader steps down if no phase-2 quorum replies within an election timeout.
  * 6. Stepping down: a leader or candidate that learns of a higher ballot follows that ballot's owner.
@@ -47,8 +47,8 @@ import { update } from '../update.js';
 
 /** Handles a heartbeat, which restarts the election timeout. */
 export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effect[]): void {
-  // Resets the backoff of the election timeout. A follower does not need it: a slow network delays heartbeats, but does
-  // not widen the gaps between them.
+  // The backoff lengthens the election timeout when round trips are slow. A follower needs no backoff, because it waits
+  // for no round trip: even on a slow network, heartbeats arrive at their usual interval.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
   resetElectionTimer(replica, effects);
@@ -113,8 +113,9 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
-  // A non-member starts a pre-vote only if it is a former leader that stepped down for lack of replies. Its pre-vote
-  // cannot start a campaign, but can let it resume with its old ballot (`resumeIfUnopposed`).
+  // Normally only members start a pre-vote. The exception is a leader that a membership change has removed, and that
+  // then stepped down for lack of replies. It cannot be elected again. But if the pre-vote shows that nobody has
+  // replaced it, it may go on leading with its old ballot (`resumeIfUnopposed`).
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -167,7 +168,10 @@ export function handlePreVoteReply(
   campaignIfPreVoteWon(replica, effects);
 }
 
-/** A late reply lengthens the election timeout only if it answers one of the last `preVoteReplyAgeMax` pre-votes. */
+/**
+ * A reply to an earlier pre-vote shows that the network is slow, so we lengthen the election timeout. We ignore the
+ * reply if it is this many pre-votes old, or older.
+ */
 const preVoteReplyAgeMax = 100;
 
 /**
@@ -292,8 +296,8 @@ export function recordPromisePart(
 }
 
 /**
- * Returns the first slot without a proposal from this leader. A late promise must not affect the slots below it,
- * because a proposal must not change within a ballot.
+ * Returns the first slot without a proposal from this leader. A late promise must not affect any earlier slot, because
+ * a proposal must not change within a ballot.
  */
 const firstUnproposedSlot = ({ leader, learner }: Replica): Slot => leader?.nextSlot ?? learner.appliedBelow;
 
@@ -320,8 +324,9 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised, no matter from which slot on. Asks about the highest slot that a promise can
- * cover: `hasPromisesFor` reserves `MAX_SAFE_INTEGER` itself for "no quorum".
+ * Whether a phase-1 quorum has promised. Each promise covers all slots from some slot on, so every promise covers a
+ * very high slot, and we test such a slot. We subtract 1 because `hasPromisesFor` is always true for
+ * `MAX_SAFE_INTEGER`.
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
@@ -434,9 +439,11 @@ export function stepDownIfPreempted(replica: Replica, by: Ballot, slot: Slot, ef
 }
 
 /**
- * Steps down if another replica sends a decision with a higher ballot. Safety depends on this, because the decided
- * value may differ from this leader's proposal. A heartbeat carries no values: if it announced the slot as decided,
- * followers would apply the proposal that they had accepted from this leader.
+ * Steps down if another replica sends a decision with a higher ballot.
+ *
+ * Safety depends on this. Suppose that we proposed X in slot 7, and now learn that a higher ballot decided Y there. If
+ * we kept leading, our next heartbeat would announce slot 7 as decided. Heartbeats carry no values, so followers that
+ * had accepted X from us would apply X.
  */
 export function stepDownIfDecisionsPreempt(
   replica: Replica,
@@ -482,8 +489,8 @@ function forgetLeader({ leadership }: Replica, effects: Effect[]): void {
 // Step 7: suspended leader.
 
 /**
- * Steps down after a failed check-quorum, but saves the ballot and the proposals. The replica can then lead again
- * without an election, as long as acceptors have promised no higher ballot.
+ * Steps down because no phase-2 quorum has replied in time, but saves the ballot and the proposals. The replica can
+ * then lead again without an election, as long as acceptors have promised no higher ballot.
  *
  * This helps with flexible quorums. Example: of five members, an election needs four and a decision needs two. With two
  * members down, nobody can win an election, but the old leader can resume and decide.
@@ -534,8 +541,8 @@ function resumeLeadership(replica: Replica, { scout, leader }: SuspendedLeader, 
   }
   leader.ackedRoundAtLastCheck = null;
   leader.appliedAtLastCheck = null;
-  // Drops a pending membership change, which its client will resend. Heartbeat replies from before the step-down do not
-  // prove that the new members are still running.
+  // Before proposing a membership change, a leader checks by heartbeat that the new members are running. A check that
+  // began before we stepped down is out of date. So we drop the pending change, and its client will resend it.
   leader.pendingChange = null;
   effects.push({
     type: 'adopted',

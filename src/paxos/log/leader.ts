@@ -72,8 +72,8 @@ export function startLeader(replica: Replica, scout: Scout, effects: Effect[]): 
 export function proposeNext(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner, logSettings } = replica;
   if (leader === null || scout === null || membership === null) return;
-  // The leader has not applied some slots that an acceptor has already compacted. Those slots are decided, so the
-  // leader must install a snapshot of them before it proposes.
+  // An acceptor has compacted slots that this leader has not applied yet. Those slots are decided, so the leader must
+  // install a snapshot of them before it proposes.
   if (learner.appliedBelow < scout.compactedBelow) {
     deferChange(leader);
     return;
@@ -151,9 +151,9 @@ function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Sco
 }
 
 /**
- * Fills a hole in the log, so that later slots can be applied. If the slot is still empty at two heartbeats in a row,
- * the leader proposes the next batch in it, or a no-op if no command is queued. That is safe, because the leader has
- * proposed nothing else in that slot at this ballot.
+ * Fills a hole in the log, so that later slots can be applied. A hole is a slot that this leader has passed over
+ * without proposing anything, so any value is safe there. If the first unapplied slot is a hole at two heartbeats in a
+ * row, the leader proposes the next batch in it, or a no-op if no command is queued.
  */
 export function fillHole(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner } = replica;

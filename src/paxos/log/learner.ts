@@ -86,8 +86,8 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Writes to disk that all applied slots are decided, so that this replica still knows the decisions after a crash.
- * After a membership change, this copy may be needed in place of the removed members' copies.
+ * Writes to disk that all applied slots are decided, so that this replica still knows the decisions after a crash. That
+ * matters after a membership change: the other replicas that knew the decisions may have been switched off.
  *
  * Call this only in a step that writes to disk or sends a reply anyway, because an extra write would delay clients.
  */
@@ -98,8 +98,8 @@ export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Eff
     if (learner.persistedDecisionSlots.delete(durableBelow)) continue;
     const decided = learner.decided.get(durableBelow);
     if (decided === undefined) break;
-    // A restart normally restores a decision from the replica's own vote on disk. If that vote is missing or predates
-    // the ballot that decided the slot, the decision itself must be written.
+    // A restart normally restores a decision from the replica's own vote on disk. But the replica may not have voted,
+    // or may have voted at a lower ballot than the one that decided the slot. We must then write the decision itself.
     if (!isRecoverableFromVote(acceptor, durableBelow, decided)) notRecoverable.set(durableBelow, decided);
   }
   if (durableBelow === learner.durableBelow) return;

@@ -60,8 +60,8 @@ function replayRecord(replica: Replica, record: PersistRecord): void {
       learner.endSlot = maxSlot(learner.endSlot, slotPlus(record.first, record.proposals.length));
       break;
     case 'log-members':
-      // Even if a snapshot has already restored the membership, we still record the initial members: their disk ids
-      // identify the log.
+      // Even if a snapshot has already restored the membership, we still record the initial configuration. We compare
+      // it with a peer's to check that both of us have the same log.
       if (!hasMembers(replica))
         replica.membership = createMembership(replica.logSettings.window, record.configurations);
       recordInitialConfiguration(replica, record.configurations);

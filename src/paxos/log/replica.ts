@@ -448,8 +448,8 @@ function handleLeaderHeartbeat(
   const { acceptor, learner, snapshots } = replica;
   learner.peersDecidedBelow = maxSlot(learner.peersDecidedBelow, decided);
   if (!ownsBallot(replica, from, disk, ballot)) {
-    // The heartbeat's ballot may belong to another node or disk, so we do not follow the sender as leader. We may still
-    // catch up: decisions are final, no matter which node reports them.
+    // The sender does not own the heartbeat's ballot. For example, it may have lost its disk since it used that ballot.
+    // So we do not follow the sender as leader. We may still catch up from it, because decisions are final.
     requestCatchUpIfBehind(replica, from, effects);
     return;
   }
@@ -538,8 +538,8 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether this replica needs the configurations in a `join-reply`: either it knows no members at all, or it is still
- * waiting for the initial configuration (number 0) and the reply contains it.
+ * Whether this replica needs the configurations in a `join-reply`. A replica that has had no reply yet takes any. A
+ * replica that cannot apply slots yet (see `hasMembers`) takes only a reply that contains configuration 0.
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

@@ -348,8 +348,8 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * `ResultRing` grows when two sequence numbers map to the same index, unless it already has more than this many places
- * per stored result. In that case, the new result goes into `#outliers`.
+ * Keeps `ResultRing` from growing while it is mostly empty. The ring normally grows when two sequence numbers map to
+ * the same index. But if less than 1 in this many places is in use, the new result goes into `#outliers` instead.
  */
 const ringLengthPerResult = 4;
 

@@ -169,13 +169,19 @@ type PreVote = {
   readonly nonce: number;
   /** The value of `electionBackoff` when the pre-vote started. */
   readonly electionBackoff: number;
-  /** True until the pre-vote times out. Used only for diagnostics (`pendingWork`). Later replies still count. */
+  /**
+   * True until the pre-vote times out. Only diagnostics read it (`pendingWork`): a reply after the timeout still
+   * counts.
+   */
   isAwaitingReplies: boolean;
   /** Members that replied. */
   readonly preVoteRepliers: Set<NodeId>;
   /** The members that granted the pre-vote by replying that they hear from no leader. */
   readonly preVoteGranters: Set<NodeId>;
-  /** The members that let `suspendedLeader` resume: they hear from no leader and have promised no higher ballot. */
+  /**
+   * Used if this replica stepped down as leader and wants to resume with its old ballot. These members agree: they hear
+   * from no leader, and have promised no higher ballot.
+   */
   readonly resumeGranters: Set<NodeId>;
 };
 
@@ -210,7 +216,10 @@ export type Scout = {
    * does not propose in these slots; it fetches a snapshot instead.
    */
   compactedBelow: Slot;
-  /** Cache for `hasPromisesFor`: by configuration number, the lowest slot covered by a phase-1 quorum of promises. */
+  /**
+   * Cache for `hasPromisesFor`. The key is a configuration's number. The value is the first slot for which a phase-1
+   * quorum of that configuration has promised.
+   */
   readonly promiseStartByConfiguration: Map<number, Slot>;
 };
 
@@ -254,9 +263,9 @@ export type Leader = {
   /** A copy of `ackedRound` from the previous run of `checkQuorum`; null before the first run. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /**
-   * After a membership change, the leader needs promises from a quorum of the new members. If `checkQuorum` finds too
-   * few, it stores the configuration's number here, otherwise null. If it finds too few twice in a row, the leader
-   * steps down.
+   * The number of the configuration for which the last `checkQuorum` found too few promises, or null if it found
+   * enough. Promises can be missing after a membership change, when the new members have yet to promise. The leader
+   * steps down if two checks in a row find too few for the same configuration.
    */
   unpromisedConfigurationNumber: number | null;
   /** The learner's `appliedBelow` at the previous run of `checkQuorum`; null before the first run. */
@@ -361,8 +370,9 @@ export type ExecutedCommand = {
  */
 type RedirectedClients = {
   /**
-   * The number of ticks of the catch-up timer so far. A client's redirects count once per tick, because the client may
-   * send many requests before our first redirect reaches it.
+   * The number of ticks of the catch-up timer so far. A follower starts forwarding for a client that it has redirected
+   * in several ticks. We count ticks, not redirects, because a client may send many requests before our first redirect
+   * reaches it.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */
@@ -419,9 +429,11 @@ const createSnapshotState = (): SnapshotState => ({
 // Members: who may vote, and who may use a ballot.
 
 /**
- * Whether this replica has the configuration that it needs to apply slots. Each membership change builds on the
- * previous configuration, so a replay from slot 0 needs configuration 0. A joining node that received only later
- * configurations must wait for a snapshot, or for a `join-reply` with configuration 0.
+ * Whether this replica knows the members for the next slot that it must apply.
+ *
+ * A joining node may have received only recent configurations. That is not enough to replay the log from slot 0,
+ * because each membership change builds on the previous configuration. Such a node must wait for a snapshot, or for a
+ * `join-reply` with configuration 0.
  */
 export const hasMembers = ({ membership }: Replica): boolean =>
   membership !== null && membership.configurations.length > 0;
@@ -453,8 +465,9 @@ function latestMember(replica: Replica, node: NodeId, disk: string): Member | nu
 }
 
 /**
- * Returns all member ids that `node` has had with `disk`, latest first. A node gets a new member id each time it is
- * added. Its replies count for all of these ids, because a configuration that lists an older id may still be active.
+ * Returns all member ids that `node` has had with `disk`, latest first. A node that is removed and added again keeps
+ * its node id, but gets a new member id. A configuration with the old member id may still be in use, so the node's
+ * replies count for both.
  */
 export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): readonly NodeId[] {
   const memberIds: NodeId[] = [];
@@ -465,7 +478,7 @@ export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): re
   return memberIds;
 }
 
-/** Like `memberOf`, unless a deliberate bug that lets non-members vote is enabled. */
+/** Calls `memberOf`. Two deliberate bugs change the result, so that a joining node or a wiped member can vote. */
 export function memberInConfiguration(
   { bugs }: Replica,
   configuration: MemberConfiguration,
@@ -483,7 +496,7 @@ export const ownMember = (replica: Replica): Member | null => latestMember(repli
  * Whether this ballot belongs to the sender. A ballot contains a member id, which stands for one node with one disk. So
  * a node with a new disk does not own its old ballots.
  *
- * If no configuration that we know lists the member id, we cannot check the disk, and trust the sender. That is safe: a
+ * If none of our configurations lists the member id, we have no disk id to compare, and return true. That is safe: a
  * replica creates ballots only with its own member id, and a new disk never gets an old member id.
  */
 export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: string, ballot: Ballot): boolean {
@@ -507,8 +520,8 @@ export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration,
     const promiseStarts = members
       .flatMap(({ seat }) => scout.promiseStartByMember.get(seat) ?? [])
       .sort((a, b) => a - b);
-    // Each promise covers all slots from some slot on. Finds the first slot that is covered by `phase1` promises.
-    // `MAX_SAFE_INTEGER` means that no quorum has promised.
+    // Each promise covers all slots from some slot on. If a quorum is 2 and the promises start at slots 3, 5 and 9,
+    // then a quorum has promised from slot 5 on. `MAX_SAFE_INTEGER` means that no quorum has promised.
     from = promiseStarts[quorums.phase1 - 1] ?? (Number.MAX_SAFE_INTEGER as Slot);
     scout.promiseStartByConfiguration.set(number, from);
   }

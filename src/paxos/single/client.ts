@@ -31,7 +31,8 @@ export function createClient({ task, proposers, learners }: Pick<Client, 'task' 
 /**
  * Submits `client.task.value` after `afterMs`. Called when the leader election ends or a new decree is opened.
  *
- * If `asks` is true, the client also keeps asking for the decision. Pass false if a learner on the same node does that.
+ * `asks` says whether the client should also poll for the decision. Pass false if a learner on the same node already
+ * polls for it.
  */
 export function startDecree(client: Client, decree: Decree, afterMs: number, asks: boolean): Effect[] {
   const { value } = client.task;

@@ -95,8 +95,8 @@ export function handleLearnerTimer(
   const attempt = timer.attempt + 1;
   if (timer.type === 'learn-query') {
     if (learning.decided !== null) return [];
-    // Asks proposers and other learners for the decision, too. The acceptors alone are not enough: if one has lost its
-    // disk, the votes of the others may fall short of a quorum.
+    // We also ask the proposers and the other learners for the decision. Asking the acceptors is not always enough. If
+    // two of three acceptors chose a value and one of the two then lost its disk, only one vote is left.
     //
     // If this node is an acceptor, its own vote may complete the quorum, so the node also asks itself.
     const { acceptors, learners, proposers, self, bugs } = learner;

@@ -136,7 +136,8 @@ function handleBoot(node: SingleDecreeNode, input: Input & { type: 'boot' }): Ef
 function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): Effect[] {
   switch (message.type) {
     case 'token':
-      // The election is over, but the token's candidate may have missed the result. We send that candidate the result.
+      // A token shows that its candidate thinks the election is still running. If the election is over, we send that
+      // candidate the result.
       if (node.announcement.electionResult !== null) {
         const acknowledgement = node.ring === null ? [] : stepRing(node.ring, from, message).slice(0, 1);
         return [...acknowledgement, ...stepAnnouncement(node.announcement, message.candidate, { type: 'start-query' })];
@@ -170,8 +171,8 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
 }
 
 /**
- * These two functions ignore the messages and timers of the other protocols. They also make the calling `switch`
- * exhaustive: a single-decree type that reaches its `default` branch does not match their parameters.
+ * These two functions ignore the messages and timers of the other protocols. Call them in the `default` branch of a
+ * `switch`. They do not accept single-decree types, so a forgotten `case` causes a compile error.
  */
 const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
   { type: 'ignored', from, reason: `${type}: this cluster has no log` },
@@ -250,8 +251,8 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
       if (ring === null || announcement.electionResult !== null) return [];
       return announceIfElected(node, handleTokenTimer(ring, timer));
     case 'election-silence':
-      // Restarts a stalled election, unless the election is over or this node has won it. A winner resends its
-      // announcement instead (`announce-resend`).
+      // Restarts a stalled election. There is no need if the election is over, or if this node has won and is still
+      // announcing its victory.
       if (ring === null || announcement.electionResult !== null || announcement.currentAnnouncement !== null) return [];
       return announceIfElected(node, handleSilenceTimer(ring, timer));
     case 'announce-resend':
@@ -273,8 +274,9 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
 const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => decree <= node.decree - activeDecreesMax;
 
 /**
- * Handles a timer of an old decree (see `activeDecreesMax`). Retries stop for such a decree, so that it cannot cause
- * traffic forever. A proposer's timer is postponed until a node asks for the decision. Other timers are dropped.
+ * Handles a timer of a decree that is no longer among the latest `activeDecreesMax`. Such a decree must not cause
+ * traffic forever, so the timer does not run now. We save a proposer's timer, and run it when a node asks for the
+ * decision. We drop all other timers.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';

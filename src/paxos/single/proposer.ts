@@ -44,13 +44,13 @@ type ProposerState = {
   readonly acceptedBy: Set<NodeId>;
   preemptionCount: number;
   /**
-   * Retry timers that are postponed because this decree is old (see `activeDecreesMax`). They are handled when a node
-   * next asks for the decision.
+   * Once this decree is no longer among the latest `activeDecreesMax`, the proposer stops retrying it. Retry timers
+   * that expire are saved here instead. They run when a node next asks for the decree's decision.
    */
   postponedTimers: readonly ProposerTimer[];
   /**
-   * Once this decree is old (see `activeDecreesMax`): how many more retry timers may run before the rest are postponed.
-   * A query or request for the decree resets this number to `timersAfterQueryMax`.
+   * How many more retry timers may run before we start saving them in `postponedTimers`. This matters only once the
+   * decree is no longer among the latest `activeDecreesMax`. A query or request resets it to `timersAfterQueryMax`.
    */
   timersBeforePostponing: number;
   decided: Proposal | null;
@@ -170,7 +170,8 @@ export function reactivateDecree(proposer: Proposer, decree: Decree): void {
 }
 
 /**
- * Continues an unfinished ballot by handling its postponed timers. The ballot stays the same, so late replies count.
+ * Continues an unfinished ballot by running the retry timers saved in `postponedTimers`. We do not start a new ballot
+ * here, so replies that are still on their way remain valid.
  */
 function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Effect[] {
   const { postponedTimers } = proposing;

@@ -128,12 +128,13 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // Sends our own token even if this token's candidate has a higher id. That candidate may be able to send but not
-  // receive, and then cannot win. The ring skips it, so that the token with the next highest id gets all the way round.
+  // We send our own token even if the token that we received has a higher id. The node with that id may be able to send
+  // but not to receive. Its token then never returns to it, so it cannot win, and some other token must.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
-  // A token normally ends at its candidate. If it has circled twice, that node is being skipped, so we drop the token.
+  // A token normally goes round once and stops at its candidate. But nodes skip a neighbour that does not acknowledge,
+  // so the token of an unreachable candidate would circle forever. We drop it after two laps.
   if (token.hops >= 2 * ring.nodes.length) return effects;
   return [...effects, ...sendTokenToNext(ring, { ...token, hops: token.hops + 1 })];
 }
@@ -259,7 +260,8 @@ export function handleAnnouncementTimer(
   if (unacknowledgedNodes(announcement).length === 0) return [];
   const sendsMax = currentAnnouncement.phase === 'role' ? roleMessageSendsMax : startMessageSendsMax;
   if (attempt < sendsMax) return sendAnnouncement(announcement, attempt);
-  // Stops resending the announcement. Nodes that have not acknowledged it will ask for the election result.
+  // We stop waiting for acknowledgements. After the `role` messages, we go on to send the election result (`start`).
+  // After `start`, we are done: a node that has missed the result will ask for it.
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 

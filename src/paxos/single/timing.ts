@@ -27,8 +27,8 @@ export const singleDecreeTimerWaits = {
 /** Number of times that a token is sent to one neighbour before this neighbour is skipped. */
 export const tokenSendsMax = 4;
 /**
- * How often the election's winner sends the `role` message to one node at most. After that, the winner stops waiting
- * for an acknowledgement and broadcasts the election result.
+ * Maximum number of times that the election's winner sends the `role` message to one node. After that, the winner stops
+ * waiting for an acknowledgement and broadcasts the election result.
  */
 export const roleMessageSendsMax = 3;
 /** Number of times that the election result (START) is sent to one node. After that, the node has to ask for it. */
@@ -40,7 +40,7 @@ export const decisionSendsMax = 6;
  * runs a ballot to find out whether a value was chosen.
  *
  * Each such ballot doubles the threshold, up to `queriesBeforeBallotMax`. A node asks at least every 3 seconds
- * (`learnQuery`), so even 16 queries take less than a minute.
+ * (`learnQuery`), so it never waits more than a minute for the next ballot.
  */
 export const queriesBeforeBallot = 4;
 export const queriesBeforeBallotMax = 16;
@@ -53,7 +53,7 @@ export const requestSendsMax = 2;
  */
 export const activeDecreesMax = 8;
 /**
- * After a query or request for an old decree (see `activeDecreesMax`), a proposer lets this many of its retry timers
- * run. That is enough to resend some lost messages and to start one higher ballot.
+ * A proposer stops retrying a decree that is no longer among the latest `activeDecreesMax`. A query or request for that
+ * decree allows this many further retries. That is enough to resend some lost messages and to start one higher ballot.
  */
 export const timersAfterQueryMax = 6;

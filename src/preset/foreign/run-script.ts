@@ -274,8 +274,9 @@ class ScriptInterpreter {
   /**
    * Updates our copy of hosts.txt if a shell command writes to that file.
    *
-   * Returns false if we cannot tell what hosts.txt will contain, because the command writes either an unknown variable
-   * to hosts.txt, or host addresses to another file. The script might later use that other file as hosts.txt.
+   * Returns false if we cannot tell what hosts.txt will contain. That happens in two cases:
+   * - The command writes a variable to hosts.txt, and we do not know the variable's value.
+   * - The command writes host addresses to another file, which the script might later use as hosts.txt.
    */
   #writeHostsLines(
     printed: readonly string[],

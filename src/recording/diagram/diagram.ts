@@ -153,7 +153,10 @@ class DiagramBuilder {
     return withoutEmptyMoments(this.#moments, this.#arrows);
   }
 
-  /** Adds a node's event to the diagram. `rules` are notes on its cluster-wide consequences, such as a chosen value. */
+  /**
+   * Adds a node's event to the diagram. The texts in `rules` describe what the event means for the whole cluster, for
+   * example that a value is now chosen.
+   */
   addEvent(happening: NodeEvent, rules: readonly string[]): void {
     const { node, atMs, record } = happening;
     if (atMs > this.selection.toMs || !isSelected(this.selection, node)) return;
@@ -347,8 +350,9 @@ export class TimeWindowRecords {
     const gone = this.keptRecords.slice(0, recent);
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // Keeps each node's last record from `gone`. It shows the causal sort that the node is past the dropped steps, so
-    // a receipt does not wait for a send that we drop here.
+    // The records in `gone` are too old for the diagram, but we keep the last one of each node. The records are later
+    // sorted so that each receipt comes after its send, and we may be dropping the send of a receipt that we keep. The
+    // sender's last record tells the sort that this send is already past, so the receipt does not wait for it.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }

@@ -44,7 +44,10 @@ export function withSharedLifelines(diagram: Diagram, configuration: ClusterLayo
   return { ...diagram, lifelines: [...new Set(lifelineOf.values())], moments, arrows: withoutRepeatedArrows(arrows) };
 }
 
-/** On each lifeline that several nodes share, merges nearly simultaneous events. Also returns the new indexes. */
+/**
+ * On each lifeline that several nodes share, merges nearly simultaneous events. `newIndexes[i]` is the index that
+ * `moments[i]` has after the merge.
+ */
 function mergeMoments(
   { moments, arrows }: Diagram,
   lifelineOf: ReadonlyMap<NodeId, Lifeline>,

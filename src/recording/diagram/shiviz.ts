@@ -2,8 +2,8 @@
  * Formats a recording as a log for ShiViz. The first line is the regular expression with which ShiViz parses the log.
  * The second line, the delimiter between executions, is empty because the log has only one execution.
  *
- * Vector clocks are computed from the sends and receipts in the trace. The output omits some steps, and these do not
- * increment their node's clock. Messages sent in such a step still carry the node's clock, so causality is preserved.
+ * Vector clocks are computed from the sends and receipts in the trace. The output omits some steps. An omitted step
+ * does not increment its node's clock, but its messages still carry that clock, so causality is preserved.
  */
 import { CausalOrder } from '../../checker/verdict/causal.js';
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';

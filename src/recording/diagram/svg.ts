@@ -251,8 +251,8 @@ function arrowLabelElement(arrow: Arrow, { start, end }: Line, ballotText: Ballo
       class: 'label',
       fill: colour,
       x: isAnchoredLeft ? offset : -offset,
-      // Arrows arrive above the middle of a box and leave below it. So a label near the receiver goes above its arrow,
-      // and a label near the sender goes below.
+      // At a box, incoming arrows are in the upper half and outgoing arrows in the lower half. To keep the labels
+      // apart, we put an incoming arrow's label above the arrow, and an outgoing arrow's label below it.
       y: isAtEnd ? -5 : 14,
       'text-anchor': isAnchoredLeft ? 'start' : 'end',
       transform: `translate(${place.x.toFixed(1)} ${place.y.toFixed(1)}) rotate(${degrees.toFixed(1)})`,
@@ -297,7 +297,7 @@ const legendArrow = (x: number, y: number, end: Arrow['deliveryOutcome']): strin
 // Boxes on the lifelines.
 
 const boxCharactersMax = 22;
-/** A box takes the colour of its most important line of text (`Mark`). The most important type comes first. */
+/** A box may show several marks, one per line. It takes the colour of the mark whose type comes first in this list. */
 const markTypesByImportance: readonly MarkType[] = [
   'crash',
   'decide',

@@ -81,8 +81,9 @@ export type NodeStates = {
   crash(state: number): NodeOutcome;
   withAcceptorsRenamed(state: number, rename: NodeRenaming): number;
   /**
-   * A proposer or learner keeps sets of acceptors, such as those that have promised. Tests each set for `acceptor`, and
-   * returns a hash of the results. Symmetry reduction sorts the acceptors by this hash.
+   * Returns a hash of how this node's state refers to `acceptor`. A proposer or learner keeps sets of acceptors, such
+   * as those that have promised, and the hash shows which sets contain `acceptor`. Symmetry reduction sorts the
+   * acceptors by this hash.
    */
   acceptorOccurrenceHash(state: number, acceptor: NodeId): number;
   /** Converts a state for other threads, and back. */
@@ -152,7 +153,8 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // Ignores any violation in this step: the search also takes the same step without a crash, and reports it then.
+      // We do not check this step for violations. The search also runs the same step without the crash, and that run is
+      // checked.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {

@@ -160,8 +160,8 @@ export type ShardResult = {
   readonly nextDepthStates: number;
   readonly bytes: number;
   /**
-   * A step at the current search depth that violates a property, or null. Among several, we pick the step whose
-   * resulting state has the lowest fingerprint, so that the result does not depend on the number of threads.
+   * A step at the current search depth that violates a property, or null. If several steps do, we pick the one whose
+   * resulting state has the lowest hash. That way, the result does not depend on the number of threads.
    */
   readonly violatingStep: ViolatingStep | null;
   /** The result of a `parent` task: the parent of the given state. Null if this shard does not know the state. */
@@ -297,8 +297,9 @@ function createRecentlySentFilter() {
 type StateVisitor = (next: Int32Array, findings: readonly Finding[]) => void;
 
 /**
- * A batch of states for another thread. A state is a vector of ids, which stand for values such as a node's state. Each
- * thread assigns its own ids, so `definitions` carries the value of every id that is new to the receiver.
+ * A batch of states for another thread. A state is a vector of ids, and each id stands for an object, such as one
+ * node's state. Each thread assigns its own ids. So `definitions` carries the object for every id that we have not sent
+ * to this thread before.
  */
 export type StateBatch = { readonly definitions: unknown; readonly states: Int32Array };
 

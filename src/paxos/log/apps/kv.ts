@@ -43,8 +43,9 @@ export const kv: App<KeyValueStore> = {
   isRead: (operation) => operation.startsWith('get '),
   read: (store, operation) => (kv.isRead(operation) ? kv.execute(store, operation) : usage),
   save(store) {
-    // A value may be a substring of a large batch of commands, which keeps V8 from freeing that batch. The log can drop
-    // its batches after this snapshot, so we replace the values with copies.
+    // In V8, a substring keeps its whole source string in memory, and our values are substrings of large batches of
+    // commands. Once we have saved a snapshot, the log can drop those batches. We copy the values so that V8 can free
+    // them.
     for (const [key, value] of store) store.set(key, detachedCopy(value));
     return [...store.keys()]
       .sort()

@@ -251,8 +251,8 @@ export type OutstandingOperations = {
 const initialRingCapacity = 64;
 
 /**
- * How far new sequence numbers may run ahead of the oldest unanswered operation. Replicas store the session's results
- * from that operation on, so this limit bounds their memory.
+ * How far new sequence numbers may run ahead of the oldest unanswered operation. If operation 100 is unanswered,
+ * replicas must keep the results of 100 and of all later operations. So this limit bounds their memory.
  */
 const sequenceWindowMax = 16_384;
 

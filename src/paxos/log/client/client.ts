@@ -137,8 +137,8 @@ function scheduleLane(client: LogClient, lane: number, afterMs: number): Effect[
 }
 
 /**
- * Ends the pause of a lane (a scripted list of operations) and starts its next operation. A stale timer is harmless: at
- * worst it ends a pause early.
+ * Starts the next operation of a lane. A lane is a scripted list of operations, with a timer for the pause before each.
+ * If a timer from an earlier pause fires late, the worst effect is that the current pause ends early.
  */
 function handleLaneTimer(client: LogClient, lane: number): Effect[] {
   const laneState = client.lanes[lane];
@@ -160,7 +160,10 @@ function unknownNodeToAdd(operation: string, replicas: readonly NodeId[]): NodeI
 
 /**
  * Escapes a chat message that only looks like a membership change: "members are welcome" becomes "say members are
- * welcome". The client does this, so that replicas of all versions execute the message alike.
+ * welcome".
+ *
+ * This rule belongs in the client. If we added it to the replicas, old and new replicas in one cluster would execute
+ * the same command differently.
  */
 function asChatMessage({ options }: LogClient, operation: string): string {
   const isText = options.app === 'chat' && isMembersOperation(operation) && !parseMembershipChange(operation).ok;

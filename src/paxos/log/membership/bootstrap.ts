@@ -1,15 +1,17 @@
 /**
  * Bootstrap: how a replica finds out who the members are. The settings list the initial members. The one with the
- * lowest id, called the seed node, creates the first configuration. Every replica sends `join` until it knows the
- * members. `join` only asks for information; it does not make the sender a member.
+ * lowest id is the seed node. It creates the cluster by writing the first configuration. Every replica sends `join`
+ * until it knows the members. `join` only asks for information; it does not make the sender a member.
  *
- * The seed must never create a second log beside an existing one. So it checks that there was a moment when all initial
- * members had empty disks. The seed probes these members in two rounds, and each member must answer `bootstrap-empty`
- * both times with the same disk id. A used disk never becomes empty again, so all disks were empty at the moment
- * between the two rounds. (A `join` from a member cannot replace these answers, because it may be an old message.)
+ * The seed node must never create the cluster a second time. So it checks that all initial members had empty disks at
+ * one moment. It probes them in two rounds, and starts round 2 only after all have answered round 1. Each member must
+ * answer `bootstrap-empty` both times, with the same disk id. A used disk never becomes empty again, so all these disks
+ * were empty when round 2 began.
  *
- * If the seed is the only initial member, replicas that joined later (`joiners` in the settings) may still have the
- * log. The seed sends them `join` twice, and creates the cluster only if none of them answers in time.
+ * A `join` from a member does not count as such an answer, because it may be an old, delayed message.
+ *
+ * If the seed node is the only initial member, replicas that joined later (`joiners` in the settings) may still have
+ * the log. The seed node sends them `join` twice, and creates the cluster only if none of them answers in time.
  *
  * These functions do no I/O. The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message
  * from a replica, and a `handle...` function for each bootstrap message and timer. The replica begins normal operation
@@ -46,8 +48,8 @@ export type Bootstrap = {
   /** The disk id of this replica; null before the first input. */
   ownDiskId: string | null;
   /**
-   * Whether this node may create the cluster. True only at the initial member with the lowest id. Cleared if, during
-   * bootstrap, a message shows that the cluster already exists.
+   * Whether this node may create the cluster. Only one node may: the initial member with the lowest id. That node
+   * clears the flag if a message shows that the cluster already exists.
    */
   mayBootstrap: boolean;
   /** The latest known disk id of each other replica. The leader needs the disk id to add a replica as a member. */
@@ -70,12 +72,11 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
 }
 
 /**
- * Called at each start of the replica, before anything else. A replica that does not know the members sends `join` to
- * the other replicas, if there are any. A cluster may exist already, so the seed node (which is to create the cluster)
- * sends `join`, too.
+ * Called at each start of the replica, before anything else. A replica that does not know the members asks the other
+ * replicas with `join`. Even the seed node, whose job is to create the cluster, asks: the cluster may exist already.
  *
- * `canVote` is false if the seed node is known to have lost its disk. It must then not create a second cluster, so it
- * behaves like any joining node.
+ * `canVote` is false if this replica is known to have lost its disk. A seed node without its disk must not create a
+ * second cluster, so it behaves like any joining node.
  */
 export function startBootstrap(
   bootstrap: Bootstrap,
@@ -110,8 +111,9 @@ export function handleBootstrapProbe(
 }
 
 /**
- * Handles the reply "my disk is empty". Once all other initial members have sent it, starts another round of probes. If
- * two rounds in a row report the same disks, all were empty between those rounds, and we create the cluster.
+ * Handles the reply "my disk is empty". Once all other initial members have replied, we start another round of probes.
+ * Suppose that each member reports the same disk id in two rounds in a row. Then all disks were empty at the same
+ * moment, between those rounds, and we create the cluster.
  */
 export function handleBootstrapEmpty(
   bootstrap: Bootstrap,
@@ -153,8 +155,8 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // From the second round of probes on, this timer reports the members that have not answered. In the first round,
-  // `handleBootstrapEmpty` reports them.
+  // The seed node probes the initial members in at least two rounds, and a `blocked` effect shows users who has not
+  // answered. `handleBootstrapEmpty` emits that effect in the first round, and this timer emits it in later rounds.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -257,7 +259,7 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 
 /**
  * Reports which nodes this replica is waiting for. The replica that creates the cluster waits for every initial member
- * that has not answered. Any other replica needs an answer from any one peer, and lists only the first peer.
+ * that has not answered. For any other replica, an answer from one peer is enough, so the report names just one peer.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -267,14 +269,14 @@ export function reportBlocked(bootstrap: Bootstrap): Effect {
 
 const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configurations: null });
 
-// Log identity. Suppose that all initial members lose their disks and bootstrap a new log, while replicas that joined
-// later still run the old log. Both logs then have the same cluster id, and must be kept apart. This can happen only if
-// users start the nodes by hand, without a supervisor.
+// Log identity. If users start the nodes by hand, no supervisor knows whether the cluster has run before. Suppose that
+// all initial members lose their disks and bootstrap a new log, while replicas that joined later still run the old log.
+// Both logs then have the same cluster id, and must be kept apart.
 //
-// The identity of a log is the disk ids of its initial members (configuration 0). Each replica keeps that configuration
-// forever and includes it in every `join-reply`. A peer's ballots, promises, votes and decisions are ignored until its
-// `join-reply` shows our log identity. This holds even for members, because `members add` may have named a replica that
-// still runs the old log.
+// We tell the logs apart by configuration 0, which lists the disk ids of the initial members. Each replica keeps that
+// configuration forever and includes it in every `join-reply`. A peer's ballots, promises, votes and decisions are
+// ignored until its `join-reply` shows that it has our log. This holds even for members, because `members add` may have
+// named a replica that still runs the old log.
 
 /** The reason shown to users when messages are ignored because their sender has a different log. */
 export const differentLogReason = 'the log of another run of this cluster';
@@ -296,8 +298,9 @@ const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Returns false for a message in `typesRequiringSameLog`, unless the sender's log comes from the same bootstrap as
- * ours. If that is still unknown, we ask the sender with `join`. The dropped message will be resent.
+ * Whether we may handle this message. For the types in `typesRequiringSameLog`, the sender must have the same log as we
+ * do. If we do not know that yet, we ask the sender with `join` and return false. The caller then drops the message,
+ * and the sender will resend it.
  */
 export function isFromSameLog(
   { snapshots, bugs, membership, self }: Replica,
@@ -318,8 +321,8 @@ export function isFromSameLog(
 }
 
 /**
- * Asks all other replicas which bootstrap their log comes from: the reply to a `join` shows that. Called as soon as we
- * know the members, so that the replies can arrive before our first campaign.
+ * Sends `join` to all other replicas, because each reply shows whether that replica has the same log as we do. We
+ * ignore a replica's promises until we know that. So we ask as soon as we know the members, before our first campaign.
  */
 export function requestLogIdentities({ snapshots, replicas, self }: Replica, effects: Effect[]): void {
   const others = replicas.filter((node) => node !== self);
@@ -327,8 +330,8 @@ export function requestLogIdentities({ snapshots, replicas, self }: Replica, eff
 }
 
 /**
- * Records whether the log of a `join-reply`'s sender comes from the same bootstrap as ours. Until now we may have
- * dropped that sender's messages, so we may also need to ask for missed decisions.
+ * Handles a `join-reply`: records whether its sender has the same log as we do. While that was unknown, we dropped the
+ * sender's messages. If we dropped any, we now ask the sender for the decisions that we may have missed.
  */
 export function handleLogIdentity(
   replica: Replica,
@@ -353,11 +356,13 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether a peer has the same log as we do: configurations with the same `number` must have the same members.
+ * Whether a peer has the same log as we do. We compare our configurations with the peer's: in one log, configurations
+ * with the same `number` have the same members.
  *
- * We may have no `number` in common with the peer, because a disk from version 0.1.0 may lack early configurations.
- * - If the peer has only later configurations, we may need its decisions, and return true without proof.
- * - If it has earlier ones, it is behind us and we can do without its decisions. We return null (unknown).
+ * There may be nothing to compare, because a disk from version 0.1.0 may lack early configurations.
+ * - If the peer has only later configurations, it is ahead of us. We trust it without proof and return true, because
+ *   otherwise we might never catch up.
+ * - If the peer has earlier ones, it is behind us, and ignoring it costs us nothing. We return null (unknown).
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -386,7 +391,7 @@ export function recordInitialConfiguration(
 
 /**
  * Returns the configurations for a `join-reply`. If the nodes are started by hand, the list includes the initial
- * configuration (if known). The receiver uses its disk ids to check that we have the same log.
+ * configuration (if known). The disk ids in that configuration tell the receiver whether we have the same log.
  */
 export function configurationsToSend({ snapshots, membership }: Replica): readonly MemberConfiguration[] | null {
   const { sameLogByDisk, initialConfiguration } = snapshots;
@@ -399,9 +404,10 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 /**
  * Whether this replica may take its first list of members from this `join-reply`.
  *
- * An initial member that was started by hand refuses a reply from a non-member. The reason: if all members have lost
- * their disks, a non-member may still have the old log. Nobody can vote in that log any more, so the restarted members
- * would be stuck if they joined it.
+ * If users start the nodes by hand, they may wipe all members' disks to begin a new log. A non-member that kept running
+ * still has the old log. But votes in that log count only from the members' old disks, so it can never decide again. A
+ * wiped member that joined it would be stuck. So an initial member that was started by hand accepts a reply only from a
+ * member.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,
@@ -425,8 +431,9 @@ export function mayAcceptJoinReply(
 }
 
 /**
- * Returns the disk ids that `members add` may use. Replicas with a log from another bootstrap are left out, because
- * they would never vote in ours. Our own disk is included, so that a leader that was removed can add itself back.
+ * Returns the disk ids that `members add` may use. Replicas that have a different log are left out, because they would
+ * never vote in our log. Our own disk is included: a leader that is no longer a member may be asked to add itself
+ * again.
  */
 export function disksOfSameLog(replica: Replica, disks: ReadonlyMap<NodeId, string>): ReadonlyMap<NodeId, string> {
   const { sameLogByDisk } = replica.snapshots;

@@ -1,15 +1,15 @@
 /**
- * The leader's checks around a membership change. "New members" are all members of the resulting configuration,
- * including those that stay.
+ * The leader's checks around a membership change. In this file, "new members" means the whole membership after the
+ * change: if r3 is added to r1 and r2, the new members are r1, r2 and r3.
  *
  * Once a change takes effect, only the new members vote. If too few of them are running, the cluster can never decide
  * again, not even to undo the change. So before it proposes, the leader needs heartbeat replies from enough new members
  * to form both a phase-1 and a phase-2 quorum.
  *
- * These replies must be fresh. The leader waits until a slot is free for the change, and counts only replies to
- * heartbeats sent from then on. Older replies may be stale, for example if the leader's process was paused. If too few
- * members reply, the leader drops the change and lists the silent members in a `blocked` effect. The client then
- * resends its request.
+ * These replies must be fresh at the moment of proposing. So the leader first waits until a slot is free for the
+ * change, and counts only replies to heartbeats sent from then on. Older replies may be stale, for example if the
+ * leader's process was paused. If too few members reply, the leader drops the change and lists the silent members in a
+ * `blocked` effect. The client then resends its request.
  */
 import { maxSlot, type NodeId, type Slot } from '../../ballot.js';
 import type { Effect } from '../../effect.js';
@@ -29,11 +29,12 @@ import type { ExecutedCommand, Leader, Replica, Scout } from '../state.js';
 const missedHeartbeatsMax = 4;
 
 /**
- * Number of heartbeats that a member may miss while the leader waits for its reply before a membership change. The
- * limit is generous, because packet loss or a slow disk can delay a reply for a long time. With a tight limit, the
- * leader would give up on the change again and again.
+ * Before it proposes a membership change, the leader waits for heartbeat replies that show the new members are running.
+ * During that wait, a member may miss this many heartbeats. The limit is generous, because packet loss or a slow disk
+ * can delay a reply for a long time. With a tight limit, the leader would give up on the change again and again.
  *
- * Not used if only one slot may be in flight (`window` is 1), because the waiting change then blocks all commands.
+ * If only one slot may be in flight (`window` is 1), the wait blocks all commands. The lower `missedHeartbeatsMax` then
+ * applies instead.
  */
 const missedHeartbeatsMaxInChange = 20;
 
@@ -55,8 +56,8 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     (followerOf(leader, member)?.nonce ?? 0) >= (heartbeatNonce ?? Infinity) &&
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
-  // Allows only one membership change at a time: a second change could depend on members that the first one removes.
-  // `hasChangeInProgress` is slow, so it runs only before we wait for heartbeat replies and again before we propose.
+  // Only one membership change may run at a time: a second one could depend on members that the first one removes.
+  // The test is slow, so we skip it while we are waiting for heartbeat replies.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
@@ -127,7 +128,7 @@ function hasChangeInProgress(
   const isChange = ({ value }: { readonly value: string }): boolean =>
     commandsOf(value)?.some(({ operation }) => isMembersOperation(operation)) === true;
   if ([...commanders.values()].some(isChange)) return true;
-  // Looks for a change that is decided but not yet applied, because an earlier slot is missing.
+  // A change may be decided but not yet applied, if an earlier slot is still missing.
   if ([...learner.decided].some(([slot, proposal]) => slot >= learner.appliedBelow && isChange(proposal))) return true;
   return [...highestAccepted].some(([slot, proposal]) => slot >= nextSlot && isChange(proposal));
 }
@@ -146,9 +147,9 @@ function membersMissingForQuorum(
 }
 
 // Completing a membership change. Once the client has its answer, users may switch off the removed members. So the
-// leader answers only after enough new members have applied all slots that the old members voted on. "Enough" means
-// both a phase-1 and a phase-2 quorum, so that those slots have at least as many copies as any newly decided slot.
-// Until then, a `blocked` effect lists the members that are behind.
+// leader answers only after enough new members have applied all slots that the old members voted on. "Enough" is the
+// size of a phase-1 or a phase-2 quorum, whichever is larger. Those slots then have at least as many copies as any
+// newly decided slot. Until then, a `blocked` effect lists the members that are behind.
 
 /** Records a replica's progress from its `replica-status`, which it sends after a heartbeat or a new snapshot. */
 export function recordFollowerStatus(
@@ -169,8 +170,8 @@ export function recordFollowerStatus(
 }
 
 /**
- * Adds the result of a membership change to `answers` if a quorum of the new members has applied all slots that the old
- * members voted on. Otherwise keeps the result in `incompleteChanges`, to be sent later.
+ * Answers a membership change once a quorum of the new members has applied all slots before the change takes effect. If
+ * that is already so, the answer goes into `answers`. Otherwise it waits in `incompleteChanges`.
  */
 export function answerChangeWhenSafe(
   replica: Replica,
@@ -182,8 +183,8 @@ export function answerChangeWhenSafe(
   if (fromSlot === null || membersLackingLog(replica, leader, fromSlot).length === 0) {
     addAnswer(answers, session, sequence, result);
   } else if (!leader.incompleteChanges.some((kept) => kept.session === session && kept.sequence === sequence)) {
-    // `removedNodes` comes from the command's text. Comparing configurations would not work: a leader that started from
-    // a snapshot may not know the previous one.
+    // We read `removedNodes` from the command's text. We cannot get them by comparing the old and new configurations,
+    // because a leader that started from a snapshot may not know the old configuration.
     leader.incompleteChanges.push({
       session,
       sequence,
@@ -212,8 +213,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Checks whether enough new members for both quorums have applied all slots below `below`. If so, returns an empty
- * list. If not, returns the new members that are behind.
+ * Returns the new members that have not yet applied all slots before the slot `below`. Returns an empty list if the
+ * up-to-date members already form both a phase-1 and a phase-2 quorum.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);
@@ -222,8 +223,8 @@ function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot)
 }
 
 /**
- * Emits a `blocked` effect: a membership change is waiting for `nodes` to catch up, and the `removed` members must keep
- * running until then. The same effect is never emitted twice in a row.
+ * Emits a `blocked` effect, unless it would repeat the previous one. The effect says that `nodes` have not caught up
+ * after a membership change. It also lists the `removed` nodes, which users must not switch off yet.
  */
 function reportMembersLackingLog(
   leader: Leader,

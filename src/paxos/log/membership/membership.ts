@@ -152,9 +152,10 @@ function nextConfiguration(
 }
 
 /**
- * Returns the quorum sizes of a new configuration with `size` members. The first rule that applies wins:
- * 1. If the number of members is unchanged, keep the sizes of `base`.
- * 2. Use the sizes of configuration 0 if they give phase1 + phase2 = size + 1, the smallest safe sum.
+ * Returns the quorum sizes for a new configuration with `size` members. The first rule that applies wins:
+ * 1. If the number of members is unchanged, keep the quorums of `base`.
+ * 2. If the quorums of configuration 0 add up to `size + 1`, the smallest safe sum, use those. For example, quorums of
+ *    4 and 2 are used again whenever there are 5 members.
  * 3. Use majorities.
  */
 function quorumsFor({ initialQuorums }: Membership, base: MemberConfiguration, size: number): QuorumSizes {
@@ -316,8 +317,9 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
  * Fills in the disk ids of the added nodes: `add 3` becomes `add 3:DISK`. The leader does this before it proposes the
  * command, because all replicas must execute the same text.
  *
- * If the leader has never heard from the node, the command gets no disk id and fails when executed. It must still go
- * through the log, which makes the failure final. Otherwise a resent copy could succeed after the client saw it fail.
+ * If the leader has never heard from the node, the command gets no disk id and fails when executed. We still put it in
+ * the log, so that every copy of the request gets the same stored result. If the leader just replied with an error, a
+ * delayed copy could succeed once the node has appeared, after the client saw it fail.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {

@@ -172,8 +172,8 @@ export function recordSnapshotPart(
 }
 
 /**
- * Requests the missing parts of a snapshot again. `timer.part` is a count, not an index: the number of parts received
- * when the timer was set. If more have arrived since, the count of attempts starts over.
+ * Requests the missing parts of a snapshot again. We give up after `unansweredRequestsMax` attempts in a row without
+ * progress. To detect progress, `timer.part` holds the number of parts that had arrived when the timer was set.
  */
 export function resendSnapshotRequest(
   fetch: SnapshotFetch | null,

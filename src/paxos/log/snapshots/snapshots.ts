@@ -202,8 +202,8 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
   // The `checkpoint` record replaces everything on the disk, so it must repeat the persisted decisions from `slot` on.
-  // Usually there are none. They exist if the snapshot is taken halfway through replaying the log, which can happen
-  // after a restart with a different snapshot interval.
+  // Usually there are none. But after a restart with a different snapshot interval, a snapshot may fall due while we
+  // are still replaying the log. The disk then holds decisions beyond the snapshot.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -264,8 +264,9 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
 }
 
 /**
- * Lowers `compactedBelow` to the lowest slot whose vote is still on disk. For disks of older versions,
- * `recoverSnapshot` can only give an upper bound. Call this after a restart, once all records are restored.
+ * Lowers `compactedBelow` to the lowest slot whose vote is still on disk. Older versions of paxos-tui did not store
+ * `compactedBelow`, so `recoverSnapshot` has to guess it, and may guess too high. Call this after a restart, once all
+ * records are restored.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
@@ -277,9 +278,9 @@ export function recoverCompactedBelow({ acceptor }: Replica): void {
 // risk is to liveness: if all members dropped a decision, no replica could learn it any more. So an acceptor drops a
 // slot only once enough members have that slot in a snapshot on disk.
 //
-// "Enough" means that every phase-1 quorum contains a member with such a snapshot. Of n members, that takes
-// n - phase1 + 1, such as 3 of 5 with majorities. Since phase1 + phase2 > n, any phase-2 quorum is large enough. So a
-// cluster that can decide can also compact.
+// "Enough" means that every phase-1 quorum contains a member with such a snapshot, for example 3 of 5 with majorities.
+// Any phase-2 quorum is enough, because it overlaps every phase-1 quorum. So a cluster that can decide can also
+// compact.
 
 /**
  * Records that replica `from` has a snapshot of all slots below `durable` on its disk. Then compacts the log if
@@ -331,9 +332,9 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 /**
  * Returns the slot below which the log may be compacted.
  *
- * A future leader that lacks the dropped slots must be able to fetch a snapshot from one of its voters. So every
- * phase-1 quorum must contain a member whose snapshot on disk covers those slots. This must hold in the current
- * configuration and in all later ones.
+ * A future leader may lack the compacted slots. It must be able to fetch a snapshot from one of the members that
+ * elected it. So every phase-1 quorum must contain a member whose snapshot on disk covers those slots. This must hold
+ * in the current configuration and in all later ones.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>
@@ -352,8 +353,8 @@ function quorumDurableBelow(reports: DurableSnapshots, { members, quorums }: Mem
 }
 
 // Divergence check. `historyHash` covers all applied values, so replicas that have applied the same slots must have the
-// same hash. Each replica sends its hash to all others whenever it takes a snapshot. A replica stops if its hash is in
-// the minority.
+// same hash. Each replica sends its hash to all others whenever it takes a snapshot. A replica stops if more than half
+// of the hashes that it has for a slot, counting its own, differ from its own.
 
 const stateHashSlotsMax = 8;
 

@@ -125,8 +125,8 @@ function deliveryTextsOf(move: LogMove): readonly string[] {
 }
 
 /**
- * Returns the scenario commands that make the replica `who` catch up from the peer `whom`. A replica that knows no
- * leader asks a different peer at each timeout, so the commands fire timeouts until the right peer is asked.
+ * Returns the scenario commands that make one replica (`who`) catch up from a given peer (`whom`). A replica that knows
+ * no leader asks a different peer at each timeout, so the commands fire timeouts until the right peer is asked.
  */
 function catchUpCommands(
   { who, whom }: { who: NodeId; whom: NodeId },

@@ -46,8 +46,8 @@ export function logEnvelopeOf(message: { readonly type: string }): LogEnvelope |
     case 'slot-promise':
       return { ...envelope, stateVersion: 0 };
     case 'heartbeat':
-      // Skips heartbeats that carry no decision. They only keep replicas from campaigning, and the search must try
-      // campaigns anyway.
+      // We leave out a heartbeat that announces no decided slot. Its only effect would be to delay an election. Any
+      // heartbeat may be lost, so the search has to explore that election anyway.
       return envelope.decided === 0 ? null : { ...envelope, nonce: 1 };
     default:
       return null;

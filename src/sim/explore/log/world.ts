@@ -2,8 +2,8 @@
  * The model checker's model of a replicated log. The replicas run the real protocol code, and the network can deliver a
  * message late, repeatedly or never. For each state, this file lists every possible next step.
  *
- * A cluster state is a vector with the id of each replica's state; the replicas that may lead come first. The last
- * number of the vector packs two counters: how many more crashes, and how many more catch-ups, the path may have.
+ * A cluster state is a vector with the id of each replica's state; the replicas that may lead come first. The search
+ * limits the crashes and catch-ups in one execution. The last number of the vector holds how many of each are left.
  */
 import { type Ballot, compareBallots, decreeNumber, nodeId, type NodeId, type Slot } from '../../../paxos/ballot.js';
 import type { LogNodeFunctions } from '../../../paxos/log/replica.js';
@@ -40,7 +40,7 @@ export type LogMove =
   | { readonly type: 'campaign'; readonly who: NodeId; readonly voters: readonly NodeId[] }
   | { readonly type: 'request' | 'beat' | 'crash'; readonly who: NodeId }
   | { readonly type: 'hear'; readonly who: NodeId; readonly deliveries: readonly Delivery[] }
-  /** A replica rejects a request from `who`, which receives the rejection in the same step. */
+  /** The replica `rejectedBy` rejects a request. Its sender (`who`) receives the rejection in the same step. */
   | {
       readonly type: 'refuse';
       readonly who: NodeId;
@@ -127,8 +127,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // Of the pre-vote replies, only the highest reported round affects the candidate's new ballot. So for each possible
-    // highest round, we try just one quorum of voters.
+    // The candidate's new ballot depends only on the highest round that the voters report. So for each possible highest
+    // round, we try just one quorum of voters.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);
@@ -278,8 +278,8 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
       const text = `${what}, but r${other} executed "${batchWords(all[other]?.executedValues[slot] ?? '')}"`;
       findings.push({ property: 'agreement', text });
     }
-    // Counting each acceptor's latest vote is enough. Once x is chosen, every higher ballot proposes x too, so later
-    // votes cannot reduce the count below a quorum.
+    // `holding` counts the acceptors whose latest vote is for this value. Earlier votes do not matter: once a value is
+    // chosen, every higher ballot proposes it too, so a quorum always has it as its latest vote.
     if (holding >= phase2) continue;
     const voters = holding === 0 ? 'no acceptor' : `only ${formatQuantity(holding, 'acceptor')}`;
     const text = `${what}, but ${voters} accepted that value, and a quorum needs ${phase2}`;
@@ -326,7 +326,7 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
      * Drops the replies that a replica has sent to `asker` and that `asker` no longer waits for. Returns the replica's
      * new state id.
      * - `state` is the replica's state id.
-     * - `number` is the result of `leadershipIdOf` for the state of `asker`.
+     * - `number` is the id of the `LeadershipState` of `asker`, which determines the replies that `asker` waits for.
      */
     withoutUnusedReplies(state: number, asker: number, number: number): number {
       const key = (state * 8 + asker) * logEnvelopesMax + number;

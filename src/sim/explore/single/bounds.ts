@@ -90,7 +90,9 @@ export type StateLayout = {
    * message to or from an acceptor is stored with that acceptor instead.
    */
   readonly linksIndex: number;
-  /** Index of the entry that counts the crashes and duplicates that are still allowed (see `faultBudgetOf`). */
+  /**
+   * Index of the fault budget in the state vector: how many more crashes and duplicates may occur (`faultBudgetOf`).
+   */
   readonly faultBudgetIndex: number;
   /** Index of the first acceptor. The acceptors fill the rest of the vector, with one entry for each. */
   readonly firstAcceptorIndex: number;

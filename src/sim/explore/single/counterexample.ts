@@ -131,7 +131,8 @@ export type TrailStep = {
   readonly type: MoveType;
   readonly node: NodeId;
   /**
-   * The receiver of the message. Normally equal to `node`, but if the step loses a message, `node` may be the sender.
+   * The receiver of the message. This is normally the node that takes the step (`node`). The two can differ if the step
+   * is the loss of a message, because that step may be attributed to the sender.
    */
   readonly to: NodeId;
   readonly input: Input | null;

@@ -17,8 +17,8 @@ import {
 import { canonicalKeyOf } from '../plain-data.js';
 
 /**
- * A message with its sender and receiver. If `from` or `to` is an acceptor, that field is null, since the envelope is
- * stored with the acceptor.
+ * A message with its sender and receiver. A message from or to an acceptor is stored as part of that acceptor's state.
+ * The envelope need not name the acceptor again, so it has null in that field.
  */
 export type Envelope = {
   readonly from: NodeId | null;

@@ -70,7 +70,8 @@ export function createExpansion(options: ExpansionOptions) {
    * - The message arrives, and a duplicate stays in flight.
    * - The message arrives, and the receiver then crashes.
    *
-   * Setting `next[holder] = without` removes the message from the network in the successor state.
+   * `holder` is the index of the state vector's entry that holds the message. `without` is the value of that entry once
+   * the message is removed.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);

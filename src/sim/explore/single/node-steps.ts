@@ -1,9 +1,9 @@
 /**
- * The model checker's steps for acceptors. An acceptor's state and its messages in flight, both incoming and outgoing,
- * form one value: `AcceptorWithLinks` (a "column" in variable names). The acceptor's possible steps depend only on this
- * value, so they are computed once per value and cached.
+ * The model checker's steps for acceptors. An `AcceptorWithLinks` combines an acceptor's state with all messages in
+ * flight to and from that acceptor. Variable names call it a "column". The acceptor's possible steps depend on nothing
+ * else, so we compute them once for each `AcceptorWithLinks` and cache them.
  *
- * When a proposer or learner receives a promise or vote, the sender gets a new value without that message.
+ * A promise or vote stays in its sender's `AcceptorWithLinks` until a proposer or learner receives it.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {
@@ -255,7 +255,7 @@ export type ProposerLearnerSteps = {
   /**
    * Delivers a message to a node. Returns null if the step would exceed the limits of the search.
    * - `state` is the id of the node's state.
-   * - `parcel` is the id of the message's `Envelope`.
+   * - `parcel` is the id of the `Envelope` to deliver: the message with its sender and receiver.
    * - `place` is the sender's index among the acceptors, or `missingAcceptorIndex` for other senders.
    */
   receiveEnvelope(state: number, parcel: number, place: number): ProposerLearnerStep | null;
@@ -350,7 +350,7 @@ const stateAfterStepOf = (
   changesHistory: isHistoryChanged(nodes, state, nextStateId),
 });
 
-/** Whether two states of a node have different histories. */
+/** Whether two states of a node differ in their history: what the node has promised, accepted, proposed and decided. */
 const isHistoryChanged = ({ historyIds }: NodeStates, state: number, next: number): boolean =>
   historyIds[state] !== historyIds[next];
 
