@@ -36,7 +36,7 @@ test('a run that is too long is refused, and the message suggests a time window 
   });
   const page = runPageText([run, ...many], wholeRun, { pagePath });
   if (page.ok) throw new Error('it was not refused');
-  const toMs = Number(/^a web page can hold at most 50,000 events, .* --to (\d+)ms$/.exec(page.reason)?.[1]);
+  const toMs = Number(/^a web page can hold at most 50,000 records, .* --to (\d+)ms$/.exec(page.reason)?.[1]);
   const part = runPageText([run, ...many], { fromMs: 0, toMs }, { pagePath });
   expect(part.ok && recordsIn(part.text).length).toBeGreaterThan(40_000);
 });

@@ -158,7 +158,7 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     const value = valueText(valueAfter(contrary));
     const done = contrary.writtenValue === null ? 'read' : 'finished writing';
     const why = `${label(contrary.operation.client)} had already ${done} the value ${value}`;
-    return `${what}. That result is out of date: ${why}`;
+    return `${what}. That result is wrong: ${why}`;
   }
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
   if (refused !== undefined && seen !== null) {

@@ -580,7 +580,7 @@ type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Depen
 const anomalyReference = (name: string, code: string): string =>
   `(this error is called ${name}; see ${code} in docs/hosting.md)`;
 
-/** Names the cycle's anomaly in parentheses, such as "(this is called write skew, or G2; ...)". */
+/** Names the cycle's anomaly in parentheses, such as "(this error is called write skew; ...)". */
 function anomalyName(cycle: readonly Dependency[]): string {
   const overwrites = cycle.filter(({ kind }) => kind >= overwrite).length;
   if (overwrites > 1) return anomalyReference('write skew', 'G2');

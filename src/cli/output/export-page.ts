@@ -41,7 +41,7 @@ export function runPageText(
     // Suggests a `--to` time that selects 98% of `pageRecordsMax` records. We leave a margin because records are only
     // roughly sorted by time, so `--to` may select a few more records than we count here.
     const fitting = shown[Math.floor(0.98 * pageRecordsMax)];
-    const limit = `a web page can hold at most ${formatThousands(pageRecordsMax)} events, and this run has more`;
+    const limit = `a web page can hold at most ${formatThousands(pageRecordsMax)} records, and this run has more`;
     const window = `${fromMs > 0 ? `--from ${Math.floor(fromMs)}ms ` : ''}--to ${Math.floor(fitting?.atMs ?? toMs)}ms`;
     const reason = `${limit}; choose a part of the run, for example with ${window}`;
     return { ok: false, isTooLarge: true, reason, fittingPart: window };

@@ -260,7 +260,7 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'promise':
       return `Even so, ${from} must keep the promise and reject lower ballots`;
     case 'accepted':
-      return 'The vote still counts towards a quorum, even if nobody hears of it';
+      return 'A vote counts towards a quorum, even if nobody hears of it';
     case 'rejected':
       return `${to} does not learn of the higher ballot, and will try again later`;
     case 'decision':
