@@ -233,9 +233,10 @@ export type NonCheckpointRecord =
    *
    * A replicated log stores the initial members here. A node that joined later stores the configurations it received.
    *
-   * An acceptor of an atomic broadcast stores `[active, latest]`: the last configuration that it knows a quorum has
-   * persisted, and the last one that it has persisted itself. It stores just `[latest]` if it knows no active
-   * configuration. Version 0.1.0 always stored just `[latest]`.
+   * An acceptor of an atomic broadcast stores `[active, latest]` or just `[latest]`. `active` is the last configuration
+   * that the acceptor knows a quorum has persisted. `latest` is the last one that the acceptor has persisted itself. A
+   * record with just `[latest]` leaves the active configuration from earlier records unchanged. Version 0.1.0 always
+   * stored just `[latest]`.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**

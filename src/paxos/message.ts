@@ -91,8 +91,8 @@ export type LogMessage =
       /** One above the highest slot that the sender accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * Present only if the sender has just taken a snapshot: the hash of all values that the snapshot covers.
-       * Receivers compare it with their own hash to detect divergence.
+       * Present only if the sender has just taken or installed a snapshot: the hash of all values that the snapshot
+       * covers. Receivers compare it with their own hash to detect divergence.
        */
       readonly history?: number;
     }

@@ -32,8 +32,8 @@ const roles = objectOf<RoleLists>({ proposers: listOf(node), acceptors: listOf(n
 const pvalue = objectOf<Pvalue>({ slot, proposal: slotProposal });
 
 /**
- * Maximum number of configurations in a message. This is only a sanity limit: a node keeps its current configuration,
- * plus one for each pending membership change.
+ * Maximum number of configurations in a message. Real messages have far fewer, because a node drops old configurations
+ * when it compacts its log. In a large cluster, the datagram is full before this limit is reached.
  */
 const configurationsMax = 1_000;
 export const configurations = listOf(configuration, configurationsMax);

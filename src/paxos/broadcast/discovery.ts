@@ -319,7 +319,7 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
  * look at the acceptors that have promised or accepted something, and pick their most common configuration.
  *
  * The guess may be wrong, so it must not be used directly. We give it the number -1, which is below all real numbers.
- * That makes `nextConfiguration` propose a new configuration with the same members.
+ * That makes `nextConfiguration` propose a new configuration that includes the guessed members.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>

@@ -37,7 +37,8 @@ export const configurationWaitProbes = 3;
 export const backOffProbes = 3;
 /**
  * A proposer trusts only recent answers to its probes. An answer is recent if it arrives within the estimated
- * round-trip time. A later answer is not trusted, but it raises the estimate by up to this many probe intervals.
+ * round-trip time. A slower answer first raises the estimate, by up to this many probe intervals. If the answer is
+ * slower than even the new estimate, the proposer does not count it as recent.
  *
  * The limit keeps one very late answer from making all stale answers look recent. If the network really is slow, many
  * answers are late, and the estimate grows step by step.

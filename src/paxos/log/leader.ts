@@ -151,9 +151,10 @@ function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Sco
 }
 
 /**
- * Fills a hole in the log, so that later slots can be applied. A hole is a slot that this leader has passed over
- * without proposing anything, so any value is safe there. If the first unapplied slot is a hole at two heartbeats in a
- * row, the leader proposes the next batch in it, or a no-op if no command is queued.
+ * Fills a hole in the log, so that later slots can be applied. A hole is a slot that this leader has passed over (see
+ * `isSkippedOnPurpose`). Any value is safe there: no promise reported a value, and this leader has proposed none. If
+ * the first unapplied slot is a hole at two heartbeats in a row, the leader proposes the next batch in that slot, or a
+ * no-op if no command is queued.
  */
 export function fillHole(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner } = replica;

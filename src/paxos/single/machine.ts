@@ -275,8 +275,8 @@ const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => de
 
 /**
  * Handles a timer of a decree that is no longer among the latest `activeDecreesMax`. Such a decree must not cause
- * traffic forever, so the timer does not run now. We save a proposer's timer, and run it when a node asks for the
- * decision. We drop all other timers.
+ * traffic forever. A proposer's timer runs only if a node has recently asked about the decree. Otherwise the proposer
+ * saves the timer until a node asks for the decision. We drop all other timers.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';

@@ -170,8 +170,8 @@ export function reactivateDecree(proposer: Proposer, decree: Decree): void {
 }
 
 /**
- * Continues an unfinished ballot by running the retry timers saved in `postponedTimers`. We do not start a new ballot
- * here, so replies that are still on their way remain valid.
+ * Runs the retry timers saved in `postponedTimers`. A `phase-resend` timer continues the unfinished ballot, so replies
+ * that are still on their way remain valid. A `back-off` timer starts a higher ballot.
  */
 function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Effect[] {
   const { postponedTimers } = proposing;

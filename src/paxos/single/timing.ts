@@ -40,7 +40,7 @@ export const decisionSendsMax = 6;
  * runs a ballot to find out whether a value was chosen.
  *
  * Each such ballot doubles the threshold, up to `queriesBeforeBallotMax`. A node asks at least every 3 seconds
- * (`learnQuery`), so it never waits more than a minute for the next ballot.
+ * (`learnQuery`), so even 16 queries take less than a minute if none is lost.
  */
 export const queriesBeforeBallot = 4;
 export const queriesBeforeBallotMax = 16;

@@ -153,8 +153,8 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // We do not check this step for violations. The search also runs the same step without the crash, and that run is
-      // checked.
+      // We ignore the violations in `told`. The search also runs the same step without the crash, and that run is
+      // checked. `restarted` still checks the restart itself.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {

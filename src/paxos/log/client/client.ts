@@ -159,8 +159,9 @@ function unknownNodeToAdd(operation: string, replicas: readonly NodeId[]): NodeI
 }
 
 /**
- * Escapes a chat message that only looks like a membership change: "members are welcome" becomes "say members are
- * welcome".
+ * Replicas treat every operation whose first word is "members" as a membership change. They would answer the chat
+ * message "members are welcome" with an error. So if such an operation does not parse as a membership change, the
+ * client sends it with "say" in front: "say members are welcome".
  *
  * This rule belongs in the client. If we added it to the replicas, old and new replicas in one cluster would execute
  * the same command differently.

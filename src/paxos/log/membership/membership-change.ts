@@ -57,7 +57,7 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
   // Only one membership change may run at a time: a second one could depend on members that the first one removes.
-  // The test is slow, so we skip it while we are waiting for heartbeat replies.
+  // `hasChangeInProgress` is slow, so we skip it while we are waiting for heartbeat replies.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);

@@ -154,8 +154,8 @@ function nextConfiguration(
 /**
  * Returns the quorum sizes for a new configuration with `size` members. The first rule that applies wins:
  * 1. If the number of members is unchanged, keep the quorums of `base`.
- * 2. If the quorums of configuration 0 add up to `size + 1`, the smallest safe sum, use those. For example, quorums of
- *    4 and 2 are used again whenever there are 5 members.
+ * 2. If the quorums of configuration 0 add up to `size + 1`, the smallest safe sum, use those. For example, initial
+ *    quorums of 4 and 2 are used again when the cluster returns to 5 members.
  * 3. Use majorities.
  */
 function quorumsFor({ initialQuorums }: Membership, base: MemberConfiguration, size: number): QuorumSizes {

@@ -127,8 +127,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // The candidate's new ballot depends only on the highest round that the voters report. So for each possible highest
-    // round, we try just one quorum of voters.
+    // The voters affect the candidate's new ballot only through the highest round that they report. So for each
+    // possible highest round, we try just one quorum of voters.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);
