@@ -151,7 +151,7 @@ export class DiskRecords implements PastRecords {
     return Array.from(places, (place) => {
       const record = stretch[place - first];
       if (record === undefined)
-        throw new Error(`cannot read record ${place} of the recording again; the file may have been changed`);
+        throw new Error(`cannot reread record ${place} of the recording; the file may have been changed`);
       return record;
     });
   }

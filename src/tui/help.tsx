@@ -238,7 +238,7 @@ const broadcastWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'top',
-    text: 'in an atomic broadcast, "42" in this column means that all the acceptor\'s votes are in slots below 42',
+    text: 'in an atomic broadcast, "42" in this column means that the acceptor has no vote in slot 42 or later',
   },
   {
     keys: '1 check pending',
@@ -265,11 +265,11 @@ const broadcastWordHelp: readonly HelpLine[] = [
 const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'NODE, FROM, TO',
-    text: 'where a command shows NODE, FROM or TO, type node names ("a3 a4"), a role ("acceptors"), or "all"',
+    text: 'in a command, replace NODE, FROM or TO with node names ("a3 a4"), a role ("acceptors"), or "all"',
   },
   {
     keys: 'TYPE',
-    text: 'where a command shows TYPE, type one or more kinds of message, such as "promise" or "prepare accept"',
+    text: 'in a command, replace TYPE with one or more message names, such as "promise" or "prepare accept"',
   },
   {
     keys: 'burst',
@@ -300,7 +300,7 @@ const commandWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'lie, honest',
-    text: 'after "lie", a node\'s disk reports writes as saved, but loses them in a crash. "honest" repairs the disk',
+    text: 'the command "lie" makes a disk report writes as saved, but lose them in a crash. "honest" undoes that',
   },
   {
     keys: 'before-persist',

@@ -100,7 +100,7 @@ function pageText(selected: typeof c1, feed = whole): string {
 describe('the page of a node', () => {
   test('shows the details of its role', () => {
     expect(pageText(c1)).toMatch(
-      /submitted +100 values\nacknowledged +100 values \(the client was told that they are decided\)/,
+      /submitted +100 values\nacknowledged +100 values \(reported to this client as decided\)/,
     );
     expect(pageText(p1)).toMatch(
       /leader +(yes|no; this node believes that another proposer is the leader)\nballot +\d+\.p\d/,
@@ -111,7 +111,7 @@ describe('the page of a node', () => {
           'members +a1 a2 a3; any 2 of these acceptors are a quorum',
       ),
     );
-    expect(pageText(l1)).toMatch(/learned +200 lines printed since this learner started\nbehind +no\n/);
+    expect(pageText(l1)).toMatch(/learned +200 values since this learner started\nbehind +no\n/);
     expect(pageText(nodeInGroup('learners', 2), begun)).toContain('not started yet');
   });
 });

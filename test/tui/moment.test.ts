@@ -32,7 +32,7 @@ describe('a value is chosen', () => {
     const header = (event: number): string =>
       plain(headerRows(stateAt(120, 30, { atEvent: event }), factsAfter(event), 3));
     expect(header(firstVoted - 1)).toContain('undecided');
-    expect(header(firstVoted)).toMatch(/\d+ is chosen in 1\.p0; nobody knows it yet/);
+    expect(header(firstVoted)).toMatch(/\d+ chosen \(ballot 1\.p0\), not yet learned/);
     expect(header(firstKnown)).toMatch(/decided \d+, known to 1 of 5/);
   });
 

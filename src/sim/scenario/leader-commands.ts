@@ -133,8 +133,8 @@ function campaign(election: ScenarioElection): string | null {
   deliverElectionMessages(election, ['pre-vote', 'pre-vote-reply']);
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} could not start phase 1: in the pre-vote, ` +
-        'too few replicas confirmed that they hear from no leader';
+    : `${cluster.label(candidate)} could not start phase 1. It first asked the other replicas whether the leader ` +
+        'is gone (a pre-vote), and too few answered yes';
 }
 
 function becomeLeader(election: ScenarioElection): string | null {

@@ -95,7 +95,7 @@ export const logMessageSyntaxes = [
   'accept BALLOT slot N: no-op',
   'accepted BALLOT slot N',
   'rejected BALLOT promised BALLOT',
-  'heartbeat BALLOT decided below N',
+  'heartbeat BALLOT decided below SLOT',
   'decisions BALLOT slot N: no-op',
   'catch-up from slot N',
   'join',

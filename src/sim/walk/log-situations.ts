@@ -105,7 +105,7 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
     `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. ` +
-      `${behind.name} must not copy decisions from the old log into the new one`,
+      `The log there is from before the cluster started over, so ${behind.name} must not copy decisions from it`,
   );
   return true;
 }

@@ -112,8 +112,8 @@ export class QuickChecker {
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
-        `a replica reported that it had executed all slots up to slot ${claimed - 1}, but lost slot ${applied} ` +
-        'in a restart. The other replicas trust such a report, and may have deleted that slot';
+        `a replica told the others that it had executed all slots up to slot ${claimed - 1}. After a restart, it no ` +
+        `longer has the command in slot ${applied}. The others trusted its report, and may have deleted their copies`;
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {

@@ -61,7 +61,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'enter',
         hint: 'add or change',
-        label: 'add the selected fault, or change it if it is already in force',
+        label: 'add the selected fault, or change it if it is already active',
         effect: addOrChangeFault,
         whyUnavailable: mayControl,
       },
@@ -168,7 +168,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = 'There is nothing to undo. In that case, the key "u" shows the details of the run.';
+  const text = 'There is nothing to undo, so "u" shows the details of the run instead.';
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 

@@ -136,13 +136,13 @@ export const filterKeys: readonly KeySection[] = [
       },
       {
         keys: 'n',
-        label: 'go to the next older match of the search',
+        label: 'repeat the search, towards older lines',
         effect: findNextMatch(-1),
         whyUnavailable: mayFindNextMatch,
       },
       {
         keys: 'N',
-        label: 'go to the next newer match of the search',
+        label: 'repeat the search, towards newer lines',
         effect: findNextMatch(1),
         whyUnavailable: mayFindNextMatch,
       },

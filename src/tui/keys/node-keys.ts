@@ -112,7 +112,7 @@ export const nodeKeys: KeySection = {
     {
       keys: 'l',
       hint: 'loss',
-      label: 'set what share of the messages to and from the selected node is lost',
+      label: 'set the loss rate for messages to and from the selected node',
       effect: ask('node-loss'),
       whyUnavailable: checkSelectedNode(() => null),
     },

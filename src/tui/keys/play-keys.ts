@@ -70,7 +70,7 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
   if (scenarioProgress === null) {
     return title === 'play' || title === ''
       ? 'No scenario is loaded. Press Enter to deliver a message.'
-      : 'Your moves differ from the scenario. Press u to undo your moves, or Enter to play on without the scenario.';
+      : 'Your moves differ from the scenario. Press u to undo your moves, or Enter to leave the scenario.';
   }
   return scenarioProgress.nextCommand === null
     ? 'The scenario has no more steps. You can go on with moves of your own.'

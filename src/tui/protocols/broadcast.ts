@@ -165,7 +165,7 @@ function clientRows({
 }: NonNullable<NodeView['client']>): readonly PageRow[] {
   return [
     pageRow('submitted', formatCount(invokedOperations, 'value')),
-    pageRow('acknowledged', `${formatCount(answeredOperations, 'value')} (the client was told that they are decided)`),
+    pageRow('acknowledged', `${formatCount(answeredOperations, 'value')} (reported to this client as decided)`),
     ...(invokedOperations === 0 ? [] : [pageRow('last one', lastOperation)]),
   ];
 }
@@ -175,7 +175,7 @@ function learnerRows(node: NodeView, replica: ReplicaView, facts: RunFacts): rea
   const [learned, submitted] = [order.linesLearnedBy(node.node), order.submittedCount];
   const behind = Math.max(0, submitted - learned);
   return [
-    pageRow('learned', `${formatCount(learned, 'line')} printed since this learner started`),
+    pageRow('learned', `${formatCount(learned, 'value')} since this learner started`),
     pageRow(
       'behind',
       behind === 0
@@ -194,7 +194,7 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
   const parts: { readonly [part in ReplicaView['state']]: string } = {
     idle: 'no, and this node does not know who leads',
     scouting: 'not yet: this node is asking for promises (phase 1)',
-    leading: node.isLeader ? 'yes' : 'no longer: another node has a higher ballot, but this node has not noticed',
+    leading: node.isLeader ? 'yes' : 'no: this node thinks that it leads, but another node has a higher ballot',
     following: 'no; this node believes that another proposer is the leader',
   };
   return [
@@ -226,7 +226,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
     pageRow(
       'voting',
       configuration === null
-        ? 'not yet: a proposer must first pick the members, and a quorum must store that list'
+        ? 'not yet: the cluster is still agreeing on which acceptors are its members'
         : membershipText,
     ),
     ...(configuration === null
@@ -267,7 +267,7 @@ export function parseSubmittedValue(text: string, state: State, facts: RunFacts)
 }
 
 function inputHint(_text: string, state: State, facts: RunFacts): string {
-  const client = selectedClientText(state, facts) || ' (through a running client)';
+  const client = selectedClientText(state, facts);
   return `Submit any line of text${client}. Each learner will print the line once.`;
 }
 

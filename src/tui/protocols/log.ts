@@ -191,7 +191,7 @@ function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterVie
   const parts: { readonly [part in ReplicaView['state']]: string } = {
     idle: 'no, and this node does not know who leads',
     scouting: 'not yet: this node is asking for promises (phase 1)',
-    leading: node.isLeader ? 'yes' : 'no longer: another replica has a higher ballot, but this replica has not noticed',
+    leading: node.isLeader ? 'yes' : 'no: this replica thinks that it leads, but another replica has a higher ballot',
     following: 'no; this replica believes that another replica is the leader',
   };
   return [

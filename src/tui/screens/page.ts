@@ -105,7 +105,7 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
       ? '. These checks need a record of every step of every node. To record that, start the run with --set ' +
         'trace=steps.'
       : notChecked.some((name) => name !== 'bank-total')
-        ? '. These checks need the code of the application that the replicas run. The dashboard lacks that code.'
+        ? '. The replicas run a custom application, so the checker cannot tell which results are correct.'
         : '';
   return [
     pageRow(
@@ -413,9 +413,7 @@ const missingRecordsTexts = {
   gone:
     'The first events of this run are no longer in memory. To see the whole explanation, run "paxos-tui why FILE", ' +
     'where FILE is the recording of this run.',
-  unread:
-    'This run is too long to search in the dashboard. Run "paxos-tui why FILE", where FILE is the recording of ' +
-    'this run.',
+  unread: 'This run is too long to search in the dashboard. Use "paxos-tui why FILE" on its recording.',
 } as const;
 
 function certificatePage({ columns, overlay }: State, facts: RunFacts, offset: number): CertificatePage {

@@ -138,8 +138,8 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
       const lost = lossRatio === 1 ? what : `${percentText(lossRatio)} of ${what}`;
       return (
-        `${lost} are lost during bursts (periods of loss). At each message, a burst starts with a ` +
-        `${percentText(enterRatio)} chance, or the current burst ends with a ${percentText(leaveRatio)} chance`
+        `${lost} are lost during bursts (periods of loss). Each message has a ${percentText(enterRatio)} chance ` +
+        `of starting a burst and, during a burst, a ${percentText(leaveRatio)} chance of ending it`
       );
     }
     case 'delay': {

@@ -119,7 +119,7 @@ export const tourSteps: readonly TourStep[] = [
       'out. How many votes does a friend need, and must they be from the same ballot?',
     explanation:
       'To learn the result, a friend must receive two votes (a majority) from the same ballot. Votes from ' +
-      "different ballots do not add up. Amy's own vote can be one of her two, but only once you deliver it to her.",
+      "different ballots do not add up. Amy's own vote counts too, but you must deliver it like any message.",
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -144,9 +144,8 @@ export const tourSteps: readonly TourStep[] = [
       'in the Friends table (1, then Down). Let him propose (p, then Enter). Deliver messages until he has the ' +
       'promises of Amy and Ben. Which film must he propose?',
     explanation:
-      "Cal must propose Barbie, from the higher ballot: for all he knows, it is chosen. Amy's film cannot be " +
-      'chosen. Ben asked a majority before he proposed, and none of them had voted for her film. They also ' +
-      'promised him to reject her ballot.',
+      'Cal must propose Barbie, from the higher ballot: for all he knows, it is chosen. The lower ballot cannot ' +
+      'succeed: before Ben proposed Barbie, a majority that had not voted in the lower ballot promised to reject it.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -199,7 +198,7 @@ export const tourSteps: readonly TourStep[] = [
       'Amy and Ben have accepted Alien, so it is chosen. Now Ben loses his disk. Select Ben in the Friends table ' +
       '(1, then Down). Crash him (X), and restart him with an empty disk (R, that is shift-r). May he still vote?',
     explanation:
-      'No. Alien is chosen, but Ben has forgotten his vote, and Cal never heard of it. Ben and Cal are a ' +
+      'No. The film Alien is chosen, but Ben forgot his vote, and Cal never voted. Ben and Cal are a ' +
       'majority, so they could choose a different film as well. That is why a node that has lost its disk must ' +
       'not vote.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
@@ -223,8 +222,8 @@ export const tourSteps: readonly TourStep[] = [
       playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
     offTrackReason: (seen) =>
       findFriend(seen, 'Ben')?.acceptedProposal === `1.Amy = ${seen.film}`
-        ? "Amy's accept reached Ben before Cal's prepare, so Ben voted for her film. Press u to undo, and " +
-          "deliver Cal's prepare first."
+        ? "Ben voted for Amy's film, but the goal is that he rejects it. Press u to undo, and deliver " +
+          "Cal's prepare message to Ben first."
         : noMessagesHint(seen),
   },
   {
@@ -343,8 +342,8 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   3: {
     quirk: 'accepts-below-promise',
     explanation:
-      'The answer is bug 3: a friend promises to reject lower ballots, but votes in one anyway. That late vote ' +
-      'can get a film chosen. The proposer of the higher ballot does not know this, and can get a different film ' +
+      'The answer is bug 3: a friend promises to reject lower ballots, but still votes in them. Such a vote ' +
+      'can get a film chosen. The proposer who got the promise does not know this, and can get a different film ' +
       'chosen too.',
   },
 };
@@ -427,9 +426,8 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Select it with Up ' +
       'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
     explanation:
-      'Another replica leads, and no command is lost. In phase 1, a majority reported their votes to the new ' +
-      'leader. Every chosen command is among those votes. To try another failure, press { until the old leader is ' +
-      'back, then A to start a branch.',
+      'Another replica leads. No chosen command is lost: in phase 1, a majority reported their votes to the new ' +
+      'leader. To try another failure, rewind with { to before the kill. Then press A to run on from there.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -458,9 +456,9 @@ export const logTourSteps: readonly TourStep[] = [
       'its promises, so it must not vote. To vote again, r2 must leave the cluster and join as a new member: type ' +
       '":members remove r2 add r2" and press Enter.',
     explanation:
-      'Your command is in the log, so all replicas agree on the slot where it takes effect. From that slot on, r2 ' +
-      'votes as a new member. This is safe: the promises that r2 forgot count only in earlier slots, where r2 can ' +
-      'no longer vote.',
+      'Your command added r2 as a new member. The command is in the log, so all replicas agree on the first slot ' +
+      'in which the new r2 may vote. The promises that r2 forgot apply only to earlier slots, so r2 cannot ' +
+      'break them.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {

@@ -40,7 +40,7 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
   const { cluster, chosenProposal: unlearned } = run;
   const { chosenProposal } = cluster;
   if (chosenProposal === null && unlearned !== null) {
-    const text = `${unlearned.value} is chosen in ${ballotText(unlearned.ballot, run)}; nobody knows it yet`;
+    const text = `${unlearned.value} chosen (ballot ${ballotText(unlearned.ballot, run)}), not yet learned`;
     return [{ text, tone: 'accent' }];
   }
   if (chosenProposal === null) return [{ text: cluster.nodes.size === 0 ? '' : 'undecided', tone: 'dim' }];

@@ -229,9 +229,9 @@ function messageAction(
     case 'pre-vote-reply':
       return `replies that it has ${message.hearsLeader ? 'a' : 'no'} leader`;
     case 'bootstrap-probe':
-      return 'asks if a cluster exists already';
+      return 'asks if the log was started yet';
     case 'bootstrap-empty':
-      return 'replies that it knows of no cluster';
+      return 'replies that its disk is empty';
     case 'json':
       return `sends ${shortHostedMessageWords(message.body)}`;
     default:

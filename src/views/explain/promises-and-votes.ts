@@ -41,7 +41,9 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     if (accepted === null) return [`${late} ${bound}`];
     const { value } = accepted;
     const ignored = `So ${self} ignores the vote for ${value} that this promise reports.`;
-    const safe = ` That is safe: if a lower ballot had chosen ${value}, ${self}'s quorum would have reported it too.`;
+    const safe =
+      ` That is safe, since any two quorums overlap: if a lower ballot had chosen ${value}, ` +
+      `${self} would already have found ${value} in the earlier promises.`;
     return [`${late} ${ignored}${statusBefore.isPaxosIntact ? safe : ''}`];
   }
   if (tally.promisedBy.includes(from)) {
@@ -66,7 +68,7 @@ function explainPromiseCount(
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
     const proof =
-      'No value can be chosen without a vote from one of these acceptors, and none of them reports a vote. ' +
+      `${nodeNames(step, promisedBy)} reported no vote, and any two quorums overlap. ` +
       `So no ballot below ${step.ballotText(ballot)} has chosen a value`;
     const why = ` ${self} started this ballot only to learn whether a value is chosen. ${proof}.`;
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
@@ -288,7 +290,7 @@ export function explainAccept(
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
       `In that higher ballot, ${rival} may propose a value other than ${proposal.value}. ` +
-        `If ${self} broke the promise, both values could be chosen.`,
+        `If ${self} were to break the promise, both values could be chosen.`,
     ];
   }
   const isVote = persistsRecord(step.record, 'accepted');

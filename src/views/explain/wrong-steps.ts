@@ -52,7 +52,7 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
         `But a promise does not prove that. ${self} would need ${needed}.`,
     ];
   }
-  return [`${what}. Only ${needed} can prove that, but ${self} ${heard}.`];
+  return [`${what}. Only ${needed} can prove this, but ${self} ${heard}.`];
 }
 
 /** Explains a wrong proposal: the node lacks a quorum of promises, or ignores the value that the promises require. */

@@ -212,7 +212,7 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
       effect: 'saved data survives a crash',
     },
     breaksPaxos: true,
-    panelSentence: 'A node crash erases saved data. This breaks Paxos.',
+    panelSentence: 'A crash will erase saved data. This breaks Paxos.',
     problem({ lies }, { preset: { configuration, storage }, node }) {
       const label = labelOf(configuration, node);
       if (storage === 'memory') return `${label} has no disk that could lose writes: this run keeps its data in memory`;

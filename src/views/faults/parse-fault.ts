@@ -44,7 +44,7 @@ export const faultUsage: readonly string[] = [
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
   usage.startsWith('burst ')
-    ? 'a burst is a series of losses; per message, it starts with a 5% chance and ends with 25%'
+    ? 'each message has a 5% chance to start a burst of losses, and a 25% chance to end one'
     : '';
 
 /**

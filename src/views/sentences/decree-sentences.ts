@@ -89,7 +89,7 @@ function bootSentence(
   if (!input.canVote) {
     const restarts = `${restartText(input.incarnation)} without its disk`;
     if (!mayVote) return info(restarts);
-    return warning(`${restarts}: it could break a promise or reuse a ballot, so it no longer votes or proposes`);
+    return warning(`${restarts}: it might break a promise or reuse a ballot, so it no longer votes or proposes`);
   }
   if (input.incarnation === 1 && input.recovered.length === 0) return debug('starts');
   const held = recoveredStateText(input.recovered, ballotText);

@@ -326,7 +326,7 @@ export function blockedSentence(
     const operation = shortOperation(change);
     return info(
       labels.length === 0
-        ? `no longer delays the command "${operation}": a quorum will be reachable after this change`
+        ? `no longer delays the membership change "${operation}": a quorum of the new members is now reachable`
         : memberChangeBlockedText(operation, labels),
     );
   }
@@ -426,8 +426,8 @@ export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
   const harm =
     lost + refused === 0
       ? ''
-      : `. It lost ${formatQuantity(lost, 'message')} to injected faults, ` +
-        `and refused ${formatQuantity(refused, 'incoming message')} as invalid or outdated`;
+      : `. Injected faults dropped ${formatQuantity(lost, 'message')}, ` +
+        `and the node refused ${formatQuantity(refused, 'incoming message')} as invalid or outdated`;
   const operations = invoked === 0 ? '' : `. It got answers to ${answered} of ${formatQuantity(invoked, 'operation')}`;
   return debug(`has so far ${work}${harm}${operations}`);
 }

@@ -118,7 +118,7 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'decided',
     text:
-      'A node has decided once it knows which value is chosen, because it counted a quorum of votes or was ' +
+      'A node has decided when it knows which value is chosen, because it counted a quorum of votes or was ' +
       'told by another node. Nodes decide at different times, but never on different values.',
     screenLocation: 'the "decided" column of the node table',
     runWords: 'when is a value chosen, and when is it learned',
@@ -155,7 +155,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that starts a ballot, collects promises, and asks the acceptors to accept one value. Several ' +
       'may try at once, and a higher ballot stops a lower one.',
-    screenLocation: 'the node table, under a name such as p0',
+    screenLocation: 'the node table, with a name such as p0',
     runWords: 'what do proposers, acceptors and learners do',
   },
   {
@@ -163,21 +163,21 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that makes promises and casts votes. It saves each promise and vote to disk before it ' +
       'answers. If it loses its disk, it must not vote again.',
-    screenLocation: 'the node table, under a name such as a3',
+    screenLocation: 'the node table, with a name such as a3',
   },
   {
     word: 'learner',
     text:
       'A node that counts the votes of acceptors to find out which value is chosen. It needs a quorum of votes for ' +
       'the same ballot, since votes from different ballots do not add up.',
-    screenLocation: 'the node table, under a name such as l7',
+    screenLocation: 'the node table, with a name such as l7',
   },
   {
     word: 'client',
     text:
       'The program that wants something done: it sends a value or a command, and waits for the answer. A client does ' +
       'not vote.',
-    screenLocation: 'the node table, under a name such as c9',
+    screenLocation: 'the node table, with a name such as c9',
   },
   {
     word: 'leader',
@@ -203,7 +203,7 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'replica, follower',
     text: 'A replica is a node that executes the commands of a log. A follower is a replica that does not lead.',
-    screenLocation: 'the node table of a replicated log, under a name such as r0',
+    screenLocation: 'the node table of a replicated log, with a name such as r0',
     runWords: 'do all servers have the same data',
   },
   {

@@ -83,7 +83,7 @@ export const plainResult = (result: string): string =>
 
 // Reasons for ignoring a message.
 
-const stopped = 'so this replica stops. Its log may be wrong: empty its disk before you restart the replica';
+const stopped = 'so this replica stops. Its log may be wrong: restart the replica only with an empty disk';
 
 /**
  * Users' scenario files contain these texts as expected output. A reworded text still passes only if its node names,
@@ -158,11 +158,11 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^a snapshot that cannot be read: a snapshot has not the four fields .*$/,
-    'the received snapshot cannot be read: it should have four parts (slot, history, members and executed state)',
+    'the received snapshot cannot be read: it is not in the expected format',
   ],
   [
     /^a snapshot that cannot be read: a saved state has not the three fields .*$/,
-    'the received snapshot cannot be read: its state should have three parts (app, sessions and ended sessions)',
+    'the received snapshot cannot be read: the application data in it is not in the expected format',
   ],
   [
     /^a snapshot that cannot be read: saved session (\S+) has not mark and results$/,
@@ -182,7 +182,7 @@ const ignoredReasons: readonly Rewording[] = [
   [
     /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,
     'this replica stops, because its log differs from that of other replicas (node ids $1) somewhere before slot $2. ' +
-      'Empty its disk before you restart the replica',
+      'Restart this replica only with an empty disk',
   ],
   [/^this replica stops, and its disk must not be used again: (.*)$/, `$1, ${stopped}`],
   [

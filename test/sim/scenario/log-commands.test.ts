@@ -48,7 +48,8 @@ describe('lead', () => {
       'r2 will not help to elect a new leader, because it still hears from the current one',
     );
     expect(failure('crash r1', 'lead r0 with r1')).toBe(
-      'r0 could not start phase 1: in the pre-vote, too few replicas confirmed that they hear from no leader',
+      'r0 could not start phase 1. It first asked the other replicas whether the leader is gone (a pre-vote), ' +
+        'and too few answered yes',
     );
     expect(failure('lead r3 with r1,r2')).toBe(
       'r3 did not start an election; choose a running member that is not already a leader or candidate',

@@ -90,7 +90,7 @@ const played: { readonly [name: string]: Played } = {
   duel: {
     wrong: ['deliver Cal->Amy prepare'],
     right: ['deliver Cal->Ben prepare', 'deliver Amy->Ben accept'],
-    astray: [['deliver Amy->Ben accept'], /^Amy's accept reached Ben before Cal's prepare/],
+    astray: [['deliver Amy->Ben accept'], /^Ben voted for Amy's film, but the goal is that he rejects it/],
   },
   'break-promises': {
     wrong: ['crash Ben', 'restart Ben'],

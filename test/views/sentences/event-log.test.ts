@@ -185,7 +185,7 @@ describe('restarts and exits', () => {
     expect(lastOf(script)).toBe('a3 restarts (its 2nd start); its disk held nothing yet');
     script.restarts(a4, [], false);
     expect(lastOf(script, 'warning')).toBe(
-      'a4 restarts (its 2nd start) without its disk: it could break a promise or reuse a ballot, ' +
+      'a4 restarts (its 2nd start) without its disk: it might break a promise or reuse a ballot, ' +
         'so it no longer votes or proposes',
     );
     script.restarts(c6, [], false);
