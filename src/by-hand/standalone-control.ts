@@ -54,7 +54,9 @@ export class StandaloneControl {
       case 'resume':
         return this.#rejectUnowned(request.node, 'pause it with kill -STOP PID, resume with kill -CONT PID');
       case 'next-decree':
-        return requestRejected('this cluster starts each new decree by itself, when a client sends a request');
+        return requestRejected(
+          'to start a new decree (instance of Paxos) in this cluster, send a request from a client',
+        );
       default:
         return this.#sharedRequests.handleRequest(request);
     }

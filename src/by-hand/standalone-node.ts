@@ -201,7 +201,8 @@ async function openHostSocket(
     const own = ownIndex ?? 0;
     const hint =
       replicaIdHint(own, hosts, places) ??
-      `the config file says that replica ${own} runs on ${hosts[own]}. Start it there, or free the port here`;
+      `the config file says that replica ${own} belongs on ${hosts[own]}. Start it on that host. To run it ` +
+        `here instead, stop the program that uses its port`;
     throw new WorkerFailure(error.code, `${error.message}; ${hint}`, { cause: error });
   });
   if (ownIndex === null) return { socket, listenAddress: `port ${socket.port}` };
@@ -211,7 +212,7 @@ async function openHostSocket(
     const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
-  const whose = isStray ? `; this replica runs here, although the config file says ${hosts[ownIndex]}` : '';
+  const whose = isStray ? `; this replica runs here, although the config file puts it on ${hosts[ownIndex]}` : '';
   const all = `port ${socket.port} on every network interface of this host (${localAddresses().join(', ')})${whose}`;
   return { socket, listenAddress: socket.address === '0.0.0.0' ? all : `${socket.address}:${socket.port}` };
 }

@@ -507,8 +507,9 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `messages from ${node.name} to other ${node.role} are lost, because paxos-tui cannot intercept and ` +
-          'forward them. To fix this, install Node.js 22.12 or later, or Perl',
+        `messages from ${node.name} to other ${node.role} are lost. paxos-tui forwards all messages between ` +
+          `the programs, but cannot share the port that ${node.name} listens on. Sharing it needs Node.js ` +
+          '22.12 or later, or Perl: install one of them',
       );
     }
     if (event.type === 'overflow') {
@@ -571,7 +572,7 @@ const valueBatchMax = 500;
 const externalTrafficText =
   "paxos-tui cannot isolate the network, so the programs' multicast messages might reach other computers.\n" +
   'To prevent that, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1". ' +
-  'To allow it, add --may-leave';
+  'To run anyway, add --may-leave';
 
 /**
  * Returns a multicast address and ports that no other node of this run uses. A unique address alone is not enough: some

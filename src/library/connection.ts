@@ -119,8 +119,9 @@ async function attachToOnly(
   const { preset } = only;
   if (preset.trace !== undefined && preset.trace !== 'steps')
     throw new PaxosError(
-      `the cluster ${preset.name} was started with the setting "trace: ${preset.trace}", so its nodes do not report ` +
-        'their answers to this client; start the cluster again with "--set trace=steps"',
+      `the cluster ${preset.name} was started with the setting "trace: ${preset.trace}", so its trace leaves ` +
+        'out the answers to requests. This library reads the answers from the trace. Start the cluster again with ' +
+        '"--set trace=steps"',
       false,
     );
   const attached = await attachSession(only.url);

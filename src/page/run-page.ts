@@ -94,11 +94,7 @@ export class RunPage {
       ],
       ['X', 'branch the run at this event, and kill the selected node', () => this.#change('kill')],
       ['r', 'branch the run at this event, and restart the selected node', () => this.#change('restart')],
-      [
-        'l',
-        'branch the run at this event, and cut the selected node off from the network, or reconnect it',
-        () => this.#cutOffOrHeal(),
-      ],
+      ['l', 'branch the run at this event, and disconnect or reconnect the selected node', () => this.#cutOffOrHeal()],
       ['V', 'switch between the recorded run and your branch', () => this.#switchBranch()],
     ];
   }

@@ -76,7 +76,7 @@ const clientShape = v.pipe(
     count: v.optional(
       describe(
         wholeNumberShape(1, nodesPerRoleMax),
-        'Number of clients to start with these settings, each in its own process.',
+        'Number of clients that have these settings. Each runs in its own process.',
       ),
       1,
     ),
@@ -121,8 +121,8 @@ const clientShape = v.pipe(
   ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    'the settings "keys", "times" and "pause" work only for a client with a list of operations. Add one, as in ' +
-      '"lanes: [[put A 9, get A]]"',
+    'the settings "keys", "times" and "pause" work only for a client with a list of operations. Add such a ' +
+      'list, as in "lanes: [[put A 9, get A]]"',
   ),
 );
 
@@ -156,8 +156,8 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. This number also delays the adding or removing ' +
-        'of a replica: with "window: 10", such a change decided in slot 5 applies from slot 15.',
+      'How many slots the leader may work on at the same time. With "window: 10", slots up to 14 may be in ' +
+        'progress when slot 5 is decided. So if slot 5 adds or removes a replica, the change applies from slot 15.',
     ),
     defaultLogSettings.window,
   ),

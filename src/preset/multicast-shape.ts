@@ -37,7 +37,7 @@ const clientShape = sectionShape({
   count: v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'Number of clients to start with these settings, each in its own process.',
+      'Number of clients that have these settings. Each runs in its own process.',
     ),
     1,
   ),

@@ -68,7 +68,7 @@ export const partitionShape = (naming: NodeNaming, about: string) =>
 function partitionListShape({ nodeShape, partitionExample }: NodeNaming, about: string) {
   const message = expectedMessage(`at least two groups of nodes with "|" between them, such as ${partitionExample}`);
   return v.pipe(
-    v.array(v.array(nodeShape('A node on this side of the partition.'), expectedMessage('a list of nodes')), message),
+    v.array(v.array(nodeShape('A node in one group of the partition.'), expectedMessage('a list of nodes')), message),
     v.description(about),
     v.minLength(2, message),
     v.check(
@@ -149,8 +149,8 @@ export const crashShape = (naming: NodeNaming) =>
     crashSectionShape(naming),
     `${naming.linkExample[1]} before-persist accept`,
     'Crashes a node while it handles a message. Give the node, the moment of the crash, and the message type. ' +
-      `With "${naming.linkExample[1]} before-persist accept", node ${naming.linkExample[1]} receives an accept ` +
-      'message and crashes before it writes to disk.',
+      `With "${naming.linkExample[1]} before-persist accept", node ${naming.linkExample[1]} crashes on ` +
+      'receiving an accept message, before it writes to disk.',
     (text) => {
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
@@ -171,8 +171,8 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     ),
     on: messageTypeShape(
       protocol,
-      'Type of the message that triggers the crash. The node crashes when it receives such a message, or with ' +
-        '"point: before-send", when it is about to send one.',
+      'Type of the message that triggers the crash. The node crashes when it receives such a message. With ' +
+        '"point: before-send", it crashes just before sending one instead.',
     ),
     nth: v.optional(
       describe(
@@ -274,7 +274,7 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   wipe: v.optional(
     describe(
       v.boolean(expectedMessage('true or false')),
-      'If true, the node named by "restart" comes back with an empty disk. ' +
+      'If true, the restarted node comes back with an empty disk. ' +
         'An acceptor has then forgotten its promises, so it no longer votes.',
     ),
   ),

@@ -32,7 +32,7 @@ const clientShape = sectionShape({
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
-      'The proposer that this client asks first, counting from 0. The count wraps around: with 3 proposers, 3 ' +
+      'Index of the proposer that this client asks first, from 0. The index wraps around: with 3 proposers, 3 ' +
         'means proposer 0.',
     ),
     0,

@@ -244,7 +244,7 @@ describe('gaps', () => {
     expect({ state, pending, violations }).toEqual({ state: 'unknown', pending: 0, violations: [] });
     expect(unknown).toEqual([
       expect.stringMatching(
-        /^the recording has gaps: \d+ events are recorded, but the steps that led to them are missing$/,
+        /^the recording has gaps: it shows \d+ events, but not the earlier events that caused them$/,
       ),
     ]);
   });

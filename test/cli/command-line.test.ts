@@ -94,7 +94,8 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or the word "any"; see --help'],
   [
     'explore --loss --duplicate any',
-    'leave out --loss: it does not work with "--duplicate any". The search still includes lost messages',
+    '--loss does not work with "--duplicate any". Remove --loss: even without it, the search tries runs in ' +
+      'which messages never arrive',
   ],
   [
     'explore --quirk answers-before-sync',

@@ -111,7 +111,7 @@ describe('membership and leadership', () => {
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
       'this replica cannot vote, because its disk is new, so it may have forgotten earlier promises. ' +
         'It only learns decisions. To vote again, the replica must rejoin the cluster with its new disk. ' +
-        'Type "members add 0 remove 0" in a client: "add" admits the new disk, and "remove" retires the old disk',
+        'Type "members add 0 remove 0" in a client. This one command replaces the old replica 0 with the new one',
     );
   });
 

@@ -218,7 +218,7 @@ describe('seeds on many machines', () => {
       const cut = await runHere('sim', '--merge', file('cut.json'));
       expect(cut).toMatchObject({
         code: 2,
-        stderr: expect.stringContaining(`cut.json: ${found}; copy the file again`),
+        stderr: expect.stringContaining(`cut.json: ${found}; delete the file`),
       });
     }
     const other = await run('sim', 'run2', ...seeds, '--report', file('whole.json'));

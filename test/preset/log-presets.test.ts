@@ -160,7 +160,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     'a pause without lanes',
     { f: 1, clients: [{ pause: '1s' }] },
     'clients[0]: the settings "keys", "times" and "pause" work only for a client with a list of operations. ' +
-      'Add one, as in "lanes: [[put A 9, get A]]"',
+      'Add such a list, as in "lanes: [[put A 9, get A]]"',
   ],
   [
     'an empty lane',
@@ -181,13 +181,13 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     'operations after the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
     'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
-      'Note that the settings "times" and "keys" repeat the whole list',
+      'So its list must not be repeated, either by "times" or by several "keys"',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
     'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
-      'Note that the settings "times" and "keys" repeat the whole list',
+      'So its list must not be repeated, either by "times" or by several "keys"',
   ],
   [
     'too many operations',
@@ -202,7 +202,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'half a percent',
     { f: 1, clients: [{ load: { reads: 0.005 } }] },
-    'clients[0].load.reads: expected a whole number of percent, such as 25% (or 0.25), found 0.005',
+    'clients[0].load.reads: expected a multiple of 1%, such as 25% or 0.25, found 0.005',
   ],
   ['a client with a value', { f: 1, clients: [{ value: '55' }] }, 'clients[0].value: unknown key'],
   [

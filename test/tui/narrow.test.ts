@@ -44,12 +44,12 @@ test('the reason why nothing is decided is not truncated at 80x24 or on the page
 
 test('the header shows the first election as progress, unless it takes too long', async () => {
   const facts = factsOf(await feedAt('run2', 1_000));
-  expect(facts.verdict.stuck).toContain('the node that assigns the roles is not elected yet');
+  expect(facts.verdict.stuck).toContain('Paxos cannot start until a node wins the election');
   expect(headerRows(stateAt(80, 24), facts, 3)[2]).toContain('Electing the node that assigns the roles ...');
   const justElected = { ...facts, cluster: { ...facts.cluster, leader: nodeId(10) } };
   expect(headerRows(stateAt(80, 24), justElected, 3)[2]).toContain('Electing the node that assigns the roles ...');
   expect(headerRows(stateAt(80, 24), { ...facts, elapsedMs: 300_000 }, 3)[2]).toContain(
-    'Not decided: the node that assigns the roles is not elected yet',
+    'Not decided: Paxos cannot start until a node wins the election',
   );
 });
 

@@ -181,7 +181,7 @@ describe('the three checks', () => {
     expect(learnedExpectationState(run.view, 1, 1000)).toEqual({
       state: 'held',
       text:
-        'l1 and l2 learned 2 of 3 submitted values, in the same order. The other values are not required, ' +
+        'l1 and l2 learned 2 of 3 submitted values, in the same order. The other values need not be learned, ' +
         'because their clients exited before getting an answer',
     });
   });

@@ -9,7 +9,7 @@ import { formatQuantity, formatList } from '../../views/words/words.js';
 /** The dashboard looks for these phrases in a status sentence to tell why the cluster is stuck. */
 export const obstacleWords = {
   noLeader: 'there is no leader yet',
-  noWinner: 'the node that assigns the roles is not elected yet',
+  noWinner: 'Paxos cannot start until a node wins the election',
   noValue: 'no client has a value to submit',
   noQuorum: 'a quorum needs',
 } as const;
@@ -94,7 +94,10 @@ export function partitionedSentence(settings: FaultSettings, able: AvailableNode
     return `because of ${cause}, no learner (${labelsText(learners)}) can receive a quorum of votes`;
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
-  return `because of ${cause}, no client can reach ${labelsText(capable)}, and no other proposer can reach a quorum`;
+  return (
+    `because of ${cause}, only ${labelsText(capable)} can reach a quorum, but no client can reach ` +
+    `${labelsText(capable)}`
+  );
 }
 
 const labelsText = (nodes: readonly LabelledNode[]): string =>

@@ -92,7 +92,10 @@ export class ConfigurationChecker {
       (isInForce && configuration.number === before.configuration.number);
     if (left.length === 0 && isLater) return;
     const label = this.violations.label(acceptor.node);
-    const why = left.length === 0 ? 'whose number is not higher' : `which leaves out ${this.#names(left)}`;
+    const why =
+      left.length === 0
+        ? 'but a new configuration must have a higher number than the old one'
+        : `which leaves out ${this.#names(left)}`;
     const text =
       `${label} replaces its list of acceptors (configuration ${before.configuration.number}) ` +
       `with configuration ${configuration.number}, ${why}`;
@@ -151,7 +154,7 @@ export class ConfigurationChecker {
     const left = membersDroppedLater(other, configuration);
     const newer = Math.max(other.number, configuration.number);
     const rule = `Configuration ${newer} removes ${this.#names(left)}, but an atomic broadcast may only add acceptors`;
-    const disks = "Replacing an acceptor's disk counts as removing the acceptor";
+    const disks = 'An acceptor with a new disk is a different acceptor, so it cannot take the place of the old one';
     charge(`it conflicts with configuration ${other.number}. ${rule}. ${disks}`);
   }
 
@@ -171,7 +174,10 @@ export class ConfigurationChecker {
       return `${sizes}. ${rule}, so that any two quorums overlap`;
     }
     if (from !== 0)
-      return `it leaves out the slots below ${from}, but the acceptors of an atomic broadcast vote in all slots`;
+      return (
+        `it applies only from slot ${from} on, but in an atomic broadcast, a list of acceptors must ` +
+        `apply to all slots`
+      );
     return null;
   }
 

@@ -118,7 +118,7 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
     const late = index >= quorum.phase2 ? ', when the value was already chosen' : '';
     if (vote.isRecovered === true) {
       const who = certificateNames.nodeLabel(vote.acceptor);
-      const proof = `The vote itself was not recorded, but ${who} found it on its disk after a restart`;
+      const proof = `The vote itself was not recorded, but ${who} read the vote from disk after a restart`;
       return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}. ${proof}.`;
     }
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
@@ -242,11 +242,12 @@ function proposalSentence(
   const forced = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) === 0);
   if (forced.length === 0) {
     const source = `an acceptor reported accepting this value in ballot ${certificateNames.ballotText(adoptedFrom)}`;
-    return `${opening} ${who} because ${source}. The recording does not show which acceptor.`;
+    return `${opening} ${who} because ${source}. The recording does not show who sent that report.`;
   }
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
   const because = `because ${reports(forced)}`;
-  const over = lower.length === 0 ? '' : `; ${reports(lower)}, but only the vote with the highest ballot counts`;
+  const over =
+    lower.length === 0 ? '' : `; ${reports(lower)}, but a proposer must take the value with the highest ballot`;
   return `${opening} ${who} ${because}${over}. The promises came from ${heard}.`;
 }
 

@@ -104,8 +104,8 @@ export class KafkaChecker implements WorkloadChecker {
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
     const who =
       one === other
-        ? `${one} first reported ${before} there, and later ${now}`
-        : `${one} reported ${before} there, but ${other} reported ${now}`;
+        ? `${one} first said that this position holds ${before}, and later that it holds ${now}`
+        : `${one} said that this position holds ${before}, but ${other} said that it holds ${now}`;
     const text = `in log "${key}", two entries share position ${seen.offset}: ${who}`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }
@@ -169,8 +169,8 @@ export class KafkaChecker implements WorkloadChecker {
       const offset = offsets.get(key) ?? -1;
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
-        const past = highestCommit < 0 ? 'any reading position' : `a position higher than ${highestCommit}`;
-        const known = `no client had saved ${past}`;
+        const past = highestCommit < 0 ? 'any reading position' : `a reading position higher than ${highestCommit}`;
+        const known = `no client had asked to save ${past} for that log`;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;

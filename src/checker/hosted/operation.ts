@@ -107,10 +107,13 @@ const expectedAnswerFields: {
     list_committed_offsets: ['offsets', 'an offset (a position in the log) for each key'],
   },
   'txn-list-append': {
-    txn: ['txn', 'the requested operations with their results. For example, ["r",1,[5,6]] means that key 1 held [5,6]'],
+    txn: [
+      'txn',
+      'the requested operations with their results. For example, ["r",1,[5,6]] is a read of key 1 that got [5,6]',
+    ],
   },
   'txn-rw-register': {
-    txn: ['txn', 'the requested operations with their results. For example, ["r",1,5] means that key 1 held 5'],
+    txn: ['txn', 'the requested operations with their results. For example, ["r",1,5] is a read of key 1 that got 5'],
   },
   consensus: { propose: ['value', 'anything'] },
 };
@@ -133,9 +136,11 @@ const matchesForm = {
           list.every((each) => Array.isArray(each) && each.length === 2 && Number.isSafeInteger(each[0]))),
     ),
   'an offset (a position in the log) for each key': (value) => isObjectOf(value, Number.isSafeInteger),
-  'the requested operations with their results. For example, ["r",1,5] means that key 1 held 5': (value, { txn }) =>
-    matchesTransaction(value, txn, () => true),
-  'the requested operations with their results. For example, ["r",1,[5,6]] means that key 1 held [5,6]': (
+  'the requested operations with their results. For example, ["r",1,5] is a read of key 1 that got 5': (
+    value,
+    { txn },
+  ) => matchesTransaction(value, txn, () => true),
+  'the requested operations with their results. For example, ["r",1,[5,6]] is a read of key 1 that got [5,6]': (
     value,
     { txn },
   ) => matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),

@@ -148,10 +148,7 @@ export class ProtocolChecker implements WorkloadChecker {
 
   #reportBrokenInvariant(record: StepRecord, text: string): void {
     const start = evidence(this.#firstStep ?? record, 'the run began');
-    const end = evidence(
-      record,
-      `${this.#label(record)} took a step, and afterwards the protocol's invariant was false`,
-    );
+    const end = evidence(record, `${this.#label(record)} took the step that caused this violation`);
     this.violations.addViolation('invariants', text, start, end);
   }
 

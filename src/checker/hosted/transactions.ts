@@ -216,8 +216,8 @@ export class TransactionChecker implements WorkloadChecker {
       const step = { isWrite: false, key, value: values.at(-1) ?? null };
       if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each))) {
         const contradiction = this.hasLists
-          ? 'but this list already contains an element that T1 appended later'
-          : "but that value comes from one of T1's own writes, and not from the last one before the read";
+          ? 'but the list contains an element that T1 appends only after this read'
+          : 'but T1 itself writes that value only after this read, or has already overwritten it';
         return { ...step, contradiction };
       }
       if (isExpected) return step;

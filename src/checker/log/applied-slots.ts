@@ -253,7 +253,7 @@ export class AppliedSlots {
       const text = `nodes applied two different values for slot ${slot}: ${known} and ${other}`;
       const first = evidence(
         origin,
-        `other nodes had applied ${known} (this slot is old, so the checker no longer has the value itself)`,
+        `other nodes had applied ${known} (for a slot this old, the checker keeps only a checksum)`,
       );
       const second = evidence(origin, `${this.violations.label(node)} applied ${other}`, { slot });
       this.violations.addViolation('agreement', text, first, second);

@@ -212,7 +212,9 @@ export class PendingQuorums {
   ): void {
     if (this.#pending.has(history.slot)) return;
     if (this.#pending.size >= pendingQuorumsMax) {
-      this.violations.addUnknownReason('some slots were not checked, because too many votes were reported late');
+      this.violations.addUnknownReason(
+        'some slots were not checked: the checker was still waiting to see the votes of too many other slots',
+      );
       return;
     }
     const claim: PendingQuorum = { history, digest, node, origin };

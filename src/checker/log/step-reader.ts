@@ -212,7 +212,8 @@ function judgePromiseReport(
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
       `${label} promised ballot ${violations.ballotText(ballot)} but did not report its votes for the slots below ` +
-      `${compactedBelow}. Some of those slots are not in its snapshot, so it had to report them`;
+      `${compactedBelow}. An acceptor may leave out only the slots that its snapshot covers, and this ` +
+      `snapshot covers fewer`;
     const first = evidence(record, `${label}'s snapshot covers only the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }

@@ -51,7 +51,7 @@ const properties = {
     sentence: 'each slot was decided by a quorum of the nodes that were allowed to vote on that slot',
     paperLabel: 'R5',
     needsOnlyDecisions: true,
-    broadcastSentence: 'only members of this cluster counted toward a quorum, and none of them had lost its disk',
+    broadcastSentence: 'each quorum consisted of members of this cluster that had not lost their disks',
   },
   'promise-monotone': {
     sentence: 'no acceptor lowered or forgot its promised ballot, even after a restart',
@@ -88,7 +88,7 @@ const properties = {
     broadcastSentence: 'every learned value was chosen',
   },
   'snapshot-keeps-slots': {
-    sentence: 'each snapshot matched the decided log, and no replica deleted a slot before it had a snapshot of it',
+    sentence: 'each snapshot matched the decided log, and replicas deleted only slots that their snapshots covered',
     paperLabel: null,
     needsOnlyDecisions: true,
     broadcastSentence: null,

@@ -161,7 +161,7 @@ const coursePropertySentences = {
   'one-order': 'no two learners printed different values at the same line number',
   'only-submitted': 'learners printed only what a client had submitted',
   'once-each': 'no learner printed a value more often than it was submitted',
-  'needs-quorum': 'no value was learned without a quorum of running acceptors',
+  'needs-quorum': 'values were learned only if enough acceptors for a quorum had been running',
 } as const;
 
 export type CoursePropertyName = keyof typeof coursePropertySentences;
@@ -177,21 +177,21 @@ const hostedPropertySentences = {
   'same-payload': 'each answer echoed what the client had sent',
   'unique-ids': 'no id was handed out twice',
   'nothing-invented': 'each read returned only data that came from a client',
-  'nothing-lost': 'at the end of the run, every node had every value that was confirmed to a client',
+  'nothing-lost': 'at the end of the run, every node had every value that a client had successfully stored',
   'right-sum': 'at the end of the run, the counter at each node was the sum of the amounts that clients had added',
   linearizability:
     'the operations behaved as if they ran one at a time, each at some moment between its request and its answer',
-  'unique-offsets': 'no two entries of a Kafka-style log got the same position (offset)',
-  'nothing-skipped': 'no node skipped a confirmed entry when a client read a Kafka-style log',
-  'growing-offsets': 'each read of a Kafka-style log began at the requested position or later, and was in order',
-  'committed-offsets': 'no node claimed that clients had read further in a Kafka-style log than they had reported',
-  'read-uncommitted': 'the writes to all keys followed one common order of the transactions',
+  'unique-offsets': 'no two entries of a log got the same position (offset)',
+  'nothing-skipped': 'when a client read a log, the answer skipped no entry that had been successfully appended',
+  'growing-offsets': 'each read of a log returned entries in ascending order, from the requested position on',
+  'committed-offsets': 'clients save how far they have read a log; no node returned a position beyond what was saved',
+  'read-uncommitted': 'the transactions can be put in a single order, such that each key was written in that order',
   'read-committed': 'no transaction saw the writes of an aborted or half-finished transaction',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
   serializable: 'the transactions behaved as if they ran one at a time',
   'strict-serializable':
     'the transactions behaved as if they ran one at a time, each at some moment between its request and its answer',
-  agreement: 'all answers contained the same decided value',
+  agreement: 'no two nodes decided different values',
   validity: 'the decided value was one that a client had proposed',
   invariants: "each of the protocol's own rules (its invariants) held after every step",
 } as const;

@@ -190,8 +190,8 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
  */
 export const missingCauseText = (waiting: number): string =>
   waiting === 1
-    ? 'the recording has a gap: one event is recorded, but the step that led to it is missing'
-    : `the recording has gaps: ${waiting} events are recorded, but the steps that led to them are missing`;
+    ? 'the recording has a gap: it shows an event, but not the earlier event that caused it'
+    : `the recording has gaps: it shows ${waiting} events, but not the earlier events that caused them`;
 
 /** Operations and results are cut to this many characters when a sentence for the user quotes them. */
 const shownLengthMax = 60;

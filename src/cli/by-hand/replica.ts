@@ -167,7 +167,7 @@ function createDelayedPrinter() {
 /** Explains how a member with a new disk becomes a voter again. */
 const rejoinAdvice = (id: number): string =>
   'To vote again, the replica must rejoin the cluster with its new disk. ' +
-  `Type "members add ${id} remove ${id}" in a client: "add" admits the new disk, and "remove" retires the old disk`;
+  `Type "members add ${id} remove ${id}" in a client. This one command replaces the old replica ${id} with the new one`;
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {

@@ -221,6 +221,6 @@ const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {
   proposer: 'One proposer leads. The others wait, and take over if the leader fails. Runs until you stop it.',
   acceptor:
     'Accepts or rejects proposals. It has no disk, so a restart erases its promises. ' +
-    'After a restart, its votes no longer count.',
+    'Votes that it sends after a restart do not count.',
   learner: 'Prints the learned values, one per line. All learners print them in the same order.',
 };

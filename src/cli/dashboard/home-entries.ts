@@ -25,7 +25,7 @@ const tutorialScenarios = [
   {
     scenario: 'case-2',
     title: 'Case 2: a promise reports a value',
-    who: 'One of five nodes accepted the value. The next proposer cannot rule out a majority, and must propose it.',
+    who: 'The next proposer hears of one vote for the value. Others may have voted too, so it must propose it.',
   },
   {
     scenario: 'case-3',
@@ -122,7 +122,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       section: 'Play by hand',
       group: '',
       name: '',
-      title: 'Be the network for five friends',
+      title: 'Deliver each message yourself',
       teaches: [playByHandText, 'Press ctrl-s to save your steps to a scenario file.'],
       target: { type: 'play', scenario: null },
     },

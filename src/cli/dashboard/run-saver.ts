@@ -145,7 +145,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   const { configuration, quirks = [] } = preset;
   if (decisionUnitOf(configuration) === 'slot') {
     return {
-      problem: 'Only single-decree Paxos can be saved as a scenario. Type :record instead.',
+      problem: 'Only single-decree runs can be saved as a scenario. Type :record instead.',
     };
   }
   const commands = commandsFromTrace(records, configuration, wholeTrace);
@@ -196,7 +196,8 @@ async function presetWithManualFaults(
     return fault === null ? [] : [{ atMs, fault }];
   });
   const [earliest] = written;
-  if (earliest === undefined) return { problem: 'Nothing to save yet. Kill a node or cut a link, then save again.' };
+  if (earliest === undefined)
+    return { problem: 'This saves the faults that you cause. Kill a node or cut a link first.' };
   if (!document.has('faults')) document.set('faults', document.createNode([]));
   for (const { atMs, fault } of written) {
     const at = `${Math.max(0, Math.round(clock.toPresetMs(atMs)))}ms`;

@@ -41,7 +41,7 @@ Faults:
 
 Output without a dashboard:
   Only warnings and the verdict are printed. To see what the nodes print on
-  standard error, add "--log-level info". A recording always includes it.
+  standard error, add "--log-level info". Recordings always have that output.
 
 Testing a course project on atomic broadcast, instead of a single program:
   Give --course a folder that contains one of the following:
@@ -132,7 +132,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--latency-dist <name>',
-        'how delays vary: "uniform" is from 0 to 2 x latency; "exponential" is mostly short, sometimes long',
+        'how delays vary: "uniform" is from 0 to twice --latency; "exponential" is mostly short, sometimes long',
       )
         .choices(latencyDistributions)
         .default('constant'),
@@ -148,14 +148,14 @@ export function addHostCommand(
     )
     .option(
       '--nemesis-interval <seconds>',
-      'on average, each fault lasts this long, and so does the pause after it',
+      'average length of each fault, and of the time between two faults',
       parseSeconds,
       10,
     )
     .addOption(
       new Option(
         '--topology <name>',
-        'for the broadcast workload: which neighbours the "topology" message gives each node',
+        'for the broadcast workload: how the nodes are arranged; a "topology" message tells each node its neighbours',
       )
         .choices(topologyNames)
         .default('grid'),
@@ -304,7 +304,7 @@ function parseConcurrency(text: string): Concurrency {
 function parseAvailability(text: string): number {
   const share = text === 'total' ? 1 : parseRatioText(text);
   if (share !== null) return share;
-  throw new InvalidArgumentError('expected a fraction such as 0.95, or "total" for all requests');
+  throw new InvalidArgumentError('expected the fraction of requests that must succeed, such as 0.95 ("total" means 1)');
 }
 
 function parseNemesis(text: string): readonly NemesisName[] {

@@ -28,7 +28,10 @@ export function addNodeCommand(program: Command, setExitCode: (code: number) => 
     .command('node')
     .description('run one replica as a program that "paxos-tui host" can test')
     .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
-    .option('--script <file>', 'only generate a start script, for test tools that cannot pass arguments to a node')
+    .option(
+      '--script <file>',
+      'write a script that starts the node, then exit; for test tools that cannot pass arguments',
+    )
     .addHelpText('after', helpText)
     .action(async (options: HostedNodeOptions) => {
       setExitCode(await (await import('./hosted-node.js')).runHostedNode(options));

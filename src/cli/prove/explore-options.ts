@@ -62,7 +62,10 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
     return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
-    return 'leave out --loss: it does not work with "--duplicate any". The search still includes lost messages';
+    return (
+      '--loss does not work with "--duplicate any". Remove --loss: even without it, the search tries ' +
+      'runs in which messages never arrive'
+    );
   const ofLog = quirks.find(isLogBug);
   if (ofLog !== undefined) return `${ofLog} is a bug in the replicated log; add --log to explore that protocol`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));

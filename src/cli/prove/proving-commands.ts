@@ -94,7 +94,8 @@ Commands for single-decree Paxos (the nodes agree on one value):
   cluster proposers=1 acceptors=3 learners=1 clients=1
                            Creates the nodes. Add quirk=NAME to run a broken
                            version of Paxos (see "paxos-tui gallery").
-                           Nodes are numbered in order: p0, a1 to a3, l4, c5.
+                           A node's name is its role's letter and its id. Here
+                           the names are p0, a1, a2, a3, l4 and c5.
   propose c5 value=x       Client c5 asks the cluster to choose the value x.
   deliver c5->p0 request   Delivers one message. Give the sender, the receiver
                            and the first words of the message.
@@ -108,10 +109,10 @@ Commands for a replicated log (replicas agree on a sequence of operations):
   lead r0 with r1,r2       Makes r0 the leader, with promises from r1 and r2.
   propose c4 value=put a x
                            Client c4 sends the operation "put a x".
-  quietly deliver everything
-                           Delivers all messages, and keeps the output short.
-  campaign r2 with r1      Starts like "lead", but stops as soon as r2 has sent
-                           its prepare messages.
+  deliver everything       Delivers all messages. To shorten the output of any
+                           command, put the word "quietly" before the command.
+  campaign r2 with r1      Makes r2 try to become the leader, supported by r1.
+                           Its prepare messages are sent, but not delivered.
   applied                  Shows how far each replica has executed the log.
 
 Commands for an atomic broadcast (learners print values in the same order):
@@ -128,7 +129,7 @@ Other commands:
   for messages             drop, duplicate, inject, in-flight
   for nodes                crash, restart, pause, resume, timer, timers
   for disks                hold-disk, sync, state
-  for the cluster          election (start the first leader election),
+  for the cluster          election (let the nodes hold their first election),
                            open-decree (start the next instance of Paxos)
 
 docs/scenarios.md in the repository explains every command and setting.
@@ -283,9 +284,9 @@ order of events within the bounds that the options set. If it finds a violation,
 it prints the shortest run that leads there. While the search runs, "depth"
 shows the number of steps in the runs that it is trying.
 
-The number of states grows very fast with more proposers, rounds, learners,
-crashes or duplicates. To limit the search, set --states-max. To see how it
-finds a bug, choose a broken version of Paxos with --quirk.
+The number of states grows very fast with more proposers, ballots (--rounds),
+learners, crashes or duplicates. To limit the search, set --states-max. To see
+how it finds a bug, choose a broken version of Paxos with --quirk.
 
 What is explored for single-decree Paxos (the nodes agree on one value):
   - The nodes are proposers, acceptors and learners. No leader is elected. Each
@@ -298,16 +299,16 @@ What is explored for single-decree Paxos (the nodes agree on one value):
     reduction).
 
 What is explored with --log:
-  - The nodes are replicas of a log. Every replica is an acceptor, so
-    --acceptors sets their number. --proposers sets how many replicas may become
-    leader. Each possible leader has one client.
-  - The messages that a possible leader sends may be delayed, duplicated or
-    lost any number of times.
+  - The nodes are replicas of a log. --acceptors sets the number of replicas,
+    and --proposers sets how many of them may become leader. Each possible
+    leader has one client.
+  - A message from a possible leader may arrive late, several times, or never.
   - Replies are simplified, to keep the search small:
       The promises or votes of a quorum arrive together.
       A rejection arrives immediately or never.
       A replica that asks for missed decisions (--catch-up) gets them at once.
-  - Heartbeats are left out, except those that announce a decision.
+  - In this search, a leader sends a heartbeat only to tell the other replicas
+    that a slot is decided.
   - Reads, snapshots, membership changes and cluster startup are not explored.
 
 Examples:
@@ -360,7 +361,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--loss',
-      'rarely needed: count the loss of a message as a step. This adds states, but never changes the verdict',
+      'show each lost message as a step (slower, same verdict); by default, a lost message just never arrives',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(

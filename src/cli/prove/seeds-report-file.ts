@@ -153,7 +153,7 @@ const reportStartPattern = /^\s*\{\s*"format":\s*"paxos-tui seeds/;
  */
 const truncatedReportText = (file: string, text: string): string =>
   `${file}: ${text.trim() === '' ? 'the file is empty' : 'the end of the report is missing'}; ` +
-  'copy the file again, or delete the file and repeat your "sim --seeds" command';
+  'delete the file, and repeat the "sim --seeds" command that wrote it';
 
 const notAReportText = (file: string): string =>
   `${file}: this is not a report written by "sim --seeds A..B --report FILE"`;
@@ -220,14 +220,14 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
     `${name}, seeds ${first} to ${last}: ${runs} finished, ${held}`,
     `${formatThousands(events)} events, ${formatThousands(decrees)} ${slotWord}; ${repeatedSeedsText(seeds, repeated)}`,
     `${sights.length - unseen.length} of ${sights.length} tricky situations occurred in these runs${
-      unseen.length === 0 ? '' : `. These did not: ${missing.join(', ')}${more}`
+      unseen.length === 0 ? '' : `. Never seen: ${missing.join(', ')}${more}`
     }`,
     ...(isTame ? [unreachableGoalHint] : []),
   ];
 }
 
 function repeatedSeedsText(seeds: number, repeated: number): string {
-  if (repeated === 0) return 'no run was repeated to check that the same seed gives the same result';
+  if (repeated === 0) return 'not checked: whether the same seed gives the same result twice';
   const which = repeated === seeds ? 'every run' : `${formatThousands(repeated)} of the runs`;
   return `repeated ${which}, to check that the same seed gives the same result`;
 }

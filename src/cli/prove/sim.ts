@@ -137,7 +137,7 @@ function protocolProblem(
   if (small === true && !support.hasSmallPresets)
     return `--small works only for presets that use a replicated log, but ${found}`;
   if (strokes === true && !support.hasRandomWalks)
-    return `--strokes (a random walk) works only for a replicated log or atomic broadcast, but ${found}`;
+    return `--strokes works only for a replicated log or atomic broadcast, but ${found}`;
   const misfit = bugs.find((bug) => !support.hasBug(bug));
   if (misfit === undefined) return null;
   const protocol = isBroadcastBug(misfit) ? 'broadcast' : isLogBug(misfit) ? 'log' : 'decrees';

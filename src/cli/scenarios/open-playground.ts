@@ -125,8 +125,8 @@ export async function openQuestion(
     return {
       ok: false,
       reason:
-        `the answer to question ${number} depends on only ${formatQuantity(rules.length, 'rule')} of Paxos, ` +
-        `so there is no rule ${withoutRule} to break`,
+        `--without-rule ${withoutRule} is too high: question ${number} has only ` +
+        `${formatQuantity(rules.length, 'rule')} of Paxos that you can break`,
     };
   const galleryText = await readFile(path.join(installation.galleryFolder, `${rule.bug}.txt`), 'utf8');
   const scenario =

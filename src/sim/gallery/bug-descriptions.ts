@@ -232,9 +232,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Bug: after a restart, a replica wrongly reports that it has deleted some decided slots. So a new leader ' +
-      'proposes nothing there, and waits to be sent the decisions. If that replica then crashes, the leader may ' +
-      'wait forever.',
+    'Only decided slots are deleted, so a new leader waits to be sent their values. Bug: a restarted replica ' +
+      'wrongly reports slots as deleted. If it crashes and nobody else knows the decisions, the leader waits forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -261,20 +260,21 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'counts-votes-of-other-ballots': describeLogBug(
     'learned-means-chosen',
-    'Bug: a replica that leads for a second time counts "accepted" replies for its old ballot towards its new ' +
-      'ballot.',
+    'A replica leads for a second time, with a new ballot. Bug: it counts votes for its old ballot as votes ' +
+      'for the new one.',
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'Leader r0 proposes x for a slot, but leader r1 gets y chosen. Bug: r0 learns of y, yet keeps leading. It ' +
-      'announces "this slot is decided" without naming the value. So a replica that accepted x believes that x ' +
+    'Leader r0 proposes x for a slot, but leader r1 gets y chosen. Bug: r0 learns of y, but does not step ' +
+      'down. It announces "this slot is decided" without naming the value. So a replica that accepted x ' +
+      'believes that x ' +
       'was chosen.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'Leader r0 proposes x for a slot, but leader r1 gets y chosen. Bug: r0 loads a snapshot (a copy of the ' +
-      'state) that includes y, yet keeps leading. It announces "this slot is decided" without naming the value. ' +
-      'So a replica that accepted x believes that x was chosen.',
+    'Leader r0 proposes x for a slot, but a newer leader gets y chosen. r0 loads a snapshot (a copy of the ' +
+      'state) with y, and should now step down. Bug: r0 announces "this slot is decided" instead. A replica ' +
+      'that accepted x from r0 takes this to mean that x was chosen.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -283,7 +283,7 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
-    'A replica accepts command x for a slot, but another ballot decides on command y. Bug: when the replica ' +
+    'A replica accepts command x for a slot, but command y is chosen instead. Bug: when the replica ' +
       'hears that the slot is decided, it executes x.',
   ),
   'applies-over-holes': describeLogBug(
@@ -360,8 +360,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'An acceptor still holds a value that it accepted in an older cluster. Bug: a proposer lets it join the new ' +
-      'cluster. The acceptor reports the old value in phase 1, and that value can replace a chosen one.',
+      'An acceptor still holds a value that it accepted in an older cluster. Bug: a proposer lets this ' +
+      'acceptor join the new cluster. The acceptor reports the old value in phase 1, and that value can ' +
+      'replace a chosen one.',
     known: null,
   },
   'forgets-table-in-force': {
@@ -396,22 +397,22 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer asks the acceptors which ballots were already used. Bug: it ignores the answer of a ' +
-      'newly added acceptor. If only that answer names the latest ballot, the proposer uses the same ballot twice.',
+      'A restarted proposer has forgotten its last ballot, so it asks the acceptors. Only a newly added ' +
+      'acceptor reports that ballot. Bug: the proposer ignores this answer, and uses the same ballot again.',
     known: null,
   },
   'counts-votes-without-digest': {
     breaks: 'agreement',
     sentence:
-      'To save space, a vote carries only a checksum of the value, and learners get the value separately. Bug: a ' +
-      'learner ignores the checksum. So it may count votes for x as votes for y.',
+      'To save space, a vote carries only a checksum of the value, and learners get the value separately. ' +
+      'Bug: a learner ignores the checksum. If it holds the value y, it counts votes for x as votes for y.',
     known: null,
   },
   'tells-each-value-once': {
     breaks: 'all-learned',
     sentence:
-      'Clients submit the same value twice, and the leader puts both copies in one batch. Bug: the learner prints ' +
-      'the value once instead of twice.',
+      'A value that is submitted twice must be printed twice. Bug: if both copies are decided in the same ' +
+      'slot, the learner prints only one.',
     known: null,
   },
 };

@@ -132,6 +132,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/^not everything is known: /, 'the check is incomplete: '],
   ['nobody leads yet: ', 'there is no leader yet: '],
   ['nobody leads yet, and START was not heard: the ring election goes on', obstacleWords.noWinner],
+  ['the node that assigns the roles is not elected yet', obstacleWords.noWinner],
   [': propose one with p', ': press p to propose one'],
   [/^no client has a value(?=:)/, obstacleWords.noValue],
   [/^nothing stands in the way of decisions$/, 'nothing prevents the cluster from deciding'],
@@ -145,6 +146,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ],
   ['a report is missing that another one depends on', missingCauseText(1)],
   ['a recorded event was caused by an event that is missing from the recording', missingCauseText(1)],
+  ['the recording has a gap: one event is recorded, but the step that led to it is missing', missingCauseText(1)],
   [
     'the order of operations of some clients is not known: their clocks cannot be compared',
     'the order of some operations is unknown: the clocks of their clients cannot be compared',

@@ -76,7 +76,7 @@ describe('why nothing is decided', () => {
   });
 
   test('no leader is elected yet', () => {
-    expect(stuck(up())).toBe('the node that assigns the roles is not elected yet');
+    expect(stuck(up())).toBe('Paxos cannot start until a node wins the election');
   });
 
   test('no client has a value', () => {
@@ -201,7 +201,7 @@ describe('partitions and cut links', () => {
     [
       'the clients are cut off',
       { groups: [[p0, p1, a2, a3, a4, l5], [c6]] },
-      'because of the partition, no client can reach p0 and p1, and no other proposer can reach a quorum',
+      'because of the partition, only p0 and p1 can reach a quorum, but no client can reach p0 and p1',
     ],
     ['one link cut one way', { rules: [cut(p0, a2)] }, null],
     [

@@ -125,7 +125,7 @@ export const logViolations: readonly Case[] = [
     text:
       'the list of acceptors (configuration 1) is invalid: it conflicts with configuration 0. ' +
       'Configuration 1 removes a3, but an atomic broadcast may only add acceptors. ' +
-      "Replacing an acceptor's disk counts as removing the acceptor",
+      'An acceptor with a new disk is a different acceptor, so it cannot take the place of the old one',
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
   {
@@ -135,7 +135,7 @@ export const logViolations: readonly Case[] = [
     text:
       'the list of acceptors (configuration 1) is invalid: it conflicts with configuration 0. ' +
       'Configuration 1 removes a3, but an atomic broadcast may only add acceptors. ' +
-      "Replacing an acceptor's disk counts as removing the acceptor",
+      'An acceptor with a new disk is a different acceptor, so it cannot take the place of the old one',
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
       script.founds({ ...founded, number: 1, members }, [a1, a2]);

@@ -161,7 +161,7 @@ test('a chain of three ballots also shows the lower reported votes that were not
   expect(certificate?.chain.map(({ ballot }) => ballot)).toEqual([b('3.0'), b('2.1'), b('1.0')]);
   expect(sentencesOf(script)[0]).toContainEqual(
     expect.stringMatching(
-      /because a4 reported a vote for x in ballot 2\.p1; a3 reported .* ballot 1\.p0, but only .* the highest/,
+      /because a4 reported a vote for x in ballot 2\.p1; a3 reported .* ballot 1\.p0, but .* the highest/,
     ),
   );
 });
@@ -215,7 +215,7 @@ describe('certificates of broken or incomplete runs', () => {
     const chain = [{ ballot: b('2.1'), atMs: 6, promises: [], adoptedFrom: b('1.0') }];
     expect(certificateParts({ ...certificate, chain }, small).flatMap(({ sentences }) => sentences)).toContain(
       'Ballot 2.p1: p1 proposed x at 0.006 s because an acceptor reported accepting this value in ballot 1.p0. ' +
-        'The recording does not show which acceptor.',
+        'The recording does not show who sent that report.',
     );
   });
 
@@ -241,7 +241,7 @@ describe('certificates of broken or incomplete runs', () => {
     expect(sentences?.[0]).toMatch(/^x was chosen in decree 0 before \d.* in ballot 1\.p0\.$/);
     expect(sentences).toContainEqual(
       expect.stringMatching(
-        /^a3 accepted x in ballot 1\.p0 at some time before .* a3 found it on its disk after a restart\.$/,
+        /^a3 accepted x in ballot 1\.p0 at some time before .* a3 read the vote from disk after a restart\.$/,
       ),
     );
   });

@@ -72,7 +72,8 @@ describe('wrong answers', () => {
   test.each<[readonly Exchange[], string]>([
     [
       [send(1, 5), send(2, 5)],
-      'unique-offsets: in log "k", two entries share position 5: n1 reported 1 there, but n2 reported 2',
+      'unique-offsets: in log "k", two entries share position 5: ' +
+        'n1 said that this position holds 1, but n2 said that it holds 2',
     ],
     [
       [
@@ -115,12 +116,12 @@ describe('wrong answers', () => {
     [
       [commit(4), commit(2), committed(6)],
       'committed-offsets: n1 says that the clients\' saved reading position in log "k" is 6. ' +
-        'But no client had saved a position higher than 4',
+        'But no client had asked to save a reading position higher than 4 for that log',
     ],
     [
       [committed(1)],
       'committed-offsets: n1 says that the clients\' saved reading position in log "k" is 1. ' +
-        'But no client had saved any reading position',
+        'But no client had asked to save any reading position for that log',
     ],
     [
       [

@@ -376,7 +376,7 @@ const cases: readonly Case[] = [
     levels: ['steps'],
     text:
       'r1 promised ballot 2.r1 but did not report its votes for the slots below 1. ' +
-      'Some of those slots are not in its snapshot, so it had to report them',
+      'An acceptor may leave out only the slots that its snapshot covers, and this snapshot covers fewer',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });

@@ -120,7 +120,7 @@ describe('the verdict command', () => {
   test('reports missing events if a delivered message was injected', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
       'the check is incomplete: the recording has gaps: ' +
-        '2 events are recorded, but the steps that led to them are missing',
+        'it shows 2 events, but not the earlier events that caused them',
     ]);
   });
 

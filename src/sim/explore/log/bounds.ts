@@ -86,7 +86,7 @@ export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, 
     `Each run has ${atMost(crashes, 'crash', 'crashes')} and ${atMost(slots, 'slot')}`,
     catchUps === 0
       ? 'The search leaves out runs in which a replica asks for missed decisions'
-      : `In each run, all replicas together send ${atMost(catchUps, 'request')} for missed decisions`,
+      : `In each run, the replicas send a total of ${atMost(catchUps, 'request')} for missed decisions`,
     'A message may be lost, or arrive any number of times',
   ].join('. ');
 }

@@ -278,7 +278,7 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);
-      const risk = 'a quorum might accept a different value in a lower ballot, or might already have done so';
+      const risk = 'an earlier ballot may have chosen another value, or may still choose one';
       const text = `${labelOf(configuration, node)} proposes ${what}. This is not safe, because ${risk}`;
       return { property: 'safe-at', text };
     }
