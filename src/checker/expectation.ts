@@ -197,8 +197,9 @@ class LogAnswerTracker {
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
   /**
-   * For each replica, the step in which it last answered a client. We learn this step from the client's record, which
-   * may arrive before the replica's own records. Until those arrive, `#applied` may be out of date.
+   * For each replica, the step in which the replica last answered a client, according to the client's record. `#isLate`
+   * uses this step to detect that the replica's own records are still on their way to us. In that case, the replica's
+   * entry in `#applied` may be out of date.
    */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;

@@ -60,8 +60,8 @@ export function runtimeFolderPath(): string {
 }
 
 /**
- * Chooses the path of a run folder, without creating it. A guard process removes the folder if we are killed, so the
- * guard must know the path before the folder exists.
+ * Chooses the path of a run folder, without creating the folder. The caller first gives the path to a guard process,
+ * which removes the folder if we are killed. If we created the folder first, a kill in between would leave it behind.
  *
  * Throws if the parent folder (`runtimeFolderPath`) is a symlink or belongs to another user.
  */
@@ -106,8 +106,9 @@ export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
 /**
  * Returns eight hex digits derived from the kernel's boot id, for use in a run folder's name.
  *
- * A run folder's lock is a Unix socket. Under a different kernel, the lock would look free even if the run is alive.
- * The digits tell us whether we can trust the lock.
+ * To see whether a run is still alive, we test the lock in its folder, which is a Unix socket. But two machines may
+ * share the temporary folder, and the other machine's locks always look free. So we trust a lock only if the folder's
+ * name has our own digits.
  */
 function kernelId(): string {
   const name = machineBootId();

@@ -19,8 +19,8 @@ export type ProgramAddress = {
 };
 
 /**
- * Returns the address on which a program listens. A proposer also sends to this address, to reach the other proposers.
- * So the relay listens there, too.
+ * Returns the address on which a program listens. The relay must listen there too, because it has to receive everything
+ * that the program sends. For example, a proposer sends to its own address to reach the other proposers.
  */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
@@ -37,9 +37,9 @@ export type RelayEvent =
   /** The node's process now listens on its multicast address. */
   | { readonly type: 'listens'; readonly node: NodeId }
   /**
-   * The relay (the process that forwards all datagrams) could not bind the port on which this node listens. A proposer
-   * sends to its own port to reach the other proposers, and the same goes for every role. The relay cannot receive
-   * those multicasts, so they are lost.
+   * The relay (the process that forwards all datagrams) could not bind the port on which this node listens. A node uses
+   * that same port to send to the other nodes of its role, for example from proposer to proposer. The relay cannot
+   * receive these messages, so they are lost.
    */
   | { readonly type: 'deaf'; readonly node: NodeId }
   /** Datagrams for this node were dropped, since its program did not read them in time. */

@@ -112,9 +112,11 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   socket.addMembership(program.group);
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
-    // Each program has its own relay sockets, so a datagram on this socket normally comes from `program`. But a
-    // different program may have learned this address from a message. So we first try to identify the sender by its
-    // source port. Datagrams from `proxyPorts` were sent by the relay itself.
+    // The relay also receives the datagrams that it forwards itself. They come from `proxyPorts`, and we ignore them.
+    //
+    // Any other datagram normally comes from `program`, because each program has its own relay sockets. But another
+    // program may have seen this socket's address in a message, and may reply to it. So we first try to identify the
+    // sender by its source port.
     if (proxyPorts.has(port)) return;
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);

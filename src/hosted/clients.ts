@@ -68,8 +68,8 @@ export class HostedClient {
   readonly #onTimeout: HostedClientOptions['onTimeout'];
   readonly #messageCountOf: HostedClientOptions['messageCountOf'];
   /**
-   * The id of the last timed-out request. If its answer arrives during the next request, we suspect that the program is
-   * always one answer behind. 0 if the timeout does not fit that pattern (see `#handleTimeout`).
+   * The id of the last request that timed out, or 0 if the program had other traffic during that request. If the answer
+   * to this id arrives during the next request, we suspect that the program is always one answer behind.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -182,8 +182,9 @@ export class HostedClient {
   #handleTimeout(): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // A common bug: the program prints each answer only when its next input arrives. We suspect this bug only if the
-    // program has neither received nor printed anything since our request (`isAlone`).
+    // A common bug is that the program prints each answer only when its next input arrives. Such a program stays silent
+    // after our request, until another message reaches it. So we suspect the bug only if our request was the last
+    // message that the program received or sent (`isAlone`).
     const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     this.#onTimeout(asked.target, asked.isOneRequestBehind);

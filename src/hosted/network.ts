@@ -72,8 +72,8 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // Client messages have separate fault rules (`#clientFaults`). `bursts` was computed for the other set of rules, so
-    // client messages get no burst loss.
+    // `bursts` says whether this link is in a burst of message loss, according to `faultSettings`. Client messages
+    // follow `#clientFaults` instead, so we do not apply `bursts` to them.
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,

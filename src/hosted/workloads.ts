@@ -181,7 +181,10 @@ function createLogWorkload(random: Random, { keyCount }: WorkloadSizes): HostedW
 const objectOf = (value: unknown): { readonly [name: string]: unknown } =>
   typeof value === 'object' && value !== null ? { ...value } : {};
 
-/** A new key replaces one that has had `writesPerKeyMax` writes. `readAll` reads the newest `keyCount` + this many. */
+/**
+ * The number of retired keys that `readAll` reads in addition to the keys in use. A key is retired, and replaced by a
+ * new key, after `writesPerKeyMax` writes.
+ */
 const replacedKeysMax = 10;
 
 function createTransactionWorkload(

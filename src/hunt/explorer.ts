@@ -34,9 +34,9 @@ const requestsMaxOf = (workload: HostedWorkloadName): number => (workload === 'c
 export class Explorer {
   readonly #options: ExplorerOptions;
   /**
-   * The search's measure of coverage: all behaviours seen so far. A behaviour describes two commands in a row at the
-   * same node, such as "deliver a prepare, then an accept", and the reaction to each. Numbers and string values are
-   * blanked out (see `behaviourOf`).
+   * All behaviours seen so far. The search uses this set to tell whether a schedule found something new. A behaviour is
+   * two consecutive events at one node, with the node's reaction to each. For example, the node gets a prepare and then
+   * an accept. Numbers and string values are blanked out (see `behaviourOf`).
    */
   readonly #behaviours = new Set<string>();
   readonly #beginnings: KnownBeginning[] = [];
@@ -50,8 +50,8 @@ export class Explorer {
   }
 
   /**
-   * Plans the schedule with this number. The plan may build on earlier schedules, so first pass their results to
-   * `learn`. Only the schedules that are at least `scheduleDistance` older are needed.
+   * Plans the schedule with this number. The plan may build on any schedule numbered up to `schedule -
+   * scheduleDistance`. Pass the results of all those schedules to `learn` before you call this method.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;

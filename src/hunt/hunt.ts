@@ -47,8 +47,8 @@ export type Habits = {
 /** The longest time that we wait for a program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
 /**
- * A trial run measures the longest pause before a program sends a message on its own. We then shorten our timeout to
- * that pause multiplied by this factor.
+ * Some programs send messages on a timer, so the search sometimes has to wait for a message. A trial run measures the
+ * longest such wait. During the search, we wait at most this many times as long, and never more than `patienceMs`.
  */
 const patiencePauses = 4;
 /**

@@ -77,8 +77,8 @@ export async function playRandomSchedule(
   const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
   const isLucky = (one: number): boolean => random.between(1, one) === 1;
   /**
-   * Some links are fast and others are slow. Each link gets a random exponent n, its spread, for the whole schedule. A
-   * message on the link waits while 2^(n-1) to 2^n other commands are played.
+   * Some links are fast and others are slow. Each link gets a random number, its spread, for the whole schedule. On a
+   * link with spread n, a message is delayed by 2^(n-1) to 2^n commands. For example, spread 3 means 4 to 8 commands.
    */
   const spreads = new Map<string, number>();
   const drawDelay = ({ from, to }: InFlight): number => {

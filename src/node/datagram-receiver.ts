@@ -99,9 +99,9 @@ export function createDatagramReceiver(options: {
     if (named !== null) options.reportMessageFate({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // If the user changes the speed (`pace`) while the message waits, we call `drawDeliveryDelays` again. That
-      // function also decides whether the message is lost. It uses the same random numbers as before, so only the delay
-      // changes.
+      // If the user changes the speed (`pace`) while the message waits, the scheduler calls this function to get the
+      // new delay. `drawDeliveryDelays` reuses the same random numbers, so the second call cannot decide to drop the
+      // message.
       else
         scheduler.hold(
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,

@@ -91,9 +91,9 @@ export function createScheduler(options: {
   /**
    * Prevents false timeouts in slow motion, after the process has stalled.
    *
-   * In slow motion, we delay each incoming message by up to `baseDelayMaxMs`, counted from when we read it. Replies
-   * that arrived during the stall have only now been read, so the overdue timers would fire before them. We therefore
-   * postpone each overdue timer by `baseDelayMaxMs`. No timer is postponed twice.
+   * After a stall, timers are overdue, and the replies that they wait for have only just been read. In slow motion, we
+   * hold each message for up to `baseDelayMaxMs` after reading it. The overdue timers would fire during that delay. So
+   * we postpone each of them by `baseDelayMaxMs`. No timer is postponed twice.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;

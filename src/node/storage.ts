@@ -45,8 +45,9 @@ export function createLyingDisk(disk: Storage): LyingDisk {
   let owed: PersistRecord[] = [];
   let isPaying = false;
   /**
-   * An `append` that has to wait, because the disk has stopped lying and is still writing the records from memory.
-   * There is at most one, since the node waits for each `append` to finish.
+   * When the simulated fault ends, `pay` writes the records in `owed` to the real disk. An `append` that arrives during
+   * that write has to wait, and is stored here. One variable is enough, since the node waits for each `append` to
+   * finish.
    */
   let waiting: (() => void) | null = null;
 
@@ -67,8 +68,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     if (isPaying) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // We report success without writing. `owed` keeps the records until the disk stops lying. A checkpoint replaces
-      // all earlier records, so `owed` stays short.
+      // The simulated fault is on, so we report success without writing. We keep the records in `owed`, and write them
+      // when the fault ends. A checkpoint replaces all earlier records, so `owed` stays short.
       owed = writing.replacesAllRecords ? [...records] : [...owed, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);
@@ -79,8 +80,8 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // A lying disk writes nothing, not even a torn batch. When it stops lying, it first writes the records from
-      // memory (`isPaying`). A torn batch would go to the same file offset as those records, so we skip it then, too.
+      // While the simulated fault is on (`lies`), nothing may reach the real disk, not even a torn batch. We also skip
+      // the torn batch while `pay` is writing (`isPaying`), because both writes would go to the same file offset.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

@@ -56,8 +56,8 @@ export function createCommandFormatter(
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
   /**
-   * `third` caches the text between the sequence number and the operation. That text includes the operation's length,
-   * so we rebuild it whenever the length changes.
+   * An encoded command is `<session>.<sequence>.<acknowledgedUpTo>:<length>:<operation>`. The variable `third` caches
+   * the text between <sequence> and <operation>. We rebuild that text only when the length changes.
    */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {

@@ -138,7 +138,7 @@ const decisionUnitByProtocol: { readonly [Name in Protocol]: DecisionUnit } = {
  */
 export const messagesCarryDiskIds = (configuration: ClusterLayout): boolean => decisionUnitOf(configuration) === 'slot';
 
-/** False only for a single-decree cluster with no acceptors. For other protocols, `acceptors` is not checked. */
+/** Returns false for a single-decree cluster that has no acceptors, and true for every other cluster. */
 export const hasVoters = (configuration: ClusterLayout): boolean =>
   decisionUnitOf(configuration) === 'slot' || configuration.acceptors.length > 0;
 

@@ -41,10 +41,11 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * Tells whether an ASCII text has control characters (codes below 32): if it has none, bit 0x40 is set.
+   * The AND of `code | (code << 1)` over all character codes. For an ASCII text, bit 0x40 of the result is set exactly
+   * if all codes are 32 or higher. We use this bit to detect control characters.
    *
-   * Every code from 32 to 127 has bit 0x20 or bit 0x40, and lower codes have neither. The shift in `code | (code << 1)`
-   * copies bit 0x20 to bit 0x40. This field is the AND of that expression over all characters.
+   * Every code from 32 to 127 has bit 0x20 or bit 0x40, and lower codes have neither. The shift copies bit 0x20 to bit
+   * 0x40.
    */
   readonly andedCharacterBits: number;
 };

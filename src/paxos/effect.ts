@@ -190,7 +190,10 @@ export type LogTimer =
   /** The leader resends accepts to members that have not voted. */
   | { readonly type: 'commander-resend'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'heartbeat'; readonly ballot: Ballot }
-  /** The election timeout, as in Raft. Each reset sets a new timer, numbered in `heard`. Only the latest one counts. */
+  /**
+   * The election timeout, as in Raft. Each reset starts a new timer and increments a counter. The field `heard` is the
+   * counter's value for this timer, so that the replica can ignore all timers but the latest.
+   */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }
   /** A replica checks whether it is missing decided slots. */
@@ -290,8 +293,8 @@ export type LogEffect =
    *
    * - Neither `change` nor `leaving` is set: a replica is waiting for `nodes` to tell it who the members are.
    * - `change` is set: the leader delays this membership change, because the members in `nodes` do not respond.
-   * - `leaving` is set: a membership change has removed these nodes. They must keep running until the members in
-   *   `nodes` have caught up with the log. The leader delays its reply to the client until then.
+   * - `leaving` is set: it lists the replicas that a membership change has removed. The removed replicas must keep
+   *   running until the members in `nodes` have caught up. The leader delays its reply to the client until then.
    */
   | {
       readonly type: 'blocked';

@@ -16,10 +16,10 @@ type SendEffect = Effect & { readonly type: 'send' };
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
- * Merges messages in `steps` that have the same type and receivers, in place.
+ * Merges messages that have the same type and receivers. Modifies `steps`.
  *
- * The merged message is sent by the last of the steps involved. Sending it in an earlier step would show the checker
- * content that the node had not produced yet.
+ * The merged message is sent by the last of the steps involved. If an earlier step sent it, the checker would see the
+ * node send data before producing that data.
  *
  * Merged messages stay within `wholeBytesMax`, the largest datagram size that avoids IP fragmentation. With
  * fragmentation, one lost fragment would lose the whole datagram.

@@ -208,8 +208,8 @@ export class LogBlockedReason {
   }
 
   /**
-   * Returns the first slot that no running replica has applied. A stopped replica may be further ahead, but it cannot
-   * pass its decisions on. The running replicas need a quorum to learn those slots.
+   * Returns the first slot that no running replica has applied. We ignore stopped replicas, even if they are further
+   * ahead, because a stopped replica cannot pass its decisions on.
    */
   #nextOf({ nodes }: ClusterView): number {
     const living = [...nodes.values()].filter(({ processState, lossRatio }) => processState === 'up' && lossRatio < 1);
@@ -407,11 +407,10 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Returns advice to append to the "no quorum" sentence if some of the `silent` members have lost their disks. Otherwise
- * returns ''.
+ * Returns advice to append to the "no quorum" sentence, or '' if none of the `silent` members has lost its disk.
  *
- * A member without its disk cannot vote again, so the advice names the others: ". To continue, bring back r1". If too
- * few disks are left for a quorum, the advice is to start a new cluster. Even a membership change would need a quorum.
+ * A member that has lost its disk cannot vote again. So the advice names only members that still have their disks: ".
+ * To continue, bring back r1". If too few disks are left for a quorum, the advice is to start a new cluster.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

@@ -54,8 +54,8 @@ export class ConfigurationChecker {
   /**
    * Checks that an acceptor may replace its previous configuration with the one that it has just persisted.
    *
-   * The disk record has no field that says whether the configuration is already active. Instead, `configurations` lists
-   * an active configuration twice.
+   * The rules depend on whether the new configuration C is already active. The disk record has no flag for this.
+   * Instead, its `configurations` field is [C] if C is only proposed, and [C, C] if C is active.
    */
   recordPersistedConfigurations(
     node: NodeId,

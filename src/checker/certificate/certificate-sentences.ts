@@ -29,8 +29,8 @@ type CertificateNames = {
 
 type ProtocolWording = Pick<CertificateNames, 'value' | 'operation'> & {
   /**
-   * Converts the id in a ballot to a node id. The two ids differ in a replicated log, if a node was removed and added
-   * again. For example, node 3 then uses the id 103 in its ballots.
+   * Returns the node that owns a ballot, given the id in that ballot. In a replicated log, a node's id in ballots grows
+   * by 100 each time the node is removed and added again. So the ids 3, 103 and 203 all belong to node 3.
    */
   nodeOf(node: NodeId): NodeId;
 };

@@ -53,10 +53,8 @@ export type Certificate = VoterSet & {
   /** The chosen proposal, then the earlier proposal from which it took its value, and so on. */
   readonly chain: readonly ProposalOrigin[];
   /**
-   * The moment at which a client submitted the chosen value, or null. The field `request` is the later moment at which
-   * a proposer received the value.
-   *
-   * If several submissions have this value and the trace does not tell them apart, we take the first.
+   * The submission of the chosen value, as recorded by the client, or null. If several submissions have this value and
+   * the trace does not tell them apart, we take the first.
    */
   readonly submission: ClientSubmission | null;
   /** The client request from which a proposer first got this value. Null if the request is unknown. */

@@ -18,8 +18,8 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * Like `submittedCount`, but without the submissions made since the acceptors lost their quorum. Those submissions
-   * cannot have been decided yet, so a learner may print the value at most this many times.
+   * A learner may print the value at most this many times. The count normally equals `submittedCount`. While the
+   * acceptors have no quorum, new submissions cannot be decided, so we count them only when the quorum is back.
    */
   countWithQuorum: number;
 };

@@ -10,7 +10,8 @@
  * - `openWrite`: like `write`, but T1 or T2 got no answer, and so may have been aborted.
  * - `read`: T2 read what T1 had written.
  * - `overwrite`: T2 replaced what T1 had read (anti-dependency).
- * - `staleRead`: T1 read a value, and T2 began another write of the key after that value's write had been answered.
+ * - `staleRead`: T1 read an older value than the one that T2 wrote. We know this only from real time: the writer of the
+ *   older value got its answer before T2 began.
  */
 export const dependencyKinds = { write: 0, openWrite: 1, read: 2, overwrite: 3, staleRead: 4 } as const;
 export type DependencyKind = (typeof dependencyKinds)[keyof typeof dependencyKinds];
@@ -68,14 +69,16 @@ export class DependencyGraph {
    * T1 began. Returns the edges of the path, or null.
    *
    * Such a path is a cycle with one real-time edge, from T2 to T1. We need not look for cycles with two real-time
-   * edges, A -> B and C -> D. In that case A -> D or C -> B is also a real-time edge, which gives a shorter cycle.
+   * edges, A -> B and C -> D. Suppose that A was answered no later than C. Then A was also answered before D began, so
+   * the edge A -> D gives a shorter cycle.
    *
    * If the dependencies alone form a cycle, this search may miss a path, but `findCycle` then reports that cycle.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
-    // For each transaction T, we look at all transactions that are reachable from T, and store their lowest
-    // `answeredAt`. One pass is enough, since `finished` lists each transaction after its successors.
+    // A path from transaction T contradicts real time if it reaches a transaction that was answered before T began. So
+    // `earliest` stores, for each T, the earliest answer among all transactions that are reachable from T. One pass is
+    // enough, because the list `finished` has T after the transactions that T's edges point to.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
     for (const state of finished) {
@@ -137,8 +140,8 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Starts a depth-first search at each transaction. A state is 2 * transaction + `memory`, the bit that a `PathRule`
-    // keeps about the path so far. Every path begins with `memory` 0, so the roots are the even states.
+    // Starts a depth-first search at each transaction that we have not visited yet. Transaction i has two search
+    // states, 2i and 2i + 1 (see `PathRule`). A path always begins in state 2i, so the loop counts in steps of two.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

@@ -99,8 +99,8 @@ export class RegisterChecker implements WorkloadChecker {
     }
     const [one, other, ...rest] = told;
     if (one === undefined || other === undefined) return;
-    // If the trace is incomplete, it may lack a write that would explain these results. So we do not call
-    // `addViolation` directly: this method reports a violation only if the trace is complete.
+    // An incomplete trace may lack a write that would explain these results. `addNeverReportedEvent` allows for this:
+    // it reports the violation only if the trace is complete.
     this.violations.addNeverReportedEvent(
       'linearizability',
       counterexampleSummary(shortenedText(name), proof, label),
@@ -147,8 +147,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // The faulty operation (`culprit`) saw the value `seen`. We look for another operation that proves this value stale.
-  // It must have read or written a different value, after `seen` was written and before `culprit` began.
+  // The faulty operation (`culprit`) saw the value `seen`. To prove that `seen` was stale, we look for an operation
+  // that read or wrote a different value. We need one that ran after the write of `seen` and before `culprit` began.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -324,8 +324,9 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
  * - the write at `wroteAt`, which set the register's current value
  * - unanswered operations that may still take effect
  *
- * Returns null if we would keep an unanswered write but drop a failed `cas`. The failed `cas` may be the only proof
- * that the write has already taken effect. Without that proof, the check would let the write take effect again later.
+ * Returns null if we would keep an unanswered write but drop a failed `cas`. For example, the register holds 1, a write
+ * of 2 gets no answer, and then a `cas` that expects 1 fails. The failure proves that 2 has already been written.
+ * Without the `cas`, the check would wrongly allow the write of 2 to take effect later.
  */
 function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: number): readonly Access[] | null {
   const [past, rest] = [spans.slice(0, at), spans.slice(at)];
@@ -394,8 +395,8 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 /**
  * Whether the result of operation `one` may depend on the given write.
  *
- * A failed `cas` does not show which value it saw. If it expected 1, a write of any other value may have made it fail.
- * We rule out only the writes that were certainly overwritten before the `cas` began.
+ * A failed `cas` does not show which value it saw. So it may depend on any write of a value that it did not expect. The
+ * exception is a write that was certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;

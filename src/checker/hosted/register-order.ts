@@ -39,7 +39,7 @@ type ValueChain = readonly RegisterValue[];
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
-  /** Pairs of `ValueChain`s, each named by its first value. The pair ['1', '7'] puts 1 -> 2 -> 3 before 7 -> 8. */
+  /** A pair [a, b] means that the `ValueChain` that starts with value a comes before the one that starts with b. */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
   readonly assumedWrites: readonly RegisterAccess[];
@@ -190,13 +190,14 @@ function boundsOf(
 }
 
 /**
- * `refused` lists the failed `cas` operations. Each needs a point in `order` at which the register does not hold its
- * expected value. Returns null if all of them fit. Otherwise returns a `cas` for which the search should next guess why
- * it failed: normally the first one that does not fit.
+ * Checks whether `order` explains every failed `cas` in `refused`. A failure is explained if, at some point during the
+ * `cas`, the register did not hold the expected value. Returns null if all failures are explained.
  *
- * `decided` holds the `cas` operations that already have a guess. One of these may still not fit, because it has to
- * follow another failed `cas` that was placed too late. So we then return a preceding `cas` without a guess, if there
- * is one.
+ * Otherwise returns the first unexplained `cas`. The caller then adds an assumption about why that `cas` failed, and
+ * tries again. `decided` holds the `cas` operations that already have such an assumption.
+ *
+ * A `cas` in `decided` can still be unexplained, because the point that we chose for an earlier `cas` is too late. In
+ * that case we return an earlier `cas` that has no assumption yet, if there is one.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -223,8 +224,9 @@ function firstUnplacedAccess(
 }
 
 /**
- * `access` is a failed `cas`, and there may be several explanations for its failure. For each explanation, returns a
- * copy of `assumptions` that includes it. The likeliest comes last, since the caller tries them in reverse order.
+ * Lists the possible reasons why the `cas` operation `access` failed. For example, the expected value was not written
+ * yet, or was already overwritten. Returns one extended copy of `assumptions` for each reason. The likeliest reason
+ * comes last, since the caller tries them in reverse order.
  */
 function assumptionsFor(
   access: RegisterAccess,
@@ -266,8 +268,10 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // An unanswered write may have replaced the expected value. We try each write whose value some failed `cas` expects
-    // (`told`). The values of the other writes make no difference, so we try only the earliest (`first`).
+    // The `cas` may have failed because an unanswered write changed the register. We must guess which write did so.
+    // Suppose that a write stores 5, and another failed `cas` expected 5. That write also affects the other `cas`, so
+    // we try each such write separately (`told`). All remaining writes are interchangeable, so we try only the earliest
+    // of them (`first`).
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -47,7 +47,7 @@ type Transaction = {
 /** The writes and reads of one key. */
 class KeyHistory {
   readonly writers = new Map<string, Transaction>();
-  /** The longest list that any transaction has read at this key. `reader` is a transaction that saw the element. */
+  /** The elements of the longest list that was read at this key, each with a transaction that saw it (`reader`). */
   readonly order: { readonly element: string; readonly reader: Transaction }[] = [];
   readonly places = new Map<string, number>();
   /** Reads that contradict `order`. */
@@ -321,8 +321,9 @@ export class TransactionChecker implements WorkloadChecker {
     const models = consistencyModels.slice(0, consistencyModels.indexOf(this.#model) + 1);
     const graph = this.#createGraph();
     const found = this.#findWrongReads().filter(({ model }) => models.includes(model));
-    // Usually there is no cycle, and one search with the requested model proves it: weaker models forbid fewer cycles.
-    // If there is a cycle, we also search with each weaker model, so that the report can name the weakest violated one.
+    // We first search for a cycle that the requested model forbids. Usually there is none. Weaker models forbid only
+    // some of the same cycles, so they need no search in that case. If we do find a cycle, we search with each weaker
+    // model too, so that the report can name the weakest model that is violated.
     if (graph.findCycle(cycleRules[this.#model]) !== null) {
       for (const model of models) {
         const cycle = graph.findCycle(cycleRules[model]);
@@ -401,8 +402,10 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // An unanswered transaction may have been aborted, so its edges are `openWrite` edges. Under `read-uncommitted`,
-      // an aborted write may be visible, so these edges prove nothing and are ignored. All other models count them.
+      // Adds an edge from the previous writer to the next one in the dependency graph. If either writer got no answer,
+      // that writer may have been aborted, so the edge has the kind `openWrite`. The check for `read-uncommitted`
+      // ignores such edges, because that model lets clients read aborted writes. Under the stronger models, a write
+      // that was read must have been committed, so the edge counts.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -518,10 +521,10 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Reports two reads of one key that show different orders, such as [a, b] and [b, a].
+   * Reports two reads of one key that returned lists in different orders, such as [a, b] and [b, a].
    *
-   * If the reads disagree about committed elements, even the weakest model, `read-uncommitted`, is violated. If they
-   * disagree only about uncommitted elements, the weakest violated model is `read-committed`.
+   * The report names the weakest model that forbids the difference. If committed transactions appended a and b, that
+   * model is `read-uncommitted`. If the lists differ only in uncommitted appends, it is `read-committed`.
    */
   #judgeConflict(key: KeyHistory, reader: Transaction, elements: readonly string[], report: ReportAnomaly): void {
     const longest = key.order.map(({ element }) => element);

@@ -160,7 +160,8 @@ export class AppliedSlots {
       keepNewest(this.#states, reportedStatesMax);
       return;
     }
-    // A snapshot without a node was computed by the checker itself. It becomes the reference for later comparisons.
+    // If `origin.node` is null, the checker computed this snapshot itself from the decided commands. We compare later
+    // snapshots with this one.
     if (told.origin.node === null) this.#states.set(slot, told);
     if (known.value.digest === told.value.digest) return;
     // Another version of the program may write the same state differently, so we convert both states to this version's

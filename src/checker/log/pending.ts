@@ -119,9 +119,9 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Whether the acceptor made this promise, as far as we can tell. A killed acceptor may have promised without
-   * reporting it, so we assume that it did. Once the acceptor restarts, we require this ballot or a higher one on its
-   * disk.
+   * Whether the acceptor may have made this promise. An acceptor can be killed after it promises, but before it reports
+   * the promise to us. So we give a killed acceptor the benefit of the doubt. After its restart we can check: its disk
+   * must hold this ballot or a higher one.
    */
   #wasGiven({ acceptor, ballot }: CountedPromise): boolean {
     if (this.#promised.get(acceptor)?.has(ballotKey(ballot)) === true) return true;
@@ -252,9 +252,11 @@ export class PendingQuorums {
       return;
     }
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
-    // We have seen too few votes for the applied value. Before we report that, we wait for members whose votes may
-    // still arrive (`silent`). The value may have been proposed in several ballots, and a quorum in any one is enough.
-    // So a member counts as silent if its vote is missing in at least one of those ballots.
+    // We have seen too few votes for the applied value. Before we report a violation, we wait for the members whose
+    // votes may still arrive (`silent`).
+    //
+    // The value may have been proposed in several ballots, say 1 and 2. A member that voted in ballot 1 could still
+    // complete a quorum in ballot 2. So we wait for a member unless we have its vote in every one of these ballots.
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));

@@ -101,8 +101,9 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // `byHand` marks a boot record that a running node made up for a dashboard that has just attached. Its `recovered`
-  // list comes from the node's memory and may omit records that are on disk, so we skip this check.
+  // When a dashboard attaches to a running node, the node sends a boot record with `byHand` set, without restarting.
+  // The node builds that record from its memory, so the record may omit data that is on disk. We therefore cannot use
+  // the record to check whether the disk has lost data.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -137,9 +138,9 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // An acceptor persists a promise as a `log-promised` record, and that record must survive a restart. `recordBoot`
-  // notices its loss only if no vote on the disk implies the same promise. Here we report the remaining case, in which
-  // a vote hides the loss.
+  // An acceptor persists a promise as a `log-promised` record, which must survive a restart. Suppose that the record
+  // for ballot 5 is lost, but the disk still has a vote in ballot 5. `recordBoot` counts a vote as a promise, so it
+  // notices nothing. We report that case here.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost its promise for ballot ${violations.ballotText(before)}`;

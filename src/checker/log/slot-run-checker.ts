@@ -55,8 +55,8 @@ type SlotRunCheckerOptions = {
   readonly chosen?: (history: SlotHistory) => void;
   readonly protocolChecker: ProtocolChecker;
   /**
-   * A dashboard that attaches in the middle of a run has missed the earlier events. If this is true, its verdict can
-   * still be "no violation seen". If false, the verdict is "unknown".
+   * Selects the verdict of a dashboard that attached in the middle of a run, and so missed the earlier events. With
+   * `true`, the verdict can still be "no violation seen". With `false`, the verdict is "unknown".
    */
   readonly ignoresEventsBeforeTrace: boolean;
 };
@@ -78,8 +78,8 @@ export class SlotRunChecker {
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
   /**
-   * The news of a kill can arrive before the first record of the killed process. This map holds such incarnations for
-   * each node. We call `observeKill` for each one when we reach its first record.
+   * For each node, the incarnations that were killed before we processed any of their records. We delay the call to
+   * `observeKill` for such an incarnation until we reach its first record.
    */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */

@@ -277,8 +277,8 @@ const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
 /**
- * In an atomic broadcast, an acceptor's promise may list a slot's chosen value, even if the acceptor never voted for
- * that value. Returns whether this exception applies to `value`.
+ * Normally a promise may list only values that the acceptor voted for. In an atomic broadcast, a promise may also list
+ * the slot's chosen value. Returns whether this exception applies to `value`.
  */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
@@ -366,11 +366,11 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Notes that `receiver` has learned the decisions of all slots lower than `below`. If it applies these slots before we
- * have seen their votes, we do not report a violation.
+ * Exempts `receiver` from one check for all slots lower than `below`. The check requires that the trace shows the votes
+ * for a slot before a node applies the slot.
  *
- * Votes normally reach the checker before the decision. They may come later if `receiver` learns the decision from a
- * node whose trace records are lost.
+ * The exemption is needed if `receiver` learned the decisions from a node whose trace records are lost. The votes may
+ * then reach the checker late.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

@@ -239,8 +239,9 @@ export class CausalOrder {
   }
 
   /**
-   * A restarted node's disk may hold data from a step that was never reported. Returns the node that took that step, or
-   * null. The result can be the restarted node itself.
+   * The disk of a restarted node may depend on a step that is missing from the trace. Returns the node that took the
+   * missing step, or null. Either the restarted node took the step itself, or another node's step influenced it through
+   * messages before the restart.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -306,8 +307,8 @@ export class CausalOrder {
   /**
    * Yields the node's earlier incarnations (process lifetimes), newest first.
    *
-   * We stop at the first incarnation that has had a record delivered. That record had to wait until all older
-   * incarnations were finished, so none of them can still have records to deliver.
+   * We stop after an incarnation from which we have already passed a record to the listener. That record had to wait
+   * until all older incarnations were finished, so the older ones have no records left.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;

@@ -35,7 +35,8 @@ export class Clocks {
   fold(record: TraceRecord): void {
     if (record.kind === 'run') {
       if (record.clock !== undefined) this.#runClock = { name: record.clock, isMonotonic: true };
-      // A run with no `clock` and no `url` is a simulation or a hunt. All its timestamps come from one clock.
+      // If the record names no clock and has no `url`, the run is a simulation or a `hunt` (a search for bugs). Such a
+      // run takes all its timestamps from a single clock.
       else this.#runClock = record.url === null ? virtualClock : trustedWallClock;
     } else if (record.kind === 'process' && record.event.type === 'reporting' && this.#runClock !== trustedWallClock) {
       const { clock } = record.event;

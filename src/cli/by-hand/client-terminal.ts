@@ -248,8 +248,9 @@ function followChat(client: StandaloneClient, show: (message: string) => void): 
   let lastMessageNumber: number | null = null;
   const ownMessageNumbers = new Set<number>();
   const poll = (): void => {
-    // We do not poll while a request is pending, since the user may be posting a chat message. Only the answer to that
-    // post lets us recognize the message as our own. An earlier poll would show it as somebody else's.
+    // We do not poll for new chat messages while a request is pending, since that request may be the user's own post.
+    // We can recognize the post as ours only after its answer arrives. A poll before that answer would show the post as
+    // somebody else's.
     if (client.requestLog.hasBackgroundRequest || client.requestLog.pendingRequests.size > 0) return;
     client.submitInBackground(lastMessageNumber === null ? 'messages' : `messages after ${lastMessageNumber}`);
   };

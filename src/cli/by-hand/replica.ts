@@ -212,8 +212,8 @@ export type ReplicaOutput = {
 const slotsPerHistoryHash = 2;
 
 /**
- * While this replica is forming the cluster, it answers a `join` with a `bootstrap-probe`. Version 0.1.0 ignores the
- * probe, so we warn after this many probes without a reply.
+ * While this replica is forming the cluster, it answers each `join` with a `bootstrap-probe`. A peer that runs version
+ * 0.1.0 never replies to the probe. After this many unanswered probes, we warn that the peer may run an old version.
  */
 const unansweredJoinsMax = 5;
 
@@ -334,8 +334,9 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 }
 
 /**
- * Returns the line that lists the members. `isTold` is true if this replica read the list from its disk, or is not a
- * voting member. It then cannot know whether all members are running, so the line does not say so.
+ * Returns the line that lists the members. For the first configuration, the line normally begins with "all members are
+ * running". Pass `isTold` to omit those words if this replica cannot know who is running. That is the case if the
+ * replica read the list from its disk, or is not a voting member.
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;

@@ -35,8 +35,8 @@ const nodeTests = {
 
 const timeLimitMs = 15_000;
 /**
- * Failures that a correct but slow program can have. The program may time out, or a node may not have caught up when we
- * read its state at the end of the run.
+ * Reasons for failing a test that may mean only that the program was slow. `late` is a timeout. `nothing-lost` and
+ * `right-sum` check each node's state at the end of the run, when a slow node may not have caught up yet.
  */
 const slownessViolations: readonly Attempt['cause'][] = ['late', 'nothing-lost', 'right-sum'];
 

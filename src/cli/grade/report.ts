@@ -29,7 +29,10 @@ const resultLabelOf = (result: TestResult | undefined): string =>
 export const countPassed = ({ results }: Grade): number =>
   [...results.values()].filter(({ state }) => state === 'passed').length;
 
-/** Whether nothing has failed. Some tests may have no result, because the machine was too busy. */
+/**
+ * Whether every test either passed or got no result because the machine was too busy. This is also true if all tests
+ * passed, so call it only for a submission that did not pass them all.
+ */
 export const isInconclusive = ({ problem, results }: Grade): boolean =>
   problem === null && [...results.values()].every(({ state }) => state === 'passed' || state === 'too busy');
 

@@ -13,12 +13,13 @@ export type SeenFaults = {
 const faultsWanted = 4;
 
 /**
- * After a run without faults, returns lines that suggest a harder test: the user's own command line (`words`) plus
- * options that inject faults.
+ * Returns lines that suggest a harder test: the user's own command line (`words`) plus options that inject faults.
  *
- * We suggest nothing in two cases:
+ * Returns no lines if the run was already hard enough:
  * - A partition, pause or restart occurred.
- * - The run had latency or loss, and the user did not ask for more with `--nemesis`.
+ * - The user asked only for latency or loss, without `--nemesis`, and the run had latency or loss.
+ *
+ * If the user passed `--nemesis` but none of its faults occurred, we always make a suggestion.
  */
 export function harderTestLines(
   words: readonly string[],

@@ -96,10 +96,12 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // If a recording is cut off while the nodes shut down, a successful run can look unfinished. So if the run had
-      // succeeded before the shutdown (`beforeEnd`), we use that result, unless something failed afterwards.
+      // This recording was cut off. If the cut came while the nodes were shutting down, a successful run can look
+      // unfinished. So we use the result from before the shutdown (`beforeEnd`) if it was a success, unless something
+      // failed afterwards.
       //
-      // A missed deadline does not count as such a failure, so we evaluate the expectation at time 0.
+      // A missed deadline should not count as such a failure. So we ask for the state at time 0, when no deadline has
+      // passed yet.
       const inTime = expectation.state(0);
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -113,9 +115,9 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // We want the result from just before the final shutdown. A shutdown is a series of `ending` records, one for
-        // each node that is asked to stop. Nodes can also be stopped in mid-run, and we cannot tell yet which series is
-        // the last. So we start over with `beforeEnd` at each new series.
+        // `beforeEnd` should hold the run's result from just before the final shutdown. A shutdown appears as a series
+        // of `ending` records, one for each node that is asked to stop. Stopping nodes in mid-run produces such a
+        // series, too, and we cannot know yet which series is the last. So each new series overwrites `beforeEnd`.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;

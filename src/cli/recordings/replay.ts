@@ -102,8 +102,9 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // We hold back records after a stop request, and release them if many more follow. If we still hold them now, few
-    // records followed, so that request began the final shutdown. In a truncated recording, we cannot tell.
+    // A request to stop a node may be the start of the final shutdown, or may come in mid-run. To find out, we collect
+    // the following records in `#held`, and give up if there are more than `heldRecordsMax`. If the recording ends
+    // while we are still collecting, the request began the final shutdown. A truncated recording proves nothing.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

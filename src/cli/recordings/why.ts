@@ -92,8 +92,9 @@ class DecisionSearch {
   }
 
   /**
-   * Passes a record to the checkers, but not to `#finalReason`. Use this for the `end` record that we add to a
-   * truncated recording. Otherwise `#finalReason` would assume that the run was shut down when a node was last stopped.
+   * Like `fold`, but the record is not used to explain why the run was blocked (`#finalReason`). Call this for the
+   * `end` record that we add to a truncated recording. If `#finalReason` saw that record, it would mistake the most
+   * recent stop of a node for the final shutdown.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);

@@ -27,8 +27,8 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
     return;
   }
   if (probe.configuration !== null) considerConfiguration(acceptor, from, probe.configuration, probe.isActive, effects);
-  // A probe with a configuration asks us to persist it. The reply shows whether we did: it has the configuration that
-  // we persisted last, active or not. Any other probe gets our active configuration, if we have one.
+  // If the probe asked us to persist a configuration, we reply with the configuration that we persisted last. The
+  // proposer can then see whether we did as asked. Otherwise we reply with our active configuration, if we have one.
   const configuration =
     probe.configuration === null ? latestConfigurationOf(acceptor) : acceptor.persistedConfiguration;
   effects.push(

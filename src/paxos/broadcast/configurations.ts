@@ -1,21 +1,24 @@
 /**
  * Configurations of an atomic broadcast. A configuration lists the acceptors that are members, each by node id and disk
- * id. Members are added but never removed. Acceptors that start with empty disks can form a new cluster; the code calls
- * the life of one cluster a "run".
+ * id. A cluster can gain members, but must never lose one. Acceptors that start with empty disks can form a new
+ * cluster; the code calls the life of one cluster a "run".
  *
  * A quorum is always a majority of the maximum number of acceptors (`acceptorsMax`). If that maximum is 5, a quorum is
  * 3, even with only 3 members. So any two quorums intersect, even across configurations, as long as no disk is lost.
  *
- * Each configuration has a number, which works like a ballot. A proposer needs two rounds of messages before it can use
- * a new configuration C:
+ * Each configuration has a number, which works like a ballot. A proposer takes two steps before it can use a new
+ * configuration C:
  *
  * 1. The proposer asks the acceptors to persist C. Once a quorum of C's members has done so, C is "active". If C never
  *    gets this far, it has no effect.
  * 2. The proposer tells the acceptors that C is active, and waits until a quorum has persisted that fact.
  *
- * An acceptor refuses round 1 if it has persisted an equal or higher number, and round 2 if it has persisted a higher
- * number. It also refuses round 1 if C drops a member of the last configuration that it knows to be active. So after
- * round 2, no later configuration can drop a member of C: every quorum includes an acceptor that would refuse.
+ * An acceptor refuses step 1 if it has persisted an equal or higher number. It refuses step 2 if it has persisted a
+ * higher number.
+ *
+ * A proposer with outdated knowledge might leave a member out. So an acceptor also refuses step 1 if a member of its
+ * own active configuration is missing. After step 2, every quorum includes an acceptor that protects C's members in
+ * this way.
  */
 import type { NodeId } from '../ballot.js';
 import type { MemberConfiguration } from '../members.js';
@@ -54,12 +57,12 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
   before.members.every(({ node, disk }) => isMember(after, node, disk));
 
 /**
- * Whether two configurations belong to the same run. A run is the life of one cluster; a fresh start with empty disks
- * begins a new run. Either of two signs is enough:
+ * Whether two configurations can belong to the same run. A run is the life of one cluster; a fresh start with empty
+ * disks begins a new run.
  *
- * - No node has different disk ids in the two configurations.
- * - They share a quorum of members, with the same disk ids. Two different runs never do. We need this second sign
- *   because, within one run, a configuration that never became active may list another disk for some node.
+ * Normally, a node with different disk ids in the two configurations shows that the runs differ. But a configuration
+ * that never became active may list another disk for a node, even within one run. So we also return true if the
+ * configurations share a quorum of members with the same disk ids. Different runs never share a quorum.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

@@ -65,8 +65,8 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // A status that answers no probe could be very old, so it does not prove that its sender is running. We use such a
-  // status only if we already have a report from the same disk.
+  // If a status is not the reply to one of our probes, it could be very old, and the sender's disk may be gone by now.
+  // So we use such a status only to update our existing entry in `reports` for the same disk.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -86,10 +86,11 @@ export function handleAcceptorStatus(
 }
 
 /**
- * Records for check-quorum that an acceptor is alive, if its status shows that it follows our ballot. Votes alone would
- * not do: an idle leader gets no votes, and would step down.
+ * A leader steps down if it does not hear from a quorum (check-quorum). This function counts an acceptor towards that
+ * quorum if its status shows that it follows our ballot. Counting only votes would not work, because an idle leader
+ * gets no votes.
  *
- * The acceptor may not have promised our ballot yet, for example because it started late. We then resend the prepare.
+ * If the acceptor has not promised our ballot yet, for example because it started late, we resend the prepare.
  */
 function recordActiveAcceptor(
   proposer: Proposer,
@@ -235,8 +236,8 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
   startCampaign(proposer, statuses, effects);
 }
 
-// Choosing the next configuration. We try to make every running acceptor a member. The exception is a member that comes
-// back with a different disk: each node id keeps the disk id with which it joined.
+// Choosing the next configuration. We try to make every running acceptor a member. But if a member comes back with a
+// different disk, the configuration keeps listing its old disk, so that acceptor can no longer vote.
 //
 // A bad choice here cannot violate safety: the acceptors refuse an unsafe configuration (see configurations.ts).
 
@@ -259,16 +260,18 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
   // `base` is the latest active configuration. We keep using `base` if it already has all the members that we want. But
-  // if an acceptor has persisted a higher number, that acceptor would refuse `base`, so we need a new one.
+  // an acceptor that has persisted a configuration with a higher number would refuse `base`. In that case we need a new
+  // configuration, even if the members stay the same.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
       : { configuration: base, isActive: true };
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
-  // Some acceptors may already have persisted a new configuration that is not active yet. We would rather finish that
-  // configuration than compete with it. It must have all the members that we want, and a quorum of acceptors must
-  // either have it on disk or still be able to persist it.
+  // Some acceptors may already have persisted a new configuration (`other`) that is not active yet. We would rather
+  // finish `other` than compete with it. We do so on two conditions:
+  // - `other` has all the members that we want.
+  // - A quorum of acceptors has persisted `other`, or still can.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>

@@ -252,8 +252,8 @@ export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, di
   configuration !== null && mayVote(configuration, node, disk, bugs);
 
 /**
- * Raises `highestRound` to the round of a ballot that `node` reported, even if `node` is not a member. A non-member may
- * have been a member earlier. It may also become one later, and would then reject any lower ballot of ours.
+ * Raises `highestRound` to the round of a ballot that `node` reported. We do so even if `node` is not a member. The
+ * node may become a member later, and would then reject any lower ballot of ours.
  */
 export function raiseHighestRound(proposer: Proposer, node: NodeId, disk: string, heard: Ballot | null): void {
   if (heard === null) return;

@@ -120,9 +120,9 @@ const resendsBeforeForwarding = 5;
 /** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
 /**
- * How long a proposer keeps forwarding after the client's last resend, counted in the proposer's periodic probes.
- * Forwarding itself ends the resends, so their end does not show that the client can reach the leader again. We find
- * that out by stopping after this time.
+ * When a client keeps resending its values, a proposer starts to forward them to the leader. The client then gets its
+ * answers and stops resending. So the proposer cannot tell whether the client could reach the leader directly again. To
+ * find out, the proposer stops forwarding this many probe intervals after the client's last resend.
  */
 const forwardingProbesMax = 100;
 /**

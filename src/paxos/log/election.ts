@@ -113,9 +113,9 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
-  // Normally only members start a pre-vote. The exception is a leader that a membership change has removed, and that
-  // then stepped down for lack of replies. It cannot be elected again. But if the pre-vote shows that nobody has
-  // replaced it, it may go on leading with its old ballot (`resumeIfUnopposed`).
+  // Normally only members start a pre-vote, but there is one exception. A leader can be removed by a membership change,
+  // and then step down for lack of replies. As a non-member, it cannot be elected again. It still starts a pre-vote, to
+  // find out whether another leader has taken over. If not, it resumes with its old ballot (`resumeIfUnopposed`).
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -169,8 +169,8 @@ export function handlePreVoteReply(
 }
 
 /**
- * A reply to an earlier pre-vote shows that the network is slow, so we lengthen the election timeout. We ignore the
- * reply if it is this many pre-votes old, or older.
+ * A late reply to one of our recent pre-votes shows that the network is slow, and lengthens the election timeout. A
+ * pre-vote counts as recent if its nonce is less than this far behind the current nonce.
  */
 const preVoteReplyAgeMax = 100;
 
@@ -296,8 +296,8 @@ export function recordPromisePart(
 }
 
 /**
- * Returns the first slot without a proposal from this leader. A late promise must not affect any earlier slot, because
- * a proposal must not change within a ballot.
+ * Returns the lowest slot in which this replica may still adopt a value from a promise. A promise can arrive after the
+ * replica has become leader and proposed values. The leader must not change those proposals within its ballot.
  */
 const firstUnproposedSlot = ({ leader, learner }: Replica): Slot => leader?.nextSlot ?? learner.appliedBelow;
 
@@ -324,9 +324,9 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised. Each promise covers all slots from some slot on, so every promise covers a
- * very high slot, and we test such a slot. We subtract 1 because `hasPromisesFor` is always true for
- * `MAX_SAFE_INTEGER`.
+ * Whether a phase-1 quorum has promised, no matter for which slots. Each promise covers all slots from some start slot
+ * on, so we simply ask about a huge slot number. We cannot ask about `MAX_SAFE_INTEGER` itself, because
+ * `hasPromisesFor` uses that number as the start slot when there is no quorum.
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);

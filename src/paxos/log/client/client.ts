@@ -138,7 +138,8 @@ function scheduleLane(client: LogClient, lane: number, afterMs: number): Effect[
 
 /**
  * Starts the next operation of a lane. A lane is a scripted list of operations, with a timer for the pause before each.
- * If a timer from an earlier pause fires late, the worst effect is that the current pause ends early.
+ *
+ * We do not check which pause the timer was set for. At worst, an old timer ends the current pause early.
  */
 function handleLaneTimer(client: LogClient, lane: number): Effect[] {
   const laneState = client.lanes[lane];
