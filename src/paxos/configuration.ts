@@ -224,7 +224,7 @@ function listConsensusNodes(configuration: ClusterLayout): readonly NodeId[] {
   return [...new Set(nodes)].sort((a, b) => a - b);
 }
 
-/** Returns the quorum sizes of a single-decree cluster: majorities, unless the layout contains another size. */
+/** Returns the quorum sizes of a single-decree cluster. Both are majorities, unless the layout sets `quorum`. */
 export const singleDecreeQuorums = ({ acceptors, quorum }: ClusterLayout): QuorumSizes =>
   quorum === undefined ? majorityQuorums(Math.max(1, acceptors.length)) : { phase1: quorum, phase2: quorum };
 

@@ -89,7 +89,7 @@ const cachedTextLengthMin = 256;
 const snapshotLengthMin = 65_536;
 const cachedTexts: string[] = Array(cachedTextsMax + 1).fill('');
 type CachedProperties = { readonly digest: number; readonly isAscii: boolean; readonly isPrintableUnquoted: boolean };
-/** The properties of the text at the same index of `cachedTexts`. */
+/** `cachedProperties[i]` holds the digest and the character checks for `cachedTexts[i]`. */
 const cachedProperties: CachedProperties[] = Array(cachedTextsMax + 1).fill({
   digest: fnvBasis >>> 0,
   isAscii: true,

@@ -36,8 +36,8 @@ export type LogMessage =
    *
    * A long promise is split into parts. All parts must come from the same acceptor state (`stateVersion`).
    *
-   * In an atomic broadcast, all proposers receive the promise. So the field `to` names the proposer that sent the
-   * prepare, by its disk id.
+   * In an atomic broadcast, every proposer receives the promise, although it is meant for only one of them. The field
+   * `to` says which one: it holds the disk id of the proposer that sent the prepare.
    */
   | {
       readonly type: 'slot-promise';
@@ -439,8 +439,8 @@ export function ballotOf(message: Message): Ballot | null {
 }
 
 /**
- * Whether the type belongs to phase 1 or 2 of single-decree Paxos; all of these count as votes here. A node that has
- * lost its disk has forgotten its ballots, promises and votes, so other nodes ignore these messages from it.
+ * Whether the message type belongs to phase 1 or 2 of single-decree Paxos. A node that has lost its disk has forgotten
+ * its ballots, promises and votes. So other nodes ignore its messages of these types.
  */
 export function countsAsVote(type: MessageType): boolean {
   return type === 'prepare' || type === 'promise' || type === 'accept' || type === 'accepted' || type === 'rejected';

@@ -39,9 +39,10 @@ export type DiscoveryFile = { readonly folder: string; readonly path: string };
 export const userId = (): number => process.geteuid?.() ?? 0;
 
 /**
- * Returns the two folders to search for a discovery file: the user's runtime folder and a temporary folder. New files
- * go into the first, which is the runtime folder only if XDG_RUNTIME_DIR is set and valid. We search both because
- * processes of one user may disagree on that variable: `su -` and cron do not set it.
+ * Returns the two folders to search for a discovery file. New files go into the first. If XDG_RUNTIME_DIR is set and
+ * valid, the order is the user's runtime folder, then a temporary folder. Otherwise the order is reversed.
+ *
+ * We search both folders because processes of one user may disagree on that variable: `su -` and cron do not set it.
  */
 export function discoveryFolders(): readonly [string, ...string[]] {
   const temporary = join(tmpdir(), `paxos-tui-${userId()}`, 'by-hand');
@@ -142,8 +143,9 @@ function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {
 }
 
 /**
- * Returns the cluster's start time (`zeroMs`) on this process's clock. If the dashboard uses the same clock, `name` is
- * that clock's name. Otherwise `name` is null, and `zeroMs` is an estimate that is good enough for display.
+ * Converts the cluster's start time to this process's clock, and returns it as `zeroMs`. The dashboard recorded the
+ * start time on its own clock. If we share that clock, `zeroMs` is exact, and `name` is the clock's name. Otherwise
+ * `zeroMs` is an estimate that is good enough for display, and `name` is null.
  */
 export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   readonly name: string | null;

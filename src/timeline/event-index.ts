@@ -83,11 +83,13 @@ export class DecreeIndex {
   }
 
   /**
-   * A caller may skip the first `begin` events of the trace. Returns those of the skipped events that it still needs:
+   * Lets a caller start reading the trace after event `begin`. Returns the older events that the caller must read
+   * first:
    * - the events that later events depend on, such as node starts
    * - the latest event of each running process
    *
-   * The second kind is stored only in the index entries. To get it, round `begin` down with `indexedEventBefore`.
+   * The index stores the latest event of each process only once every `spacing` events. So pass a `begin` that was
+   * rounded down with `indexedEventBefore`; otherwise the result lacks those events.
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);

@@ -220,8 +220,8 @@ export class RecordFeed {
       this.cluster.fold(record);
       if (isShelved) this.#places.set(record, this.#folded++);
       this.#reorder.add(record);
-      // We pass sorted records on to the views after every record, not once per batch. Otherwise the order that the
-      // views see would depend on how the records were split into batches.
+      // We let the reorder buffer release its records after each `add`, not once per batch. Otherwise the order that
+      // the views see would depend on how the records were split into batches.
       this.#foldInOrder(isFirstOrLastRecord(record));
     }
     this.pendingRecordCount = Math.max(0, this.pendingRecordCount - recordsPerClockCheck);

@@ -157,9 +157,9 @@ export class DiskRecords implements PastRecords {
   }
 }
 
-// Stores the checker's verdict for each event. To save memory, a verdict is stored only when it changes. The exception
-// is `verdict.pending`, the number of unchecked records. In a running cluster, that number changes with almost every
-// event, so it is stored separately.
+// Stores the checker's verdict for each event. To save memory, a verdict is stored only when it changes. But in a
+// running cluster, the number of unchecked records (`verdict.pending`) changes with almost every event. So we keep that
+// number in a separate array, and do not count it as a change of the verdict.
 
 /** A verdict, and the first event to which it applies. */
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };

@@ -373,8 +373,7 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // If no decree is named, the newest events matter most. So we start roughly `eventsMax` events before `event` at
-    // the earliest.
+    // If no decree is named, the newest events matter most. So we go back no more than about `eventsMax` events.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);

@@ -188,8 +188,8 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // One event can produce several lines, and the pane drops old lines one by one. Some lines of `first.event` may be
-  // gone already, so the backward search must include that event.
+  // We search backwards from `first`, the oldest line that the pane still has. One event can produce several lines, and
+  // the pane may have dropped only some of them. So the search must include the event of `first`.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 
@@ -229,8 +229,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
 
 /**
  * Selects message `id` in the message pane. Returns false if the pane has dropped the message, or if the message does
- * not contain the search text `words`. A message's text depends on the event being viewed: a message that is lost later
- * may still be shown as in flight.
+ * not contain the search text `words`. For example, a search for "lost" may find a message that is lost only later. At
+ * the event being viewed, that message still reads "in flight".
  */
 function selectFoundMessage(store: Store, id: number, words: string): boolean {
   const { state, facts, panes } = store;

@@ -86,10 +86,11 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Writes to disk that all applied slots are decided, so that this replica still knows the decisions after a crash. That
- * matters after a membership change: the other replicas that knew the decisions may have been switched off.
+ * Persists the fact that the applied slots are decided, so that this replica still knows the decisions after a crash.
+ * That matters after a membership change: the other replicas that knew the decisions may have been switched off.
  *
- * Call this only in a step that writes to disk or sends a reply anyway, because an extra write would delay clients.
+ * An extra disk write after every decision would delay clients. So we call this only while we handle an accept, a
+ * heartbeat or a catch-up reply.
  */
 export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Effect[]): void {
   const notRecoverable = new Map<Slot, Proposal>();

@@ -348,8 +348,8 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * Keeps `ResultRing` from growing while it is mostly empty. The ring normally grows when two sequence numbers map to
- * the same index. But if less than 1 in this many places is in use, the new result goes into `#outliers` instead.
+ * Limits the growth of `ResultRing`. When a result's place in the ring is already taken, the ring normally grows. But
+ * if the ring is less than a quarter full, we store that result in `#outliers` instead.
  */
 const ringLengthPerResult = 4;
 

@@ -179,8 +179,8 @@ type PreVote = {
   /** The members that granted the pre-vote by replying that they hear from no leader. */
   readonly preVoteGranters: Set<NodeId>;
   /**
-   * Used if this replica stepped down as leader and wants to resume with its old ballot. These members agree: they hear
-   * from no leader, and have promised no higher ballot.
+   * A replica that stepped down as leader may want to resume with its old ballot. This set holds the members whose
+   * replies allow that: they hear from no leader, and have promised no higher ballot.
    */
   readonly resumeGranters: Set<NodeId>;
 };
@@ -217,8 +217,8 @@ export type Scout = {
    */
   compactedBelow: Slot;
   /**
-   * Cache for `hasPromisesFor`. The key is a configuration's number. The value is the first slot for which a phase-1
-   * quorum of that configuration has promised.
+   * Cache for `hasPromisesFor`. A promise covers all slots from some slot on. For each configuration number, this map
+   * stores the first slot that is covered by promises from a phase-1 quorum.
    */
   readonly promiseStartByConfiguration: Map<number, Slot>;
 };
@@ -370,9 +370,9 @@ export type ExecutedCommand = {
  */
 type RedirectedClients = {
   /**
-   * The number of ticks of the catch-up timer so far. A follower starts forwarding for a client that it has redirected
-   * in several ticks. We count ticks, not redirects, because a client may send many requests before our first redirect
-   * reaches it.
+   * The number of ticks of the catch-up timer so far. A client may keep sending requests to this follower despite our
+   * redirects. Once that has happened in several ticks, we forward the client's requests to the leader. We count ticks,
+   * not redirects, because a client may send many requests before our first redirect reaches it.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */
@@ -478,7 +478,10 @@ export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): re
   return memberIds;
 }
 
-/** Calls `memberOf`. Two deliberate bugs change the result, so that a joining node or a wiped member can vote. */
+/**
+ * Returns the member with this node id and disk id, or null if the configuration has none. Two deliberate bugs skip
+ * these checks: one lets a joining node vote, and the other lets a wiped member vote.
+ */
 export function memberInConfiguration(
   { bugs }: Replica,
   configuration: MemberConfiguration,
@@ -493,11 +496,12 @@ export function memberInConfiguration(
 export const ownMember = (replica: Replica): Member | null => latestMember(replica, replica.self, replica.ownDiskId);
 
 /**
- * Whether this ballot belongs to the sender. A ballot contains a member id, which stands for one node with one disk. So
- * a node with a new disk does not own its old ballots.
+ * Whether this ballot belongs to the sender. A ballot contains the member id of its creator. A node that loses its disk
+ * also loses its member id, and so no longer owns its old ballots. We detect that case by comparing the sender's disk
+ * id with the disk id that our configurations list for the member id.
  *
- * If none of our configurations lists the member id, we have no disk id to compare, and return true. That is safe: a
- * replica creates ballots only with its own member id, and a new disk never gets an old member id.
+ * If our configurations do not list the member id, we return true. That is safe, because a node with a new disk never
+ * gets its old member id back, and so never creates a ballot with that id.
  */
 export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: string, ballot: Ballot): boolean {
   if (membership === null || nodeOfMemberId(ballot.node) !== from) return false;

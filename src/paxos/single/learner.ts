@@ -95,8 +95,9 @@ export function handleLearnerTimer(
   const attempt = timer.attempt + 1;
   if (timer.type === 'learn-query') {
     if (learning.decided !== null) return [];
-    // We also ask the proposers and the other learners for the decision. Asking the acceptors is not always enough. If
-    // two of three acceptors chose a value and one of the two then lost its disk, only one vote is left.
+    // We also ask the proposers and the other learners for the decision, because asking the acceptors is not always
+    // enough. Suppose that two of three acceptors chose a value, and one of the two then lost its disk. The acceptors
+    // can now report only one vote, and we need two to learn the value.
     //
     // If this node is an acceptor, its own vote may complete the quorum, so the node also asks itself.
     const { acceptors, learners, proposers, self, bugs } = learner;

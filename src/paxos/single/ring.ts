@@ -128,8 +128,8 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // We send our own token even if the token that we received has a higher id. The node with that id may be able to send
-  // but not to receive. Its token then never returns to it, so it cannot win, and some other token must.
+  // We become a candidate even if the token comes from a node with a higher id. That node may be able to send but not
+  // to receive. It would never get its token back, so it could not win, and the election would need another candidate.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
@@ -260,8 +260,9 @@ export function handleAnnouncementTimer(
   if (unacknowledgedNodes(announcement).length === 0) return [];
   const sendsMax = currentAnnouncement.phase === 'role' ? roleMessageSendsMax : startMessageSendsMax;
   if (attempt < sendsMax) return sendAnnouncement(announcement, attempt);
-  // We stop waiting for acknowledgements. After the `role` messages, we go on to send the election result (`start`).
-  // After `start`, we are done: a node that has missed the result will ask for it.
+  // We have reached the limit of resends, so we stop waiting for acknowledgements. If we were announcing the roles, we
+  // go on to announce the election result. If we were announcing the result, we are done: a node that has missed the
+  // result will ask for it.
   return currentAnnouncement.phase === 'role' ? sendStartMessage(announcement) : [];
 }
 

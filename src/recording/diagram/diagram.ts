@@ -350,9 +350,10 @@ export class TimeWindowRecords {
     const gone = this.keptRecords.slice(0, recent);
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // The records in `gone` are too old for the diagram, but we keep the last one of each node. The records are later
-    // sorted so that each receipt comes after its send, and we may be dropping the send of a receipt that we keep. The
-    // sender's last record tells the sort that this send is already past, so the receipt does not wait for it.
+    // The records in `gone` are too old for the diagram, but we keep each node's last one. Here is why. Suppose that
+    // node A sent a message, and we drop the record of the send but keep the record of the receipt. When the records
+    // are later put in causal order, the receipt would wait for the missing send. A's last record shows that A is
+    // already past the send, so the receipt need not wait.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }

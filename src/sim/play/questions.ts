@@ -28,7 +28,7 @@ export type Question = {
 };
 
 export type QuestionRule = {
-  /** A rule of Paxos is identified by the bug that breaks the rule. */
+  /** The deliberate bug that breaks this rule of Paxos. */
   readonly bug: BugName;
   /** The built-in scenario to play. Null means the example scenario that belongs to `bug`. */
   readonly scenario: string | null;
@@ -39,8 +39,8 @@ export type QuestionRule = {
  * - the question
  * - the answer
  * - optional lines "also WORDS", with more search terms
- * - "without BUG, BUG, ...": the rules of Paxos that the answer relies on. The user can watch a run without each rule,
- *   so a rule is named by the bug that breaks it. "BUG in SCENARIO" also names the scenario to play.
+ * - "without BUG, BUG, ...": a list of deliberate bugs. Each bug breaks a rule of Paxos that the answer relies on, and
+ *   the user can watch a run with that bug. "BUG in SCENARIO" also names the scenario to play.
  *
  * A line that begins with # names the topic of the questions after it.
  */

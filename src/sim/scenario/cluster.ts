@@ -229,7 +229,7 @@ export function clusterPreset(
  * Parses a planned crash. For example, "a2:before-send:promise:1" crashes node a2 just before it sends its first
  * promise.
  *
- * In some clusters, the number in each label is the node id. There only the number is read, so "x2" also means a2.
+ * If the cluster's labels are just a letter and the node id, we ignore the letter. So "x2" would also mean node 2.
  */
 function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | null {
   const [label = '', point, on = '', nth = '1'] = text.split(':');

@@ -27,9 +27,9 @@ type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: 
  * leave it unchanged, so a pattern must not match its own replacement. They run in order, so a later entry may reword
  * the result of an earlier one.
  *
- * A verdict, a reason for a refusal, or the output of `obstacle` usually needs no entry. From such a sentence, we
- * extract and compare only the node names, numbers and values (see `factsOf`). An entry is needed only if there is
- * nothing to extract.
+ * Three kinds of sentence are compared loosely: verdicts, reasons for a refusal, and the output of the scenario command
+ * `obstacle`. We compare only their node names, numbers and values (see `factsOf`). So you can reword such a sentence
+ * without adding an entry, as long as it contains a node name, a number or a value.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -91,7 +91,8 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['is asked for a load', 'starts sending a stream of requests'],
   ['is asked to end its load', 'stops sending its stream of requests'],
 
-  // Membership. Earlier releases listed the nodes without commas, so the first entry removes the commas.
+  // Texts about membership. In the "cannot form" text, current output has commas between the node names, and earlier
+  // releases had none. The next entry removes those commas, so that both versions compare equal.
   [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot form)/g, ''],
   [
     ' are up, and the first members have not met',

@@ -2,7 +2,8 @@
  * Injects random faults: kills, restarts, wiped disks, pauses, message loss, cut links and partitions. Extra proposals
  * and new decrees are mixed in, and the seed determines every choice.
  *
- * The faults are temporary: for example, a killed node restarts after a while. Until then, only safety is checked.
+ * The faults are temporary: for example, a killed node restarts after a while. While faults are being injected, only
+ * safety is checked.
  */
 import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import { majorityQuorums } from '../../paxos/quorum.js';

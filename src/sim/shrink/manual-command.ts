@@ -132,8 +132,9 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 }
 
 /**
- * Renames the decree, ballots and value in a message. The replay uses the result to pick a message in flight. For a
- * replicated log, the replay can do so even if the values differ, so we rename only the ballot.
+ * Renames the decree, ballots and value in the message of a script command. The replay later looks for a message in
+ * flight that matches the renamed message. Messages of a replicated log can match without having the same values, so in
+ * those messages we rename only the ballot.
  */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;

@@ -22,8 +22,8 @@ export type MinimisedScript = {
  */
 const commandBudgets = { decrees: () => 2_000_000, log: () => 150_000, broadcast: () => 150_000 };
 /**
- * If a command's message is not in flight, a lenient replay delivers a message of the same kind with another ballot.
- * Such a replay is slow, so we skip it for scripts with more commands than this.
+ * A script command may name a message that is not in flight. The replay can then look for a similar message with
+ * another ballot, and deliver that instead. This matching is slow, so we use it only for scripts up to this length.
  */
 const lenientReplayCommandsMax = 120;
 

@@ -176,8 +176,9 @@ class TraceReader {
       })),
     );
     if (crashedAt === undefined) return;
-    // The node may have written to disk and then crashed before it could report the write. We do not know which input
-    // caused the write. So just before the crash, the script gives the node every possible such input.
+    // The node may have written a record to disk and then crashed before it could report the write. The trace then does
+    // not show which input caused the write. So we list all inputs that could have caused it, and the script gives them
+    // to the node just before the crash.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The crash may have lost writes that the trace shows, but that were not synced yet. To reproduce that loss, insert
@@ -301,11 +302,11 @@ function commandsCausingWrite(
 }
 
 /**
- * A replica of a log wrote `record` to disk and then crashed. Returns commands that make the replica write the record
- * again in the replay.
+ * Returns commands that make a replica write `record` during the replay. In the original run, the replica wrote the
+ * record and then crashed, so the trace does not show the write.
  *
- * Only promises and votes need such commands. The data of any other record, such as a decision, is already in the
- * trace, or the replica can learn it again when it restarts.
+ * We return commands only for promises and votes. The replay can do without the other records, such as decisions: their
+ * data is elsewhere in the trace, or the replica can learn it again when it restarts.
  */
 function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {
   switch (record.type) {

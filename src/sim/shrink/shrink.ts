@@ -173,9 +173,9 @@ function reproduceLogViolation(
   for (const end of [last + 1, trace.length]) {
     const commands = commandsFromTrace(trace.slice(0, end), configuration, wholeTrace);
     const script = { ...shape, quirks, hasElection: false, commands };
-    // The script will be saved as a scenario file, and that format cannot express every value. An atomic broadcast does
-    // not interpret its values, so we replace them with short names. A replicated log executes its values, so we cannot
-    // rename them, and we give up on the script.
+    // The script will be saved as a scenario file, but it may contain a value that this format cannot express. In an
+    // atomic broadcast, values have no meaning, so we can replace them with short names. In a replicated log, values
+    // are commands and cannot be renamed, so we give up on a script with such a value.
     const told =
       shape.broadcast === undefined || allValuesMatch(commands, operationTextPattern)
         ? script

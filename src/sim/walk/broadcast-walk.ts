@@ -275,9 +275,9 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // We wipe all disks except those of the old leader and, usually, of a minority of the acceptors. These survivors
-  // belong to the old cluster. We pick acceptors that have not promised the old leader's ballot. The old leader then
-  // keeps resending its prepare to them while the new cluster runs.
+  // The goal is a leader from the old cluster that keeps sending prepares while the new cluster runs. So the leader
+  // keeps its disk. Usually a minority of the acceptors keep their disks too. We pick acceptors that have not promised
+  // the leader's ballot, because the leader keeps resending its prepare to such acceptors.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
@@ -369,8 +369,8 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
-  // The acceptors in `late` join last. Whenever all acceptors are reachable, we want those in `late` to answer first.
-  // Acceptors answer in the order of `broadcastWalk.acceptors`, so we reverse that list and take `late` from its end.
+  // `late` holds the acceptors that the leader adds. We want their replies to arrive first whenever all acceptors are
+  // reachable. Replies arrive in the order of `broadcastWalk.acceptors`, so `late` must be the front of that list.
   const acceptors = broadcastWalk.acceptors.toReversed();
   const leader = walk.pick(proposers);
   const quorum = Math.floor(acceptors.length / 2) + 1;

@@ -67,8 +67,8 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   const [leader, ...others] = members;
   const behind = others.at(-1);
   if (leader === undefined || behind === undefined || strangers.length === 0) return false;
-  // `members` lists processes. If it is longer than the configured list, some member runs as two processes. We then
-  // skip this situation, since the two processes could bootstrap two different logs.
+  // The test may run one member as two processes, and both are then in `members`. We give up in that case, because the
+  // two processes could bootstrap two different logs.
   if (members.length > logSettings.members.length) return false;
   const lead = (): void => {
     if (!walk.isLeader(leader)) electLeader(logWalk, leader);
@@ -158,12 +158,12 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
 
 /**
  * Tests that a pending read stays correct while the members and the quorum sizes change:
- * 1. The leader is elected with the promise of just one other member, and is asked to remove that member.
- * 2. The leader receives a read. Then the removal completes.
- * 3. Before a quorum has confirmed the leadership for the read, the removed member is added again with its old disk.
+ * 1. The phase-1 quorum is set to 2. The leader is elected with its own promise and that of one other member.
+ * 2. The leader is asked to remove that member, and to set the phase-1 quorum to 1.
+ * 3. The leader receives a read. Then the removal completes.
+ * 4. While the read is still pending, the member is added again with its old disk, and the usual quorums return.
  *
- * Each membership request also sets new quorum sizes. The phase-1 quorum is 2 in step 1, then 1, and finally the usual
- * size. So in the end, the two promises from step 1 may no longer form a phase-1 quorum.
+ * So the leader ends up with a pending read, but its two promises may no longer form a phase-1 quorum.
  */
 function removeAndAddMember(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -208,9 +208,12 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // The read is still waiting at the leader. Add `leaver` again, and deliver heartbeat replies from only `phase1`
-  // nodes. That is enough for the membership change, but too few for the read: the removal set the phase-1 quorum to 1,
-  // so the read needs a reply from every remaining member.
+  // We have just removed `leaver` and set the phase-1 quorum to 1, and a read is waiting at the leader. A read needs a
+  // heartbeat reply from some member of every phase-1 quorum. Each member is now a quorum by itself, so the read needs
+  // replies from all members.
+  //
+  // Next we add `leaver` again, with quorums of size `phase1`. That change needs only `phase1` members to reply,
+  // counting the leader. We deliver just those replies, so the change goes ahead while the read keeps waiting.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));
@@ -222,8 +225,9 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
 }
 
 /**
- * Stages a late catch-up reply:
- * 1. Replica `node` is the leader. It sends a catch-up request, which we hold back.
+ * Tests a candidate that learns a newer leader's decisions in the middle of its own phase 1:
+ * 1. Replica `node` is the leader, but some of its slots stay undecided. We fire its catch-up timer, and hold back the
+ *    catch-up request that it sends.
  * 2. `node` restarts and campaigns again. Meanwhile another replica becomes leader, and answers the old request.
  * 3. `node` receives the catch-up reply before the promises for its new campaign.
  */

@@ -128,8 +128,8 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // A replica with a leader asks for decisions only when it knows that it is behind. We want it to ask in any case, so
-  // we fire its election timeout until it forgets its leader.
+  // A replica without a leader always asks for decisions. A replica with a leader asks only when it knows that it is
+  // behind. So we first fire the replica's election timeout until it forgets its leader.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });
@@ -182,7 +182,7 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
  * Requests a random membership change. If a member has lost its disk, the change removes and re-adds that member.
  *
  * Sometimes we request a second change while the first is pending. We cannot tell when the second change will take
- * effect. If a disk were lost as well, too few voters might remain for a quorum. So we request a second change only
+ * effect, so we cannot check that enough members will be able to vote then. To be safe, we request a second change only
  * while all members have their disks.
  */
 const changeMembers: LogWalkStep = (logWalk, node) => {
@@ -410,8 +410,9 @@ export class VoterTracker {
   /**
    * Whether the test may wipe this node's disk now. The other members must still be able to form the quorums.
    *
-   * Standalone nodes (`isStandalone`) run without a supervisor, so a wiped node looks like a brand-new one. If all
-   * initial members were wiped, they would bootstrap a second log. So one initial member must keep its disk.
+   * Normally a supervisor remembers each node's original disk, and stops a wiped node from voting. Standalone nodes
+   * (`isStandalone`) have no supervisor. If all their initial members were wiped, those members would bootstrap a
+   * second log. So one initial member must keep its disk.
    */
   mayLoseDisk(node: NodeId): boolean {
     const { newestConfiguration } = this;

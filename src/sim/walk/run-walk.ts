@@ -120,9 +120,10 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // We keep copies of the first messages and deliver them much later, perhaps after the receiver's disk was wiped. The
-  // receiver could then mistake an old message for a new one. We test this only for standalone nodes. With a
-  // supervisor, each message carries the receiver's disk id, so a wiped receiver rejects old messages.
+  // We keep copies of the messages that the nodes send at startup, and deliver the copies much later. By then the
+  // receiver's disk may have been wiped, and the receiver could mistake an old message for a new one. Only standalone
+  // nodes run this risk. In other clusters, each message carries the receiver's disk id, so a wiped receiver rejects
+  // old messages.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
   // If a replica is in `duplicateNodes`, its second process starts only now, after the log exists. If the two processes
@@ -134,8 +135,9 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
     ? random.between(0, isLosing ? stepsBeforeLossMax : stepsAfterSituationMax)
     : Math.min(logStepsMax, options.stepsMax ?? logStepsMax);
   for (let count = 0; count < strokes && !walk.isOver; count++) makeLogStep(logWalk);
-  // The walk normally ends by stopping some nodes and checking that the rest still answer requests. We skip both if the
-  // walk has bootstrapped a second cluster. A replica left over from the first cluster might never finish its work.
+  // The walk normally ends with a liveness check: it stops some nodes, and the rest must still answer requests. We skip
+  // that ending if the walk has bootstrapped a second cluster, because a replica left over from the first cluster might
+  // never finish its work.
   const isFirstRun = !logWalk.hasStartedNewRun;
   const lostProcesses = isLosing && isFirstRun && !walk.isOver ? pickLostReplicas(logWalk) : [];
   if (lostProcesses.length > 0) prepareNodeLoss(logWalk, lostProcesses);

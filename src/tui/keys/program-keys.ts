@@ -161,8 +161,13 @@ function leavePage(state: State, facts: RunFacts): Transition {
 }
 
 /**
- * Each press of Esc does the first of these that applies: close a page, cancel a running search, clear a search text or
- * filter, make all panes follow new events, hide the diagram. Otherwise a notice names the key for the home screen.
+ * Handles Esc. Each press does the first of these that applies:
+ * 1. Close a page.
+ * 2. Cancel a running search.
+ * 3. Clear one search text or filter.
+ * 4. Make all panes follow new events.
+ * 5. Hide the diagram.
+ * 6. Show a notice that names the key for the home screen.
  */
 function closeInnermost(state: State, facts: RunFacts): Transition {
   const { overlay, backgroundSearch, eventLog, messages, diagram, slots } = state;

@@ -261,9 +261,9 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 }
 
 /**
- * Returns the footer hint for the `]` key in the "Questions" section. There, example runs answer questions about Paxos.
- * Some examples show what happens when the nodes break a rule. The key opens either the next such example for the
- * current question, or the next question.
+ * Returns the footer hint for the `]` key in the "Questions" section. Each question about Paxos comes with example
+ * runs, and some of them show what happens when the nodes break a rule. The key opens the next example with a broken
+ * rule, or else the next question.
  */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];

@@ -286,8 +286,8 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // We hide messages to nodes that are not involved in the violation. But a row without event log lines consists only
-  // of its messages, so there we show them.
+  // We hide messages to nodes that are not involved in the violation. But if a row has no event log lines, hiding its
+  // messages would leave the row empty, so we keep them.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';

@@ -84,8 +84,9 @@ export class PastView {
     const viewedEvent = describeMoment(moment, moment.cluster, true);
     return {
       ...moment,
-      // The screen numbers the violations. While a violation is shown, we list those of the whole run, including later
-      // ones. That way, each violation keeps its number when the user jumps back in time.
+      // The user is viewing a past event, so we normally list only the violations up to that event. But while a
+      // violation is open, we list all violations of the run. The screen numbers the violations, and the numbers must
+      // not change when the user jumps back in time.
       ...(state.evidence !== null || state.overlay?.type === 'violation'
         ? { verdict: { ...judge.verdict(), stuck: moment.verdict.stuck } }
         : {}),

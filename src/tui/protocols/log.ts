@@ -148,8 +148,8 @@ export const logScreen: ProtocolScreen = {
 /**
  * Returns the text of the state column, such as "up" or "catching up".
  *
- * If a node's election timer is counting down, the table shows the countdown in place of "up". The countdown matters
- * more than "catching up", so we return "up" for such a node even if it is behind.
+ * A node may be catching up while its election timer is counting down. The countdown matters more, but the table shows
+ * a countdown only in place of the text "up". So we return "up" for such a node.
  */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;

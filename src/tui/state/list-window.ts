@@ -56,9 +56,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   /** Matching items that are too old to be in the list. A background search of the whole run finds them. */
   #older: readonly Item[] | null = null;
   /**
-   * The list keeps only the newest items. Older items that match the filter are found by a background search of the
-   * whole run, and stored in `#older`. While that search runs, the list may drop more items. `#aged` keeps the matching
-   * ones, so that no item is missing between `#older` and the list.
+   * Matching items that the list has dropped since the background search for `#older` began. That search does not cover
+   * them, so without this array there would be a gap between `#older` and the list.
    */
   #aged: Item[] = [];
   #key = '';
@@ -97,9 +96,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // `#aged` holds the matching items that the list has dropped since the search for `older` items began. We clear
-    // `#aged` if the filter has changed, if there is no search, or if a new search has begun. We recognise a new search
-    // by a new, empty `older` array.
+    // `#aged` is valid only for one filter and one background search. So we clear it if the filter has changed, if
+    // there is no search, or if a new search has begun. A new search starts by passing a new, empty array as `older`.
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {

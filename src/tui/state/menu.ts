@@ -58,7 +58,7 @@ export type ShownEntries = {
    * - 'near': it is only a weak match.
    * - 'none': no entry matches.
    *
-   * Null while the entries are loading, or if the filter is not searched word by word.
+   * Null while the entries are loading, or if the typed text is empty or just names a section.
    */
   readonly match: 'close' | 'near' | 'none' | null;
 };

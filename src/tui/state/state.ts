@@ -195,8 +195,8 @@ export type Guide = {
    */
   readonly isLecture: boolean;
   /**
-   * The last event of the run's setup; the guide begins after it. For the setup, the diagram shows only the major
-   * changes, such as a new leader.
+   * The event at which the walkthrough starts. The events up to and including this one only set up the run, so the
+   * diagram shows just their major changes, such as a new leader.
    */
   readonly firstEvent?: number;
   /** What the keys ] (next) and [ (previous) open. By default, they open the adjacent entries of the home screen. */

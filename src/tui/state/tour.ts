@@ -41,8 +41,8 @@ export function adjacentStep(name: string, direction: Direction): string {
 }
 
 /**
- * The tour has several parts ("tracks"). Records the step at which the student will resume the current part. That is
- * the open step or, if the student has completed the open step, the step after it.
+ * Updates `reached`, which says where the student will resume each part ("track") of the tour. The student resumes at
+ * the current step, or at the next step if the current one is done.
  */
 function updateReachedSteps(reached: readonly string[], now: Tour | null): readonly string[] {
   if (now === null) return reached;

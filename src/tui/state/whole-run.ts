@@ -82,8 +82,8 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // We estimate the progress by assuming that `tell` yields once per event. For messages it can yield more often, so
-    // we limit the progress to 1.
+    // To estimate the progress, we assume one batch per event. A search through messages can produce more batches than
+    // that, so we cap the progress at 1.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });

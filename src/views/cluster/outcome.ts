@@ -107,8 +107,8 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  // An acceptor that loses its data also forgets the configuration. A quorum of such acceptors could start a second,
-  // independent broadcast. We show this warning when one more loss would complete that quorum.
+  // An acceptor that loses its data also forgets that the cluster exists. A quorum of such acceptors could form a
+  // second cluster and decide other values (split brain). We warn when that quorum is only one acceptor short.
   const noSpare = cluster.preset?.storage === 'disk' ? "don't erase acceptor disks" : "don't restart any acceptor";
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),

@@ -152,7 +152,9 @@ const neutralFieldsByEffect: { readonly [kind in FaultEffect['kind']]: Partial<F
   hold: { isHeld: false },
 };
 
-/** Removes fault effects, such as message loss, from the rules. A rule with no effect left is dropped. */
+/**
+ * Removes each fault effect (such as message loss) for which `goes` is true. Drops a rule that loses all its effects.
+ */
 function removeEffects(
   rules: readonly FaultRule[],
   goes: (rule: FaultRule, harm: FaultEffect) => boolean,

@@ -34,9 +34,9 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // We remember the id of each step's first message. `key.part` is a message's position within its step, and the ids
-    // of a step are consecutive. So `id` is normally at most `first + key.part`. A higher id cannot belong to the same
-    // occurrence of the step: the trace contains the step twice. We then index the second occurrence.
+    // We store the id of each step's first message. Messages of one step have consecutive ids, so the message with
+    // `key.part` 3 has an id of at most `first + 3`. (The id is lower if the list omits a message that the node sent to
+    // itself.) A higher id means that the trace contains the same step a second time. We then index the later copy.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 

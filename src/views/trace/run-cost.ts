@@ -56,9 +56,8 @@ class TimeSamples {
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
   /**
-   * A read is stale if its result lacks this value. This field is the start time of the latest stale read, and
-   * initially equals `acknowledgedAtMs`. We report `lackedAtMs - acknowledgedAtMs` as the time that the value took to
-   * reach all nodes.
+   * The start time of the latest read that did not return this value. If there was no such read, this field equals
+   * `acknowledgedAtMs`. The difference between the two fields is the time that the value took to reach all nodes.
    */
   lackedAtMs: number;
   readonly shownBy: Set<NodeId>;

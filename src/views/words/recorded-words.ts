@@ -86,8 +86,8 @@ export const plainResult = (result: string): string =>
 const stopped = 'so this replica stops. Its log may be wrong: restart the replica only with an empty disk';
 
 /**
- * Users' scenario files contain these texts as expected output. A reworded text still passes only if its node names,
- * numbers and quotations stay exactly the same. So keep those parts when you edit this table. See
+ * Take care when you edit the displayed texts below: users' scenario files contain them as expected output. Those
+ * scenarios keep passing only if each text keeps its node names, numbers and quotations. See
  * src/sim/scenario/released-wording.ts.
  */
 const ignoredReasons: readonly Rewording[] = [

@@ -3,8 +3,9 @@
  * lowest id is the seed node. It creates the cluster by writing the first configuration. Every replica sends `join`
  * until it knows the members. `join` only asks for information; it does not make the sender a member.
  *
- * The seed node must never create the cluster a second time. So it checks that all initial members had empty disks at
- * one moment. It probes them in two rounds, and starts round 2 only after all have answered round 1. Each member must
+ * The seed node must never create the cluster a second time, even after losing its own disk. An existing cluster would
+ * have left data on some member's disk. So the seed node checks that all initial members had empty disks at the same
+ * moment. It probes them in two rounds, and starts round 2 only after all have answered round 1. Each member must
  * answer `bootstrap-empty` both times, with the same disk id. A used disk never becomes empty again, so all these disks
  * were empty when round 2 began.
  *
@@ -155,8 +156,8 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // The seed node probes the initial members in at least two rounds, and a `blocked` effect shows users who has not
-  // answered. `handleBootstrapEmpty` emits that effect in the first round, and this timer emits it in later rounds.
+  // Before a node creates the cluster, it probes the initial members in at least two rounds. If we are past the first
+  // round, we show users which members have not answered. In the first round, `handleBootstrapEmpty` does that.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -359,10 +360,12 @@ export function handleLogIdentity(
  * Whether a peer has the same log as we do. We compare our configurations with the peer's: in one log, configurations
  * with the same `number` have the same members.
  *
- * There may be nothing to compare, because a disk from version 0.1.0 may lack early configurations.
- * - If the peer has only later configurations, it is ahead of us. We trust it without proof and return true, because
- *   otherwise we might never catch up.
- * - If the peer has earlier ones, it is behind us, and ignoring it costs us nothing. We return null (unknown).
+ * A disk from version 0.1.0 may lack early configurations, so the two lists may have no number in common. Suppose that
+ * we have only configuration 2:
+ * - The peer has only configuration 3, so it is ahead of us. We return true without proof, because otherwise we might
+ *   never catch up.
+ * - The peer has only configuration 1, so it is behind us. Ignoring that peer costs us nothing, and we return null
+ *   (unknown).
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -402,12 +405,12 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 }
 
 /**
- * Whether this replica may take its first list of members from this `join-reply`.
+ * Whether this replica may take its first list of members from this `join-reply`. An initial member that was started by
+ * hand accepts a reply only from a member.
  *
- * If users start the nodes by hand, they may wipe all members' disks to begin a new log. A non-member that kept running
- * still has the old log. But votes in that log count only from the members' old disks, so it can never decide again. A
- * wiped member that joined it would be stuck. So an initial member that was started by hand accepts a reply only from a
- * member.
+ * The reason: a user may wipe the disks of members r0, r1 and r2 to begin a new log, but leave non-member r3 running.
+ * r3 still has the old log. The old log can never decide another slot, because its votes must come from the disks that
+ * were wiped. If r0 accepted a reply from r3, r0 would be stuck in the old log.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,

@@ -1,15 +1,15 @@
 /**
- * The leader's checks around a membership change. In this file, "new members" means the whole membership after the
- * change: if r3 is added to r1 and r2, the new members are r1, r2 and r3.
+ * The leader's checks around a membership change. In this file, "new members" means all members of the new
+ * configuration, including those that stay.
  *
  * Once a change takes effect, only the new members vote. If too few of them are running, the cluster can never decide
  * again, not even to undo the change. So before it proposes, the leader needs heartbeat replies from enough new members
  * to form both a phase-1 and a phase-2 quorum.
  *
- * These replies must be fresh at the moment of proposing. So the leader first waits until a slot is free for the
- * change, and counts only replies to heartbeats sent from then on. Older replies may be stale, for example if the
- * leader's process was paused. If too few members reply, the leader drops the change and lists the silent members in a
- * `blocked` effect. The client then resends its request.
+ * A change may have to wait long for a free slot, for example if the leader's process is paused. A member that replied
+ * before that wait may be down by the end of it. So the leader counts only replies to heartbeats that it sent after a
+ * slot became free. If too few members reply, the leader drops the change and lists the silent members in a `blocked`
+ * effect. The client then resends its request.
  */
 import { maxSlot, type NodeId, type Slot } from '../../ballot.js';
 import type { Effect } from '../../effect.js';
@@ -70,8 +70,8 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
 }
 
 /**
- * Postpones the pending membership change, because the leader cannot propose right now. The new members may go down in
- * the meantime, so they must answer a new heartbeat once the leader can propose again.
+ * Postpones the pending membership change, because the leader cannot propose right now. We discard the heartbeat check
+ * of the new members, since they may go down in the meantime. The check starts over once the leader can propose again.
  */
 export function deferChange(leader: Leader): void {
   if (leader.pendingChange !== null)
@@ -146,10 +146,10 @@ function membersMissingForQuorum(
   return isEnough ? [] : others.map(({ node }) => node);
 }
 
-// Completing a membership change. Once the client has its answer, users may switch off the removed members. So the
-// leader answers only after enough new members have applied all slots that the old members voted on. "Enough" is the
-// size of a phase-1 or a phase-2 quorum, whichever is larger. Those slots then have at least as many copies as any
-// newly decided slot. Until then, a `blocked` effect lists the members that are behind.
+// Completing a membership change. Once the client has its answer, users may switch off the removed members, whose
+// copies of the log are then gone. So the leader delays the answer until enough new members have applied all slots that
+// the old members voted on. "Enough" is the size of a phase-1 or a phase-2 quorum, whichever is larger. While the
+// leader waits, a `blocked` effect lists the members that are behind.
 
 /** Records a replica's progress from its `replica-status`, which it sends after a heartbeat or a new snapshot. */
 export function recordFollowerStatus(
@@ -170,8 +170,9 @@ export function recordFollowerStatus(
 }
 
 /**
- * Answers a membership change once a quorum of the new members has applied all slots before the change takes effect. If
- * that is already so, the answer goes into `answers`. Otherwise it waits in `incompleteChanges`.
+ * Answers a membership change, or postpones the answer. Suppose that the new configuration starts at slot 20. If a
+ * quorum of the new members has applied all slots below 20, we add the answer to `answers`. Otherwise we keep the
+ * change in `incompleteChanges`, to be answered later.
  */
 export function answerChangeWhenSafe(
   replica: Replica,

@@ -201,9 +201,9 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // The `checkpoint` record replaces everything on the disk, so it must repeat the persisted decisions from `slot` on.
-  // Usually there are none. But after a restart with a different snapshot interval, a snapshot may fall due while we
-  // are still replaying the log. The disk then holds decisions beyond the snapshot.
+  // The `checkpoint` record replaces everything on the disk, so it must include any persisted decisions that the
+  // snapshot does not cover. Usually there are none. But suppose that the disk holds decisions up to slot 80, and we
+  // restart with a shorter snapshot interval. While replaying the log, we may take a snapshot at slot 50.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -264,9 +264,10 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
 }
 
 /**
- * Lowers `compactedBelow` to the lowest slot whose vote is still on disk. Older versions of paxos-tui did not store
- * `compactedBelow`, so `recoverSnapshot` has to guess it, and may guess too high. Call this after a restart, once all
- * records are restored.
+ * Corrects `compactedBelow` after a restart. Call this once all records are restored.
+ *
+ * Older versions of paxos-tui did not store `compactedBelow`, so `recoverSnapshot` has to guess it. If the guess is too
+ * high, our promises would leave out votes that we still have. So we lower it to the slot of our oldest vote.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;

@@ -46,8 +46,8 @@ export function logEnvelopeOf(message: { readonly type: string }): LogEnvelope |
     case 'slot-promise':
       return { ...envelope, stateVersion: 0 };
     case 'heartbeat':
-      // We leave out a heartbeat that announces no decided slot. Its only effect would be to delay an election. Any
-      // heartbeat may be lost, so the search has to explore that election anyway.
+      // The search ignores a heartbeat that announces no decided slot. Such a heartbeat can only delay an election. But
+      // any heartbeat may be lost, so the search must allow for an election at any time anyway.
       return envelope.decided === 0 ? null : { ...envelope, nonce: 1 };
     default:
       return null;

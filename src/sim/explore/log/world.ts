@@ -40,7 +40,7 @@ export type LogMove =
   | { readonly type: 'campaign'; readonly who: NodeId; readonly voters: readonly NodeId[] }
   | { readonly type: 'request' | 'beat' | 'crash'; readonly who: NodeId }
   | { readonly type: 'hear'; readonly who: NodeId; readonly deliveries: readonly Delivery[] }
-  /** The replica `rejectedBy` rejects a request. Its sender (`who`) receives the rejection in the same step. */
+  /** Replica `rejectedBy` rejects a request from replica `who`, and `who` receives the rejection in the same step. */
   | {
       readonly type: 'refuse';
       readonly who: NodeId;
@@ -98,7 +98,7 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
     next.set(before);
     next[who] = outcome.nextStateId;
     next[count] = (before[count] ?? 0) - cost;
-    // Remove from the network all replies that their receiver is no longer waiting for.
+    // A replica may have stopped waiting for some replies. We remove those replies from the network.
     for (let asker = 0; asker < leaders; asker++) {
       const office = lookUp.leadershipIdOf(next[asker] ?? 0);
       if (asker !== who) next[who] = lookUp.withoutUnusedReplies(next[who] ?? 0, asker, office);

@@ -1,9 +1,11 @@
 /**
  * The model checker's steps for acceptors. An `AcceptorWithLinks` combines an acceptor's state with all messages in
- * flight to and from that acceptor. Variable names call it a "column". The acceptor's possible steps depend on nothing
- * else, so we compute them once for each `AcceptorWithLinks` and cache them.
+ * flight to and from that acceptor. The acceptor's possible steps depend on nothing else, so we compute them once for
+ * each `AcceptorWithLinks` and cache them.
  *
  * A promise or vote stays in its sender's `AcceptorWithLinks` until a proposer or learner receives it.
+ *
+ * In variable names, "column" is short for `AcceptorWithLinks`.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {

@@ -121,8 +121,8 @@ const muteReplica: PermanentFault = (logFaultContext, healthyNodes, random) => {
 
 /**
  * Tests flexible quorums where phase 2 needs fewer votes than phase 1:
- * 1. All members are cut off, except the leader and a phase-2 quorum. These can decide slots, but are too few to elect
- *    a new leader.
+ * 1. We keep just enough members connected to form a phase-2 quorum, counting the leader if it is a member. The
+ *    connected members can decide slots, but are too few to elect a new leader.
  * 2. For a while, the leader is cut off too.
  * 3. The leader is reconnected, and must resume deciding slots.
  */
