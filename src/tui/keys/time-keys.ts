@@ -100,8 +100,8 @@ export const timeKeys: KeySection = {
       hint: 'stop or run',
       currentHint(_state, { clockState, viewedEvent }) {
         if (clockState !== null) return clockState === 'running' ? 'stop' : 'run';
-        // With real processes, the footer labels the `s` key "freeze". While the screen is frozen or shows a past event,
-        // the footer leaves this key out. The E key leads back to the present.
+        // With real processes, the footer labels the `s` key "freeze". While the screen is frozen or shows a past
+        // event, the footer leaves this key out. The E key leads back to the present.
         return viewedEvent === null ? 'freeze' : '';
       },
       label:
