@@ -41,7 +41,7 @@ function keyTables(groups: readonly string[]): string {
       const bindings = keyBindings.filter(({ heading, label }) => heading === group && label !== null);
       const rows = [...new Set(bindings.map(({ label }) => label))].map((meaning) => {
         const keys = new Set(bindings.flatMap(({ keys, label }) => (label === meaning ? keys : [])));
-        return `| ${[...keys].map((key) => `\`${key}\``).join(' ')} | ${meaning} |`;
+        return `| ${[...keys].map((key) => `\`${key}\``).join(' ')} | ${meaning?.replaceAll('\n', ' ')} |`;
       });
       return `### ${group}\n\n| key | what it does |\n| --- | --- |\n${rows.join('\n')}`;
     })

@@ -75,7 +75,7 @@ async function playLecture(text: string, file: string, installation: Installatio
   if (steps.length === 0)
     return {
       ok: false,
-      reason: `${file}: the lecture has no steps; ` + 'a step begins with a line such as "until 2.0s"',
+      reason: `${file}: the lecture has no steps; a step begins with a line such as "until 2.0s"`,
     };
   return { ok: true, lecture: { title, steps } };
 }
