@@ -114,8 +114,8 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
         `and all ${decidedNodesCount} running learners and clients have learned it`,
     };
   }
-  const known =
-    `${decidedNodesCount} of the ${decisionReceiversCount} running learners and clients ` + 'have learned the decision';
+  const share = `${decidedNodesCount} of the ${decisionReceiversCount}`;
+  const known = `${share} running learners and clients have learned the decision`;
   if (elapsedMs < withinMs) return { state: 'open', text: known };
   return { state: 'failed', text: `after ${secondsText(withinMs)}, ${known}` };
 }

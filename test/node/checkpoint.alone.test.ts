@@ -152,7 +152,7 @@ test('a truncated checkpoint is refused as damage, since it was complete before 
       expect(open).toThrow(
         new RegExp(
           'offset 32: saved data is damaged or missing \\(write #0\\)\\. ' +
-            'The node had finished this write: (?:it is a snapshot|the disk had confirmed it)',
+            'The node had finished this write: (?:it holds a snapshot|the disk had confirmed it)',
         ),
       );
     }
