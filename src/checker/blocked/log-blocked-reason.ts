@@ -409,8 +409,8 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
 /**
  * Returns advice to append to the "no quorum" sentence, or '' if none of the `silent` members has lost its disk.
  *
- * A member that has lost its disk cannot vote again. So the advice names only members that still have their disks: ".
- * To continue, bring back r1". If too few disks are left for a quorum, the advice is to start a new cluster.
+ * A member that has lost its disk cannot vote again. So the advice names only members that still have their disks, as
+ * in "To continue, bring back r1". If too few disks are left for a quorum, the advice is to start a new cluster.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

@@ -101,9 +101,9 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // When a dashboard attaches to a running node, the node sends a boot record with `byHand` set, without restarting.
-  // The node builds that record from its memory, so the record may omit data that is on disk. We therefore cannot use
-  // the record to check whether the disk has lost data.
+  // A node that was started by hand sets `byHand` in all its boot records. Such a node also sends a boot record without
+  // restarting, when a dashboard attaches. That boot record is built from memory, and may omit records that are on
+  // disk. So we skip the next check for all nodes that were started by hand.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));

@@ -252,8 +252,11 @@ export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, di
   configuration !== null && mayVote(configuration, node, disk, bugs);
 
 /**
- * Raises `highestRound` to the round of a ballot that `node` reported. We do so even if `node` is not a member. The
- * node may become a member later, and would then reject any lower ballot of ours.
+ * Raises `highestRound` to the round of a ballot that `node` reported. We do so even if our configuration does not list
+ * `node` as a member, for two reasons:
+ * - After a restart with an empty disk, we have forgotten our earlier ballots, but must not use them again. `node` may
+ *   be the only acceptor that reports the latest one.
+ * - `node` may become a member later, and would then reject any lower ballot of ours.
  */
 export function raiseHighestRound(proposer: Proposer, node: NodeId, disk: string, heard: Ballot | null): void {
   if (heard === null) return;

@@ -90,7 +90,7 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
  * That matters after a membership change: the other replicas that knew the decisions may have been switched off.
  *
  * An extra disk write after every decision would delay clients. So we call this only while we handle an accept, a
- * heartbeat or a catch-up reply.
+ * heartbeat or a catch-up reply. Those steps usually write to disk or send a reply anyway.
  */
 export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Effect[]): void {
   const notRecoverable = new Map<Slot, Proposal>();

@@ -148,9 +148,9 @@ const lossyAccepts: SingleDecreeFaultProfile = {
 };
 
 /**
- * Makes proposers start new ballots for decrees that are already decided. The profile starts many decrees, and drops
- * 90% of the `accepted` messages addressed to proposers. The learners still receive the votes and decide, but the
- * proposers rarely find out.
+ * Makes learners receive votes from many ballots of the same decree. Half of the `accept` messages are lost, so a
+ * ballot often gets too few votes. We also drop 90% of the `accepted` messages addressed to proposers, so the proposers
+ * keep starting new ballots. The profile starts many decrees.
  */
 const lostVotes: SingleDecreeFaultProfile = {
   ...lostDecisions,

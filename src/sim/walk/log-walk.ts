@@ -128,8 +128,8 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // A replica without a leader always asks for decisions. A replica with a leader asks only when it knows that it is
-  // behind. So we first fire the replica's election timeout until it forgets its leader.
+  // A replica with a leader asks for decisions only if it seems to be behind. A replica without a leader asks even if
+  // it seems to be up to date. So we first fire the replica's election timeout until it forgets its leader.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });

@@ -6,10 +6,10 @@
  * again, not even to undo the change. So before it proposes, the leader needs heartbeat replies from enough new members
  * to form both a phase-1 and a phase-2 quorum.
  *
- * A change may have to wait long for a free slot, for example if the leader's process is paused. A member that replied
- * before that wait may be down by the end of it. So the leader counts only replies to heartbeats that it sent after a
- * slot became free. If too few members reply, the leader drops the change and lists the silent members in a `blocked`
- * effect. The client then resends its request.
+ * An old reply does not prove that a member is still running. For example, the member may have gone down while the
+ * leader's process was paused, or while the change waited for a free slot. So the leader first waits until a slot is
+ * free for the change, and counts only replies to heartbeats sent from then on. If too few members reply, the leader
+ * drops the change and lists the silent members in a `blocked` effect. The client then resends its request.
  */
 import { maxSlot, type NodeId, type Slot } from '../../ballot.js';
 import type { Effect } from '../../effect.js';

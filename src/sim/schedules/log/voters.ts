@@ -32,6 +32,7 @@ export function findVoterWithoutLeader(
 /**
  * Returns the newest configuration, and the older ones that are still in use. Each configuration governs a range of
  * slots. An older configuration stays in use until every member of the newest configuration has applied that range.
+ * We do not wait for members that have lost their disks.
  */
 export function configurationsInUse(world: World, progress: LogProgress): readonly MemberConfiguration[] {
   const { configurations } = progress;
@@ -60,8 +61,9 @@ export function canFormQuorums(
 export function canLoseDisk(world: World, progress: LogProgress, node: NodeId): boolean {
   const serving = configurationsInUse(world, progress);
   if (progress.isChangingMembers || serving.length === 0) return false;
-  // A wiped replica cannot take part in a quorum until it has learned the member list from another replica. We do not
-  // rely on that happening. The replicas that already know the list must be able to form the quorums by themselves.
+  // Shortly after the bootstrap, some members may not have received the member list yet. They can get the list only
+  // from another replica, because a cluster bootstraps only once. If we wiped the last copy of the list, the log would
+  // stall for good. To be safe, we count only members that already know the list.
   return canFormQuorums(world, serving, (other) => other !== node && progress.knowsMembers(other));
 }
 
