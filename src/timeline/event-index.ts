@@ -141,12 +141,14 @@ function highestDecreeIn(record: TraceRecord): number {
 
 // Milestones are the events that users can jump between.
 //
-// In single-decree Paxos, they are:
+// In every run, they include a process exit or restart, a change of the fault settings, and the end of the run.
+//
+// In single-decree Paxos, they also include:
 // - a new leader, and the first 'start' message that announces an election's result
 // - a new decree, the beginning of phase 2, a pre-emption, and the first report of a decision
-// - a process exit, and a change of the fault settings
 //
-// In a log, they are campaigns, new leaders, membership changes and installed snapshots.
+// In a log, they also include campaigns, new leaders, pre-emptions, proposals of a value from an earlier ballot,
+// membership changes and installed snapshots.
 
 export class Milestones {
   /** The id of the latest election for which a 'start' message, which announces the result, has been seen. */

@@ -253,7 +253,8 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 
 /**
  * Creates a checkpoint (a copy of the views at `event`) that stores its lists on disk. The event log lines, messages
- * and slots have thousands of rows each, and would take too much memory.
+ * and slots have thousands of rows each. Checkpoints that are far apart have no rows in common, so their lists would
+ * take too much memory.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

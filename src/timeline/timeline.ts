@@ -214,6 +214,9 @@ export class Timeline {
 
   /**
    * Returns the event that was current at time `atMs`. If the run has not reached that time, returns the newest event.
+   *
+   * Events can be slightly out of time order, and we stop before the first one that is later than `atMs`. For the times
+   * 10, 30, 20 and an `atMs` of 25, the result is the event at time 10.
    */
   eventAtTime(atMs: number): number {
     const later = this.#records.firstEventAfter(atMs);

@@ -51,8 +51,8 @@ function FooterContent({ state, facts }: Props) {
 }
 
 /**
- * Selects the key hints that fit into the footer, in order of priority. "help" is always shown. In a guided run and in
- * the playground, a few hints for beginners, such as "home", are always shown too.
+ * Selects the key hints that fit into the footer, in order of priority. Room is reserved for "help". In a guided run
+ * and in the playground, room is also reserved for a few hints such as "home", if the screen has at least 60 columns.
  */
 function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   const bindings = availableBindings(state, facts);

@@ -36,7 +36,7 @@ export type RunSaver = (
   run: {
     /** Passes all records of the run to `take`, in order. If `take` returns a promise, the next records wait for it. */
     readonly readAllRecords: (take: (records: readonly TraceRecord[]) => unknown) => Promise<void>;
-    /** The records that are still in memory (see `recordsToSave`). For the whole run, use `readAllRecords`. */
+    /** The records that `recordsToSave` selected for this kind of file. For the whole run, use `readAllRecords`. */
     readonly records: readonly TraceRecord[];
     readonly userRequests: readonly UserRequest[];
     readonly openedTarget: HomeTarget | null;

@@ -207,8 +207,9 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   updateLogAndMessages(panes, state, facts);
   const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
-  // Whether the search should consider message `id`. The search starts at message `from`, and normally skips it. But if
-  // no message is selected, `from` is just the last visible one, and a backward search must check it too.
+  // Whether the search should consider message `id`. The search starts at message `from`, and normally skips it. But
+  // the user may be viewing a past event with no message selected. `from` is then just the last visible message, and a
+  // backward search must check it too.
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;

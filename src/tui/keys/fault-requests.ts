@@ -362,7 +362,7 @@ function parseNewFault(text: string, state: State, facts: RunFacts, replaced: Fa
     : parsedCommands(removeFault(state, facts, replaced), command);
 }
 
-/** Whether the fault `fresh` overwrites the fault `old`. If so, `old` need not be removed first. */
+/** Whether the request that adds `fresh` also removes `old`. If so, `old` needs no request of its own. */
 function isReplacedInPlace(old: Fault, fresh: Fault): boolean {
   const areOfNetwork = 'node' in old === false && 'node' in fresh === false;
   return areOfNetwork || ('node' in old && 'node' in fresh && old.type === fresh.type && old.node === fresh.node);

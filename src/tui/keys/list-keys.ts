@@ -82,8 +82,8 @@ export const detailsKey: KeySection = {
 };
 
 /**
- * Whether the Enter key opens the next step of a guided run. That is so while the diagram has the focus and follows the
- * newest row, which means that no row is selected.
+ * Whether the Enter key opens the next step of a guided run. That is so while the diagram has the focus and no row is
+ * selected. A user who opened the guide with Enter is likely to press Enter again to continue.
  */
 const isAtGuideStep = (state: State): boolean =>
   state.guide !== null && isDiagramFocused(state) && state.diagram.follow;

@@ -161,13 +161,14 @@ function leavePage(state: State, facts: RunFacts): Transition {
 }
 
 /**
- * Handles Esc. Each press does the first of these that applies:
+ * Handles Esc. On the run screen, each press does the first of these that applies:
  * 1. Close a page.
  * 2. Cancel a running search.
  * 3. Clear one search text or filter.
  * 4. Make all panes follow new events.
- * 5. Hide the diagram.
- * 6. Show a notice that names the key for the home screen.
+ * 5. In a lecture, show a notice that says how to quit.
+ * 6. Hide the diagram.
+ * 7. Show a notice that names the key for the home screen.
  */
 function closeInnermost(state: State, facts: RunFacts): Transition {
   const { overlay, backgroundSearch, eventLog, messages, diagram, slots } = state;

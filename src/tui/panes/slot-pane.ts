@@ -204,8 +204,8 @@ export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSl
 
 /**
  * Returns the slot that the `y` key explains. If the user has selected a slot on a page or in the slot pane, returns
- * that slot. Otherwise returns the selected node's last applied slot. For a node that applies no slots, returns the
- * cluster's last decided slot.
+ * that slot. Otherwise returns the selected node's last applied slot. Proposers and acceptors apply no slots, so for
+ * them we return the cluster's last decided slot. For a client, the result is null.
  */
 export function slotToExplain(state: State, facts: RunFacts): number | null {
   if (state.overlay?.type === 'slot') return state.overlay.slot;

@@ -164,7 +164,9 @@ function lagText(node: NodeView, facts: ShownRun): string {
   return lag === 0 ? '' : formatThousands(lag);
 }
 
-/** Answers are cut to this length to keep formatting cheap. The cut is never visible, since table rows are shorter. */
+/**
+ * Maximum length of a client's last answer. It is longer than a table row on purpose: the table cuts the text to fit.
+ */
 const answerLengthMax = 400;
 
 /** Returns a text such as "16 pending, 1,204 answered, last answer ok". */
@@ -243,7 +245,8 @@ function answeredCountText({ hostedNode, client }: NodeView): string {
 
 /**
  * Returns the short text that the node table shows for a user's program or its client. The text is the number of
- * answered requests. Before the first request, it is the number of received messages.
+ * answered requests; a small cell has no room for the total. Before the first request, the text is the number of
+ * received messages.
  */
 function hostedCellText(node: NodeView): string {
   return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;

@@ -161,7 +161,7 @@ export const formatWaitTime = (leftMs: number): string =>
 
 /**
  * Formats a countdown, such as "retries in 6 s". If that text is longer than `lengthMax`, returns a short form such as
- * "wait 6s".
+ * "wait 6s". "asks in 6 s" becomes "in 6 s", since the client's row already contains "asks".
  */
 export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: number): string {
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];

@@ -37,7 +37,7 @@ type ProtocolWords = {
   readonly leadershipPhrase: string;
   /** Describes a value that a quorum has accepted. */
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
-  /** Appends a phrase for each kind of sent message, such as "promises 1.r0", to the step's description `told`. */
+  /** Adds phrases for the sent messages, such as "promises 1.r0", to the step's description `told`. */
   addSentMessages(
     messages: readonly MessageView[],
     told: readonly string[],
@@ -168,8 +168,9 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Appends phrases for the sent messages, such as "promises 1.r0", to a diagram row's description `told`.
- * If the row already reports something important (`isNews`), appends only the replies to clients.
+ * Adds phrases for the sent messages, such as "promises 1.r0", to a diagram row's description `told`. The phrases
+ * normally go first. If the row already reports something important (`isNews`), we add only the replies to clients, at
+ * the end.
  */
 function addSentMessages(
   messages: readonly MessageView[],

@@ -264,7 +264,8 @@ class MessageFold implements MessagesView {
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const isSettled = message.endedAtMs !== null;
-  // The network may duplicate a message. Once one copy has arrived or been lost, ignore the other copy's outcome.
+  // The network may duplicate a message. Once one copy has arrived or been lost, we ignore the other copy's outcome. A
+  // message in the state 'duplicated' keeps that state when it is delivered, so that the user still sees the fault.
   if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
   if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
   if (outcome.isFinal) message.endedAtMs = outcome.atMs;

@@ -25,7 +25,10 @@ export type NodeView = {
   /** The node's name on the screen: the letter of its role and its id, such as "a3" for acceptor 3. */
   readonly label: string;
   readonly roles: readonly Role[];
-  /** Whether the election winner has told the node its role since the node's last boot. */
+  /**
+   * Whether the node has learned its role since its last boot. The election winner announces the roles. A node of a
+   * replicated log has its role from the start.
+   */
   readonly hasAssignedRole: boolean;
   /** The candidate in the last election token that this node sent; null if it has sent none since it started. */
   readonly passedToken: NodeId | null;

@@ -56,8 +56,8 @@ class TimeSamples {
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
   /**
-   * The start time of the latest read that did not return this value. If there was no such read, this field equals
-   * `acknowledgedAtMs`. The difference between the two fields is the time that the value took to reach all nodes.
+   * The start time of the latest read that did not return this value, but never earlier than `acknowledgedAtMs`. We
+   * report the difference between the two fields as the time that the value took to reach all nodes.
    */
   lackedAtMs: number;
   readonly shownBy: Set<NodeId>;

@@ -30,7 +30,7 @@ export type ClusterChange = ChosenValue | { readonly type: 'leads'; readonly nod
 
 export type TurningPointEvent =
   | ClusterChange
-  /** A node went up or down. No details are needed here, since the event log has a line for the change. */
+  /** A node went up, went down or was paused. The event log has the details. */
   | { readonly type: 'presence' };
 
 export type TurningPoint = {
