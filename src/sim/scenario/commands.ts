@@ -137,6 +137,7 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
   wait: (scenario, cluster, words) => waitCommand(scenario, cluster, words),
   crash: (scenario, cluster, words) =>
     words.length > 2 ? nodeFaultCommand(scenario, cluster, 'crash', words) : crashCommand(scenario, cluster, words),
+  kill: (scenario, cluster, words) => crashCommand(scenario, cluster, words),
   ballot: (scenario, cluster, words) => ballotCommand(scenario, cluster, words),
   pause: nodeCommand(({ world }, node) => pauseNode(world.nodes, node)),
   resume: nodeCommand(({ world }, node) => resumeNode(world.nodes, node)),

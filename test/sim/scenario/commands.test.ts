@@ -329,3 +329,8 @@ describe('an invalid command fails with its line number', () => {
     });
   });
 });
+
+test('"kill" does what "crash" does, as at the dashboard’s prompt', () => {
+  expect(lastSaid('kill a2')).toEqual(['a2 has ended']);
+  expect(lastSaid('crash a2')).toEqual(['a2 has ended']);
+});
