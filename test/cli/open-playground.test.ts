@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { installationAt } from '../../src/cli/basics/installation.js';
 import { builtInEntries } from '../../src/cli/dashboard/home-entries.js';
 import { createTourPlayground, openBrokenVersion } from '../../src/cli/scenarios/open-playground.js';
+import { bugNames } from '../../src/paxos/bugs.js';
 import { brokenVersionOf } from '../../src/sim/gallery/broken-versions.js';
 import { createHome, shownEntries } from '../../src/tui/state/menu.js';
 
@@ -22,6 +23,26 @@ test.each(['forgets-promise', 'applies-over-holes'] as const)(
     expect(steps.at(-1)?.event).toBeNull();
   },
 );
+
+async function captionsOf(bug: string): Promise<readonly string[]> {
+  const opened = await openBrokenVersion(bug, installation);
+  if (!opened.ok || !('session' in opened) || opened.guide === undefined) expect.fail('expected a guided run');
+  await opened.session.close();
+  return opened.guide.steps.map(({ text }) => text);
+}
+
+test('a comment of a gallery file is a preview, after the sentence about the current step', async () => {
+  const captions = await captionsOf('forgets-promise');
+  expect(captions[1]).toMatch(/^2 proposers, .* start\. Coming next: a2 and a3 promise 1\.p0 to p0\.$/);
+  const preview = captions.findIndex((text) => text.includes('. Coming next: a3 crashes and comes back'));
+  expect(captions[preview + 1]).toBe('a3 crashes.');
+});
+
+test.each(bugNames)('%s names its bug only once, and its captions fit in six rows of 80 columns', async (bug) => {
+  const captions = await captionsOf(bug);
+  expect(captions.join('\n')).not.toMatch(/Broken rule|Coming next: (?:This|These|Here) /);
+  expect(captions.slice(1).filter((text) => text.includes('Coming next') && text.length > 400)).toEqual([]);
+});
 
 test('a challenge with a hidden bug does not begin with the output of the cluster command', () => {
   const { playedCommands } = createTourPlayground(['cluster friends=Amy,Ben,Cal'], 'forgets-promise').state();

@@ -190,13 +190,34 @@ export async function openBrokenVersion(text: string, installation: Installation
   const firstEvent = script.steps[0]?.eventCount ?? 1;
   const steps = [
     { text: `${brokenVersionOf(name).sentence} ${keys}`, event: firstEvent },
-    ...guideSteps(script, trace),
+    ...brokenVersionSteps(script, trace),
     {
       text: 'This is the end of the run. Press v to see which properties of Paxos were violated, and why.',
       event: null,
     },
   ];
   return openRecords(trace, { title: 'Broken Paxos', steps, index: 0, isLecture: false, firstEvent });
+}
+
+/**
+ * Builds the steps of a gallery file. A comment there describes all commands up to the next comment. So it is shown as
+ * a preview, at the end of the step before those commands.
+ *
+ * The file's opening comment names the rule and the bug, and only its last paragraph describes the first commands. The
+ * other paragraphs are left out, since the guide has already named the bug.
+ */
+function brokenVersionSteps(script: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
+  const previews = script.steps.flatMap(({ comment, eventCount }, index) => {
+    const event = script.steps[index - 1]?.eventCount ?? eventCount;
+    return (index === 0 ? comment.slice(-1) : comment).map((text) => ({ event, text }));
+  });
+  const steps = script.steps.map((step) => ({ ...step, comment: [] }));
+  const shown = guideSteps({ ...script, steps }, trace);
+  return shown.map((step, index) => {
+    const isRepeated = shown[index - 1]?.event === step.event;
+    const texts = isRepeated ? [] : previews.filter(({ event }) => event === step.event).map(({ text }) => text);
+    return texts.length === 0 ? step : { ...step, text: `${step.text} Coming next: ${texts.join(' ')}` };
+  });
 }
 
 /** Opens a lecture at step `index`, counted from 0. */
