@@ -187,7 +187,10 @@ const withShownEvent = (state: State, atEvent: number | null): State => ({
 });
 
 export function returnToPresent(state: State): Transition {
-  return transitionTo(withShownEvent(state, null));
+  // A guide's text follows to the end of the run. A lecture stays at its step, so that a stray key does not lose it.
+  const { guide } = state;
+  const atEnd = guide === null || guide.isLecture ? guide : { ...guide, index: guide.steps.length - 1 };
+  return transitionTo(withShownEvent({ ...state, guide: atEnd }, null));
 }
 
 function stepEvents(eventCount: number): KeyEffect {

@@ -270,7 +270,14 @@ export function headerSentence(state: State, facts: RunFacts): HeaderSentence {
 function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   const { verdict, endReason, cluster } = facts;
   const violation = verdict.violations[state.evidence?.index ?? 0];
-  if (violation !== undefined) return { text: violation.text, look: looks.bad, isUrgent: true };
+  if (violation !== undefined) {
+    // While the user steps through a run, this line normally describes the current event. So label the violation.
+    const isStepping = facts.viewedEvent !== null && state.evidence === null;
+    // A violation of agreement is listed before earlier ones (`sortAgreementFirst`).
+    const mayBeLater = violation.property === 'agreement' && verdict.violationCount > 1;
+    const label = mayBeLater ? 'Worst violation: ' : 'First violation: ';
+    return { text: `${isStepping ? label : ''}${violation.text}`, look: looks.bad, isUrgent: true };
+  }
   if (state.screen === 'opening') return { text: 'Starting the run...', look: looks.dim, isUrgent: false };
   if (state.screen === 'closing') {
     return {

@@ -1,12 +1,14 @@
 /** Two kinds of guided walkthrough: a lecture, and the evidence for a violation. Only the q key ends a lecture. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { sortAgreementFirst } from '../../../src/checker/verdict/verdict.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../../src/sim/scenario/verdict.js';
 import { headerSentence } from '../../../src/tui/panes/header.js';
 import { actionForKey, availableBindings } from '../../../src/tui/keys/keymap.js';
 import { reduce } from '../../../src/tui/reduce.js';
+import type { RunFacts } from '../../../src/tui/state/facts.js';
 import { type Guide, initialState, type State } from '../../../src/tui/state/state.js';
 import { formatGuide } from '../../../src/tui/state/tour.js';
 import { factsOf, feedAt, feedOf } from '../scene.js';
@@ -50,6 +52,24 @@ test('Enter goes on, too, until the user chooses a row of the diagram', () => {
 test('no other key ends the lecture or changes its current step', () => {
   const lost = press(opened, 'P', ']', 'S', 'esc', '+', '.', '5', '?', 'esc');
   expect(press(lost, 'space').atEvent).toBe(20);
+});
+
+test('E moves the text to the last step, except in a lecture', () => {
+  const scenario: State = { ...opened, guide: { ...guide, isLecture: false } };
+  expect(press(scenario, 'E')).toMatchObject({ atEvent: null, guide: { index: 2 } });
+  expect(press(opened, 'E')).toMatchObject({ atEvent: null, guide: { index: 0 } });
+});
+
+test('the header labels a violation, so that it does not read as the current step', () => {
+  const replay = replayScenario(readFileSync('gallery/forgets-promise.txt', 'utf8'), createMachine);
+  if (!replay.ok) expect.fail(replay.reason);
+  const sentenceAt = (event: number): string => {
+    const verdict = sortAgreementFirst(factsOf(feedOf(replay.trace.slice(0, event))).verdict);
+    const viewedEvent = { nodeLabel: 'a3', text: 'restarts', isPast: true } as RunFacts['viewedEvent'];
+    return headerSentence(opened, { ...facts, verdict, viewedEvent }).text;
+  };
+  expect(sentenceAt(45)).toMatch(/^First violation: a2 promises ballot 1\.p0/);
+  expect(sentenceAt(replay.trace.length)).toMatch(/^Worst violation: two values are decided/);
 });
 
 test('Esc keeps the diagram of a lecture open, and says how to leave', () => {
