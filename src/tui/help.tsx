@@ -209,6 +209,7 @@ const logWordHelp: readonly HelpLine[] = [
   },
   { keys: 'catch-up', text: 'a message that asks other nodes for decisions that the sender may have missed' },
   { keys: 'catching up', text: 'the node is behind, and is fetching the decisions that it missed' },
+  { keys: 'preparing', text: 'the node wants to lead, and is asking for promises (phase 1)' },
 ];
 
 const broadcastWordHelp: readonly HelpLine[] = [

@@ -7,6 +7,8 @@ import { afterAll, expect, test } from 'vitest';
 import { installationAt } from '../../src/cli/basics/installation.js';
 import { readLecture } from '../../src/cli/scenarios/lecture.js';
 import { writeFigures } from '../../src/cli/play/lecture-files.js';
+import { createEventLog } from '../../src/views/sentences/event-log.js';
+import { runHere } from './run-here.js';
 
 const installation = installationAt(pathToFileURL(path.join(import.meta.dirname, '../../src/main.tsx')).href);
 const folder = mkdtempSync(path.join(tmpdir(), 'lecture-'));
@@ -77,6 +79,21 @@ test('the run of a preset records the pace at which it was simulated', async () 
   const played = await readLecture('leader', installation);
   if (!played.ok) expect.fail(played.reason);
   expect(played.lecture.steps[0]?.records[0]).toMatchObject({ preset: { pace: 'full' } });
+});
+
+test('without a name, the command lists the lectures', async () => {
+  const { code, stdout } = await runHere('lecture');
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/^disk +A disk that forgets\nduel +Two proposers in a duel\nleader +A leader that dies\n/);
+});
+
+test('the step that starts a pre-vote says only once that the leader is silent', async () => {
+  const played = await readLecture('leader', installation);
+  const step = played.ok ? played.lecture.steps[3] : undefined;
+  const log = createEventLog(1_000);
+  for (const record of step?.records.slice(0, step.event) ?? []) log.fold(record);
+  const lines = log.lines.filter(({ event, level }) => event === step?.event && level !== 'debug');
+  expect(lines.map(({ text }) => text)).toEqual([expect.stringMatching(/^has not heard from a leader/)]);
 });
 
 test('the error for an unknown name lists the existing lectures', async () => {

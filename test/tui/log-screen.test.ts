@@ -89,14 +89,14 @@ describe('a screen of a log', () => {
     expect(textOf(stateAt(80, 24), feedOf(script.records))).toContain('nobody leads');
   });
 
-  test('shows scouting and catching up as states', () => {
+  test('shows preparing and catching up as states', () => {
     const script = new LogScript();
     script.leads('1.0', 0);
     script.decides('1.0', 0, batch(1, 'put x 1'), [r0, r1], [r1]);
     script.acts(r2, { type: 'send', to: [r0], message: { type: 'catch-up', from: slotOf(0) } });
     script.acts(r1, { type: 'scout', ballot: b('2.1'), from: slotOf(1) });
     const text = textOf(stateAt(80, 24), feedOf(script.records));
-    expect(text).toMatch(/r1 +member +scouting/);
+    expect(text).toMatch(/r1 +member +preparing/);
     expect(text).toMatch(/r2 +member +catching up/);
     expect(textOf(stateAt(80, 24), feedOf(new LogScript().records))).toMatch(/r0 +member +up/);
   });

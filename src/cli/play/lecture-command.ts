@@ -12,6 +12,7 @@ a certain moment, and shows a text to the class. Press Space to continue,
 Backspace to go back, and q to end the lecture. The run is the same every time.
 
 Examples:
+  paxos-tui lecture                   list the built-in lectures
   paxos-tui lecture duel              two proposers in a duel
   paxos-tui lecture leader            a leader that dies
   paxos-tui lecture disk              a disk that forgets
@@ -47,19 +48,37 @@ export function addLectureCommand(
   program
     .command('lecture')
     .description('show a lecture step by step, or export it as slides or web pages')
-    .argument('<lecture>', 'a built-in lecture (duel, leader or disk), or a file')
+    .argument('[lecture]', 'a built-in lecture or a file; leave it out to list the built-in lectures')
     .option('--figures <folder>', 'write one slide (a 16:9 SVG picture) per step to this folder')
     .option('--handout <folder>', 'write the lecture as web pages to this folder')
     .addHelpText('after', helpText)
-    .action(async (name: string, own: LectureOptions) => {
+    .action(async (name: string | undefined, own: LectureOptions) => {
       const options = program.opts<RunOptions>();
       const isWriting = own.figures !== undefined || own.handout !== undefined;
-      if (isWriting || isHeadless(options)) setExitCode(await writeLecture(name, own, installation));
+      if (name === undefined && isWriting)
+        setExitCode(exitWithUsageError('name the lecture to write; run "paxos-tui lecture" for a list'));
+      else if (name === undefined) setExitCode(await printLectures(installation, options.json === true));
+      else if (isWriting || isHeadless(options)) setExitCode(await writeLecture(name, own, installation));
       else {
         const { showTarget } = await import('../dashboard/dashboard.js');
         setExitCode(await showTarget({ type: 'lecture', file: name, step: 0 }, options, installation));
       }
     });
+}
+
+async function printLectures(installation: Installation, isJson: boolean): Promise<number> {
+  const { listShippedLectures } = await import('../scenarios/lecture.js');
+  const lectures = await listShippedLectures(installation);
+  const width = Math.max(...lectures.map(({ name }) => name.length));
+  const lines = isJson
+    ? lectures.map((lecture) => JSON.stringify(lecture))
+    : [
+        ...lectures.map(({ name, title }) => `${name.padEnd(width)}  ${title}`),
+        '',
+        'To show one, run "paxos-tui lecture NAME".',
+      ];
+  process.stdout.write(`${lines.join('\n')}\n`);
+  return exitCodes.success;
 }
 
 /** Writes the requested files. If no files are requested, prints the steps. */

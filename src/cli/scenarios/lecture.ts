@@ -3,7 +3,7 @@
  * moment. The runs are deterministic and are simulated in advance, so the lecture is the same on every machine.
  */
 import { existsSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createMachine } from '../../paxos/machine.js';
 import { loadPreset } from '../../preset/load.js';
@@ -37,16 +37,30 @@ export async function readLecture(name: string, installation: Installation): Pro
   const isShipped = /^[\w-]+$/.test(name) && existsSync(shipped);
   const read = await readScenarioText(isShipped ? shipped : name);
   if (read.ok) return playLecture(read.text, name, installation);
-  const names = (await readdir(installation.lecturesFolder)).map((file) => path.basename(file, '.txt'));
+  const names = (await listShippedLectures(installation)).map((lecture) => lecture.name);
   const hint = read.isAbsent ? `; the built-in lectures are ${formatList(names)}` : '';
   return { ok: false, reason: `${name}: ${read.reason}${hint}` };
 }
+
+export async function listShippedLectures({
+  lecturesFolder,
+}: Installation): Promise<readonly { readonly name: string; readonly title: string }[]> {
+  return Promise.all(
+    (await readdir(lecturesFolder)).map(async (file) => ({
+      name: path.basename(file, '.txt'),
+      title: titleOf(await readFile(path.join(lecturesFolder, file), 'utf8'), file),
+    })),
+  );
+}
+
+/** The title is the first comment. A lecture without comments is named after its file. */
+const titleOf = (text: string, file: string): string => /^#+ *(.*)$/m.exec(text)?.[1] ?? file;
 
 type Paragraph = { readonly line: number; readonly lines: readonly string[] };
 
 /** Parses a lecture and simulates its runs. `file` is the name for error messages. */
 async function playLecture(text: string, file: string, installation: Installation): Promise<LectureResult> {
-  const [, title = file] = /^#+ *(.*)$/m.exec(text) ?? [];
+  const title = titleOf(text, file);
   const steps: LectureStep[] = [];
   let records: readonly TraceRecord[] | null = null;
   for (const { line, lines } of paragraphsOf(text)) {

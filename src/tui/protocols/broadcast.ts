@@ -119,13 +119,13 @@ function leaderOrRole({ isLeader, roles }: NodeView): string {
 }
 
 /**
- * Returns the process state, such as "up" or "crashed". For a running node, it may return "scouting" (in phase 1) or
+ * Returns the process state, such as "up" or "crashed". For a running node, it may return "preparing" (in phase 1) or
  * "catching up" instead.
  */
 function stateText(node: NodeView, facts: RunFacts): string {
   const { processState, replica, roles } = node;
   if (processState !== 'up' || replica === null) return processState;
-  if (replica.state === 'scouting') return 'scouting';
+  if (replica.state === 'scouting') return 'preparing';
   const isBehind = roles.includes('learner') && learnerLag(node, facts) > 0;
   return replica.isCatchingUp && isBehind ? 'catching up' : 'up';
 }

@@ -159,7 +159,7 @@ function stateText(node: NodeView, facts: RunFacts, width = 0): string {
     const texts = [`waits for ${awaited.join(', ')}`, `waits for ${awaited.length} more`];
     return texts.find(({ length }) => length < width) ?? 'waiting';
   }
-  if (replica.state === 'scouting') return 'scouting';
+  if (replica.state === 'scouting') return 'preparing';
   const isFetching = replica.isCatchingUp && slotsBehind(replica, logViewOf(facts)) > 0;
   return isFetching && electionWaits(node, facts).length === 0 ? 'catching up' : 'up';
 }

@@ -25,7 +25,7 @@ export type DiagramNames = ProtocolWords & {
   readonly label: (node: NodeId) => string;
   readonly ballotText: BallotFormatter;
   /**
-   * Whether the node is a client. The diagram says that a client "asks for" an operation, but that any other node
+   * Whether the node is a client. The diagram says that a client "requests" an operation, but that any other node
    * "forwards" it.
    */
   readonly isClient: (node: NodeId) => boolean;
@@ -112,13 +112,13 @@ const similarActionsMax = 3;
 function shortenActions(actions: readonly string[]): readonly string[] {
   const kinds = new Map<string, string[]>();
   for (const action of actions) {
-    const [kind = action] = /^(?:[a-z]+ [a-z]+:? |[a-z]+s )/.exec(action) ?? [];
+    const [kind = action] = /^(?:gets the answer |[a-z]+ [a-z]+:? |[a-z]+s )/.exec(action) ?? [];
     kinds.set(kind, [...(kinds.get(kind) ?? []), action.slice(kind.length)]);
   }
   return [...kinds].flatMap(([kind, rests]) => {
     const [first = ''] = rests;
     if (rests.length > 1 && rests.every((rest) => rest === first)) {
-      if (kind === 'is answered: ') return [`gets ${rests.length} answers, each ${first}`];
+      if (kind === 'gets the answer ') return [`gets ${rests.length} answers, each ${first}`];
       return [`${kind}${first}, ${rests.length === 2 ? 'twice' : `${rests.length} times`}`];
     }
     if (rests.length <= similarActionsMax) return rests.map((rest) => kind + rest);
@@ -196,9 +196,9 @@ function messageAction(
 ): string {
   switch (message.type) {
     case 'client-request':
-      return `${isClient(from) ? 'asks for' : 'forwards'} ${valueText(message.commands)}`;
+      return `${isClient(from) ? 'requests' : 'forwards'} "${valueText(message.commands)}"`;
     case 'read':
-      return `${isClient(from) ? 'asks for' : 'forwards'} ${shortOperation(message.operation)}`;
+      return `${isClient(from) ? 'requests' : 'forwards'} "${shortOperation(message.operation)}"`;
     case 'submit':
       return `${isClient(from) ? 'submits' : 'forwards'} ${valueText(message.commands)}`;
     case 'client-reply':
@@ -267,7 +267,7 @@ const lossWordsByState: { readonly [state in MessageState]?: string } = {
   lost: 'message lost on the way to',
   refused: 'message refused by',
   held: 'message held back on the way to',
-  'no receiver': 'message not received by',
+  'no receiver': 'the message does not reach',
 };
 
 /** Describes the messages that did not arrive, grouped by their fate. */

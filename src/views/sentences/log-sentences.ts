@@ -15,6 +15,7 @@ import {
   quorumSizesText,
 } from '../words/words.js';
 import type { LogTracker } from './log-tracker.js';
+import { findSentMessage } from '../trace/step.js';
 import { debug, info, type Sentence, type SentenceContext, warning } from './sentence.js';
 
 export type LogSentenceContext = {
@@ -66,6 +67,9 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       logTracker.forgetMention(`${node} pre-vote`);
       if (effect.ballot === null) {
         logTracker.forgetMention(`${node} follows`);
+        // The sentence about the pre-vote already says that the leader is silent.
+        const isTimeout = record.input.type === 'timer' && record.input.timer.type === 'election-timeout';
+        if (isTimeout && findSentMessage(record, 'pre-vote') !== null) return null;
         return info('no longer hears from a leader');
       }
       const leader = nodeOfMemberId(effect.ballot.node);

@@ -169,7 +169,7 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
       return infoOnce(logTracker, text, `${record.node} failover`, `${effect.from} ${effect.to}`);
     }
     case 'invoke':
-      return record.input.type === 'propose' ? null : debug(`asks for ${shortOperation(effect.operation)}`);
+      return record.input.type === 'propose' ? null : debug(`requests "${shortOperation(effect.operation)}"`);
     case 'respond':
       return clientReplySentence(effect, logContext);
     case 'read-served':
@@ -195,7 +195,7 @@ function clientReplySentence(
   { record, logTracker }: LogSentenceContext,
 ): Sentence {
   const userOperation = logTracker.userOperation(record.node, sequence);
-  if (userOperation === null) return debug(`is answered: ${shortOperation(plainResult(result))}`);
+  if (userOperation === null) return debug(`gets the answer "${shortOperation(plainResult(result))}"`);
   const { operation, atMs } = userOperation;
   return infoUnlessPoll(
     operation,

@@ -167,19 +167,19 @@ describe('the diagram at level info', () => {
       lines: texts.map((text) => ({ ...line, level: 'info' as const, text })),
     });
     const busy = telling(
-      ...Array<string>(5).fill('is answered: ok'),
-      ...[1, 2, 3, 4, 5].map((k) => `asks for get k${k}`),
+      ...Array<string>(5).fill('gets the answer "ok"'),
+      ...[1, 2, 3, 4, 5].map((k) => `requests "get k${k}"`),
     );
     expect(shortRowSentence(busy, diagramNames)).toBe(
-      'gets 5 answers, each ok; asks for get k1, get k2, get k3 and 2 more',
+      'gets 5 answers, each "ok"; requests "get k1", "get k2", "get k3" and 2 more',
     );
-    expect(rowSentence(busy, diagramNames)).toContain('asks for get k5');
-    expect(shortRowSentence(telling('is answered: ok', 'is answered: ok'), diagramNames)).toBe(
-      'gets 2 answers, each ok',
+    expect(rowSentence(busy, diagramNames)).toContain('requests "get k5"');
+    expect(shortRowSentence(telling('gets the answer "ok"', 'gets the answer "ok"'), diagramNames)).toBe(
+      'gets 2 answers, each "ok"',
     );
     const batches = telling(...[1, 2, 3, 4].map((batch) => `submits ${batch}7, ${batch}8 and 7 more`));
     expect(shortRowSentence(batches, diagramNames)).toBe('submits 17, 18 and 7 more; and 3 more like this');
-    const calm = telling('is answered: ok', 'asks for get k1', 'asks for get k2');
+    const calm = telling('gets the answer "ok"', 'requests "get k1"', 'requests "get k2"');
     expect(shortRowSentence(calm, diagramNames)).toBe(rowSentence(calm, diagramNames));
     const named = (text: string, ...nodes: number[]): string =>
       `${actingNodeNames({ ...telling(text), nodes: nodes as NodeId[] }, diagramNames)} ${text}`;
@@ -205,7 +205,7 @@ describe('the diagram at level info', () => {
     if (accept === undefined) expect.fail('nobody proposes');
     expect(columns.columns.map(({ label }) => label)).toEqual(['c..', 'p0', 'p1', 'p2', 'a3', 'a4', 'a5', 'l..']);
     expect(drawDiagramRow(accept, accept.messages, columns)).toMatch(/─✕────►/);
-    expect(rowSentence(accept, diagramNamesOf(configuration))).toContain('not received by a4');
+    expect(rowSentence(accept, diagramNamesOf(configuration))).toContain('does not reach a4');
     expect(drawDiagramRow({ ...accept, nodes: [] }, [], columns)).toMatch(/^│ {4}│ {4}│ {4}│ {4}│ {4}░ {4}│ {4}│/);
   });
 });
