@@ -324,7 +324,8 @@ export function startRunFolderGuard(options: {
     onUnexpectedExit: () =>
       journal().note(
         'warning',
-        `the clean-up process of paxos-tui has exited. If paxos-tui is killed now, ${leftoverWarning}`,
+        'the helper process that cleans up after a crash is no longer running. If paxos-tui is killed now, ' +
+          leftoverWarning,
       ),
   });
   teardown.add(() => guard.dismiss());

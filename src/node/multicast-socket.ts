@@ -50,7 +50,7 @@ export async function openMulticastSocket(options: MulticastSocketOptions): Prom
     port: group.port,
     send: () => {
       throw new Error(
-        'this node tried to send to a single node, but an atomic broadcast uses only multicast addresses',
+        'cannot send a message to just one node: in an atomic broadcast, a message goes to all nodes of a role',
       );
     },
     cast: (bytes, { address, port }) => sender.send(bytes, port, address),
@@ -122,7 +122,7 @@ const errorCodeOf = (error: unknown): string =>
 function smallBufferText(bytes: number): string {
   const granted = `the buffer for incoming messages holds only ${Math.floor(bytes / 1024)} KiB`;
   return (
-    `${granted}. If it overflows, messages are lost and must be sent again. ` +
-    'For a larger buffer on Linux, raise the kernel setting net.core.rmem_max'
+    `${granted}. If the buffer overflows, messages are lost and must be sent again. For a larger buffer on Linux, ` +
+    'raise the kernel setting net.core.rmem_max'
   );
 }

@@ -90,8 +90,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Like "pace", but for runs without the dashboard (--headless). The pace can change how far Paxos has got ' +
-        'when a planned fault happens.',
+      'Speed of a run without the dashboard (--headless). The choices are the same as for "pace". At another ' +
+        'speed, a planned fault may hit a different step of Paxos.',
     ),
     'full',
   ),
@@ -129,8 +129,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   quirks: v.optional(
     describe(
       v.array(bugNameShape, expectedMessage('a list of names of broken versions of Paxos')),
-      'Makes all nodes run a broken version of Paxos. List one or more names from "paxos-tui gallery". ' +
-        'Each name must also appear in the "title" of this preset, so that nobody runs a broken version by accident.',
+      'Makes all nodes run a broken version of Paxos. List one or more names from "paxos-tui gallery". Write each ' +
+        'name in the "title" of this preset too. The title then warns users that Paxos is broken on purpose.',
     ),
     [],
   ),

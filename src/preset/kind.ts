@@ -28,8 +28,8 @@ export function presetKindOf(data: unknown): PresetKindResult {
   }
   if (ofDecrees !== undefined && ofLog !== undefined) {
     const text =
-      `this setting needs a cluster of replicas, but this preset has ${ofDecrees}. ` +
-      'Remove the setting, or change "nodes" to something like "nodes: {replicas: 3}"';
+      `this setting works only if "nodes" lists replicas, but here "nodes" lists ${ofDecrees}. Remove the ` +
+      'setting, or change "nodes" to something like "nodes: {replicas: 3}"';
     return { ok: false, problem: { path: [ofLog], text } };
   }
   return { ok: true, kind: replicas !== undefined || ofLog !== undefined ? 'log' : 'decrees' };
@@ -43,7 +43,9 @@ function multicastKindOf(replicas: string | undefined, ofLog: string | undefined
     ok: false,
     problem: {
       path: [ofLog],
-      text: 'this setting is only for presets with replicas. A multicast preset has no replicas, so remove the setting',
+      text:
+        'this setting is only for presets with replicas. A preset whose "transport" is multicast cannot have ' +
+        'replicas, so remove the setting',
     },
   };
 }

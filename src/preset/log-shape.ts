@@ -83,9 +83,10 @@ const clientShape = v.pipe(
     lanes: v.optional(
       describe(
         v.array(laneShape, expectedMessage('a list of lists of operations, such as [[put A 9, get A], [get B]]')),
-        'The operations that the client sends. With [[put A 9, get A]], it sends "put A 9", waits for the answer, ' +
-          'and then sends "get A". Several lists, as in [[put A 9], [get B]], run in parallel. In an operation, ' +
-          '$client is replaced by 0 for the first client, 1 for the second, and so on.',
+        'The operations that the client sends, as one or more lists (lanes). Within a lane, the client waits for ' +
+          'each answer before it sends the next operation. Lanes run in parallel. For example, [[put A 9, get A], ' +
+          '[get B]] has two lanes. In an operation, $client is replaced by 0 for the first client, 1 for the ' +
+          'second, and so on.',
       ),
     ),
     keys: v.optional(
@@ -121,8 +122,8 @@ const clientShape = v.pipe(
   ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    'the settings "keys", "times" and "pause" work only for a client with a list of operations. Add such a ' +
-      'list, as in "lanes: [[put A 9, get A]]"',
+    'the settings "keys", "times" and "pause" work only together with "lanes", the setting that holds the ' +
+      'client\'s lists of operations. For one list of two operations, add "lanes: [[put A 9, get A]]"',
   ),
 );
 
@@ -135,8 +136,8 @@ const quorumSizeShape = (phase: 1 | 2) =>
 
 const quorumsPattern = /^([1-9]\d?)\+([1-9]\d?)$/;
 const quorumsMessage = (issue: { readonly input: unknown }): string =>
-  `${expectedMessage('two quorum sizes')(issue)}. For 4 replicas in phase 1 and 2 in phase 2, write {phase1: ` +
-  '4, phase2: 2} or "4+2"';
+  `${expectedMessage('two quorum sizes')(issue)}. Write the size for each phase, as in {phase1: 4, phase2: 2}, or ` +
+  'in the short form "4+2"';
 
 /** The schema of the short form of quorum sizes: `4+2` means 4 for phase 1 and 2 for phase 2. */
 const quorumsTextShape = v.pipe(
@@ -156,8 +157,9 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. With "window: 10", slots up to 14 may be in ' +
-        'progress when slot 5 is decided. So if slot 5 adds or removes a replica, the change applies from slot 15.',
+      'How many slots the leader may work on at the same time. A membership change is delayed by the same number ' +
+        'of slots, so that it cannot affect a slot that is already in progress. With "window: 10", a change decided ' +
+        'in slot 5 applies 10 slots later, from slot 15.',
     ),
     defaultLogSettings.window,
   ),
@@ -233,8 +235,8 @@ export const logShape = sectionShape({
         v.array(clientShape, expectedMessage('a list of clients')),
         v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
       ),
-      'The clients, each in its own process. To give a client a list of operations, use the setting "lanes". ' +
-        'For random operations, use "load". A client with neither setting sends what you type.',
+      'The clients, each in its own process. A client sends either the operations that you list in its setting ' +
+        '"lanes", or random operations (setting "load"). A client with neither setting sends what you type.',
     ),
     [],
   ),
@@ -247,7 +249,7 @@ export const logShape = sectionShape({
         outcome: v.optional(
           describe(
             oneOfShape(['answered']),
-            'With "answered", the run must meet two conditions: the clients have a reply to every operation, ' +
+            'The expected outcome of the run. "answered" means that the clients have a reply to every operation, ' +
               'and all running replicas have executed the same slots.',
           ),
           'answered',

@@ -37,7 +37,7 @@ const clientShape = sectionShape({
   count: v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'Number of clients that have these settings. Each runs in its own process.',
+      'How many identical clients to start from this entry of "clients". Each runs in its own process.',
     ),
     1,
   ),
@@ -135,8 +135,8 @@ const broadcastSettingsShape = sectionShape({
   'acceptors-max': v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'Maximum number of acceptors. It sets the quorum size: with 5, a quorum is 3 acceptors, even if you start ' +
-        'fewer than 5.',
+      'The most acceptors that the cluster can ever have. A quorum is a majority of this number. With ' +
+        '"acceptors-max: 5", a quorum is 3 acceptors, even if you start only 3 or 4.',
     ),
   ),
 });
@@ -184,7 +184,10 @@ export const multicastShape = sectionShape({
     ),
     {},
   ),
-  transport: describe(transportShape, 'How nodes send messages.'),
+  transport: describe(
+    transportShape,
+    'Network settings for IP multicast, such as the address on which each role listens.',
+  ),
   ...runSettingFieldShapes(labelledNodeNaming),
   ...traceLevelFieldShape,
   expect: v.optional(

@@ -96,9 +96,13 @@ const messageTypeShape = (protocol: Protocol, about: string) => {
 };
 
 const lossBurstShape = sectionShape({
-  enter: ratioShape('Probability, for each message, that a burst of losses begins, such as 0.05 or 5%.'),
+  enter: ratioShape(
+    'A burst is a period in which messages are lost. With "enter: 5%" (or 0.05), each message has a 5% chance of ' +
+      'starting a burst.',
+  ),
   leave: ratioShape(
-    'Probability that a burst of losses ends at the next message. With 10%, a burst lasts about 10 messages.',
+    'During a burst of losses, each message has this chance of ending the burst. With 25% (1 in 4), a burst lasts ' +
+      'about 4 messages.',
   ),
   loss: v.optional(ratioShape('Probability that a message is lost during a burst.'), 1),
 });
@@ -148,9 +152,9 @@ export const crashShape = (naming: NodeNaming) =>
   textOrSectionShape(
     crashSectionShape(naming),
     `${naming.linkExample[1]} before-persist accept`,
-    'Crashes a node while it handles a message. Give the node, the moment of the crash, and the message type. ' +
-      `With "${naming.linkExample[1]} before-persist accept", node ${naming.linkExample[1]} crashes on ` +
-      'receiving an accept message, before it writes to disk.',
+    `Crashes a node while it handles a message. For example, "${naming.linkExample[1]} before-persist accept" ` +
+      `names the node (${naming.linkExample[1]}), the moment (before it writes to disk), and the type of the ` +
+      'message (accept).',
     (text) => {
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
@@ -164,10 +168,10 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     node: nodeShape('The node that crashes.'),
     point: describe(
       oneOfShape(crashPoints),
-      'The moment of the crash. "before-persist": the node has received a message, but not yet written to its disk. ' +
-        '"torn-persist": in the middle of that write. "after-persist": after that write, but before the reply. ' +
-        '"before-send": just before the node sends a message. ' +
-        'In all four cases, choose the type of message with a line such as "on: accept".',
+      'The moment of the crash. A node receives a message, writes to its disk (persists), and then replies. It ' +
+        'can crash before the write ("before-persist"), during the write ("torn-persist"), or between the write and ' +
+        'the reply ("after-persist"). With "before-send", it crashes just before it sends a message. Choose the ' +
+        'type of message with a line such as "on: accept".',
     ),
     on: messageTypeShape(
       protocol,
@@ -274,8 +278,8 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   wipe: v.optional(
     describe(
       v.boolean(expectedMessage('true or false')),
-      'If true, the restarted node comes back with an empty disk. ' +
-        'An acceptor has then forgotten its promises, so it no longer votes.',
+      'If true, the restarted node comes back with an empty disk. If the node is an acceptor, it no longer votes, ' +
+        'because it has forgotten its promises.',
     ),
   ),
   pause: v.optional(naming.nodeShape('Pauses this node (SIGSTOP).')),
@@ -286,7 +290,7 @@ const faultFieldShapes = (naming: NodeNaming) => ({
         'To affect only the messages of one node, add the setting "node".',
     ),
   ),
-  node: v.optional(naming.nodeShape('Limits "loss" to the messages to and from this node.')),
+  node: v.optional(naming.nodeShape('Use together with "loss": only messages to and from this node are affected.')),
   partition: v.optional(partitionShape(naming, 'Splits the network: messages between groups are lost.')),
   heal: v.optional(trueShape('Ends the partition.')),
   cut: v.optional(
@@ -304,8 +308,8 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   ),
   honest: v.optional(
     naming.nodeShape(
-      'Ends the fault "lie" on this node. Its disk now really saves all writes, including those that it had only ' +
-        'pretended to save. Writes that a crash has already lost stay lost.',
+      'The disk of this node stops lying (see "lie"). It now saves the writes that it had only pretended to save, ' +
+        'unless a crash has already lost them.',
     ),
   ),
 });
@@ -353,7 +357,8 @@ export const plannedFaultShape = (naming: NodeNaming) =>
     ),
     v.check(
       (fault) => fault.wipe === undefined || fault.restart !== undefined,
-      '"wipe" works only together with "restart". Add "restart" and the node to this fault, or remove "wipe"',
+      `"wipe" works only together with "restart". Add "restart: ${naming.linkExample[1]}" (or another node) to ` +
+        'this fault, or remove "wipe"',
     ),
     v.check(
       (fault) => fault.node === undefined || fault.loss !== undefined,
@@ -364,8 +369,7 @@ export const plannedFaultShape = (naming: NodeNaming) =>
 
 export function timedEventOf(fault: PlannedFault): TimedEvent {
   const [action] = nodeActionNames.flatMap((name) => buildNodeAction(name, fault) ?? []);
-  if (action === undefined)
-    throw new Error('an entry in "faults" has no action, and the check of the preset did not notice this');
+  if (action === undefined) throw new Error('an entry in "faults" has no action, such as "kill" or "restart"');
   return { atMs: fault.at, action };
 }
 

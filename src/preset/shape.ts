@@ -32,13 +32,13 @@ const clientShape = sectionShape({
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
-      'Index of the proposer that this client asks first, from 0. The index wraps around: with 3 proposers, 3 ' +
-        'means proposer 0.',
+      'The proposer that this client asks first. Proposers are counted from 0. The number wraps around: with 3 ' +
+        'proposers, 3 means proposer 0.',
     ),
     0,
   ),
   after: v.optional(
-    durationShape(`How long the client waits after the cluster starts, before it sends its value. ${slowedDownNote}`),
+    durationShape(`Time from the start of the cluster until the client sends its value. ${slowedDownNote}`),
     '0ms',
   ),
 });
@@ -58,7 +58,8 @@ export const singleDecreeShape = sectionShape({
       v.array(clientShape, expectedMessage('a list of clients')),
       v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
     ),
-    'The clients. Each runs in its own process. Their ids come after the ids of the learners.',
+    'The clients. Each runs in its own process. Node ids are given out in order, and the clients get the last ' +
+      'ones.',
   ),
   ...udpTransportFieldShapes,
   ...runSettingFieldShapes(numericNodeNaming('decrees')),
@@ -68,8 +69,8 @@ export const singleDecreeShape = sectionShape({
         outcome: v.optional(
           describe(
             oneOfShape(['decided', 'undecided']),
-            '"decided" means that every running learner and client knows the chosen value. ' +
-              '"undecided" means that no value is chosen within the time limit.',
+            'What must happen within the time limit. With "decided", a value must be chosen, and every running ' +
+              'learner and client must learn it. With "undecided", no value may be chosen.',
           ),
           'decided',
         ),

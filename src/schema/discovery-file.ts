@@ -128,8 +128,8 @@ function permissionProblem(path: string, isFolder: boolean): string | null {
   if ((stat.mode & 0o077) === 0) return null;
   const mode = (stat.mode & 0o777).toString(8);
   return (
-    `${path} is ignored, because other users have access to it (permissions ${mode}). ` +
-    'Remove it and run "paxos-tui attach" again'
+    `${path} is ignored, because other users have access to it (permissions ${mode}). Remove the ${kind} and run ` +
+    '"paxos-tui attach" again'
   );
 }
 

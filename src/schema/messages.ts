@@ -136,7 +136,7 @@ export const messageTypeOf = (code: number): DatagramMessage['type'] | null => c
 /** Writes a message's type code and fields. Throws a RangeError if the message exceeds the limits of the format. */
 export function writeMessage(writer: ByteWriter, message: Message): void {
   if (message.type === 'json')
-    throw new Error('cannot send a JSON message as a datagram: only the built-in Paxos messages have a binary format');
+    throw new Error('cannot send a JSON message as a datagram: a datagram can carry only the built-in Paxos messages');
   if (isPartOutOfRange(message))
     throw new RangeError(`a message of ${message.parts} parts (numbered from 0) cannot have a part ${message.part}`);
   const layout = codec.layoutOf(message);

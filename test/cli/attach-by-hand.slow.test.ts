@@ -201,7 +201,7 @@ describe('discovery files that other users could have read or created are not tr
     await one.waitFor(/^waiting for replicas 1 and 2$/m);
     expect(one.stderr()).toBe(
       `paxos-tui: ${path.join(meetings, file)} is ignored, because other users have access to it ` +
-        '(permissions 644). Remove it and run "paxos-tui attach" again\n',
+        '(permissions 644). Remove the file and run "paxos-tui attach" again\n',
     );
     expect(watcher.stdout()).not.toMatch(/"found"/);
   });

@@ -20,10 +20,10 @@ test('a small state space is explored completely, with the same result on one co
   const { code, stdout, stderr } = await run(...words, '--cores', '2');
   expect(code).toBe(0);
   expect(stdout).toMatch(
-    /^search complete: checked [\d,]+ states, up to \d+ steps? from the start; all properties hold .*\nbounds: /,
+    /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?; all properties hold .*\nbounds: /,
   );
   expect(stdout).toContain(
-    'bounds: 1 proposer, 3 acceptors, 1 learner, ballots up to round 1 (ballot 1.p0 is round 1 of proposer p0), ' +
+    'bounds: 1 proposer, 3 acceptors, 1 learner, ballots with round numbers up to 1, ' +
       `no duplicates, 1 crash, no message is resent, ${bounds}`,
   );
   expect(stderr).toMatch(
@@ -66,7 +66,7 @@ test('--log explores a replicated log, and its scenario replays with the same ou
   const replayed = await run('scenario', file);
   expect(replayed).toMatchObject({ code: 0, stdout: readFileSync(file, 'utf8') });
   expect((await run(...words)).stdout).toMatch(
-    /^search complete: checked [\d,]+ states, up to \d+ steps? from the start; all properties hold/,
+    /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?; all properties hold/,
   );
 });
 
@@ -84,7 +84,7 @@ test('--states-max stops the search without a verdict, with exit code 4', async 
   const { code, stdout } = await run('explore', '--states-max', '1000');
   expect(code).toBe(4);
   expect(stdout).toMatch(
-    /^reached the --states-max limit: checked [\d,]+ states, up to \d+ steps? from the start; no violation so far\n/,
+    /^reached the --states-max limit: checked [\d,]+ states, in runs of up to \d+ steps?; no violation so far\n/,
   );
 });
 
@@ -94,7 +94,7 @@ test('explore shows its progress, and Ctrl-C stops it and prints how many states
   terminal.press('\u0003');
   expect(await terminal.exited).toBe(130);
   expect(terminal.screen().join('\n')).toMatch(
-    /^interrupted: checked [\d,]+ states, up to \d+ steps? from the start; no violation so far$/m,
+    /^interrupted: checked [\d,]+ states, in runs of up to \d+ steps?; no violation so far$/m,
   );
   await terminal.close();
 });

@@ -55,7 +55,7 @@ describe('a file that is loaded as a preset', () => {
     [
       'run.sh',
       harness,
-      /^run.sh: run this script with bash, .* needs a folder .*\n.*, run "paxos-tui course-kit paxos"/,
+      /^run.sh: run this script with bash, .* from a folder .*\n.*, run "paxos-tui course-kit paxos"/,
     ],
     ['client.sh', '#!/bin/sh\nexec ./client $1 $2\n', /^client.sh: this script starts one client, not a whole cluster/],
     [

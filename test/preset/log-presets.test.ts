@@ -107,8 +107,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a log without replicas',
     { nodes: { proposers: 1, acceptors: 3, learners: 1 }, log: {} },
-    'log: this setting needs a cluster of replicas, but this preset has proposers. Remove the setting, ' +
-      'or change "nodes" to something like "nodes: {replicas: 3}"',
+    'log: this setting works only if "nodes" lists replicas, but here "nodes" lists proposers. Remove the ' +
+      'setting, or change "nodes" to something like "nodes: {replicas: 3}"',
   ],
   [
     'no number of replicas',
@@ -136,8 +136,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'malformed quorums',
     { f: 1, log: { quorums: 'all' } },
-    'log.quorums: expected two quorum sizes, found "all". For 4 replicas in phase 1 and 2 in phase 2, ' +
-      'write {phase1: 4, phase2: 2} or "4+2"',
+    'log.quorums: expected two quorum sizes, found "all". Write the size for each phase, as in {phase1: 4, ' +
+      'phase2: 2}, or in the short form "4+2"',
   ],
   [
     'a quorum larger than the cluster',
@@ -159,8 +159,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a pause without lanes',
     { f: 1, clients: [{ pause: '1s' }] },
-    'clients[0]: the settings "keys", "times" and "pause" work only for a client with a list of operations. ' +
-      'Add such a list, as in "lanes: [[put A 9, get A]]"',
+    'clients[0]: the settings "keys", "times" and "pause" work only together with "lanes", the setting that holds ' +
+      'the client\'s lists of operations. For one list of two operations, add "lanes: [[put A 9, get A]]"',
   ],
   [
     'an empty lane',
@@ -181,13 +181,13 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     'operations after the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
     'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
-      'So its list must not be repeated, either by "times" or by several "keys"',
+      'Note that "times" repeats all operations, and "keys" repeats them once for each key',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
     'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
-      'So its list must not be repeated, either by "times" or by several "keys"',
+      'Note that "times" repeats all operations, and "keys" repeats them once for each key',
   ],
   [
     'too many operations',
@@ -202,7 +202,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'half a percent',
     { f: 1, clients: [{ load: { reads: 0.005 } }] },
-    'clients[0].load.reads: expected a multiple of 1%, such as 25% or 0.25, found 0.005',
+    'clients[0].load.reads: expected a whole percentage, such as 25% or 0.25, found 0.005',
   ],
   ['a client with a value', { f: 1, clients: [{ value: '55' }] }, 'clients[0].value: unknown key'],
   [

@@ -96,7 +96,7 @@ const refusals: readonly [override: string, reason: string][] = [
   [
     'faults=[{at: 1s, kill: 1, wipe: true}]',
     '--set faults=[{at: 1s, kill: 1, wipe: true}]: faults[0]: "wipe" works only together with "restart". ' +
-      'Add "restart" and the node to this fault, or remove "wipe"',
+      'Add "restart: 3" (or another node) to this fault, or remove "wipe"',
   ],
   [
     'faults=[{at: 1s, kill: 9}]',

@@ -301,7 +301,7 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'a node after a client',
     '10000 con',
     '10000 cli',
-    ':5: this node is listed after a client. List all nodes (lines ending in "con") before the clients ("cli")',
+    ':5: this consensus node ("con") is listed after a client ("cli"). Move all "con" lines above the "cli" lines',
   ],
   [
     'one node too few',

@@ -161,7 +161,7 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'wipe without restart',
     'restart: 2',
     'kill: 2',
-    '12: faults[0]: "wipe" works only together with "restart". Add "restart" and the node to this fault, ' +
+    '12: faults[0]: "wipe" works only together with "restart". Add "restart: 3" (or another node) to this fault, ' +
       'or remove "wipe"',
   ],
   [

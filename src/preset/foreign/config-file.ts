@@ -130,7 +130,7 @@ function checkReplicaIds(lines: readonly ReplicaLine[], f: number | null): Mista
   return {
     lineNumber: stranger.lineNumber,
     reason:
-      `${wish}, found ${stranger.id}. Correct the id. Or remove the id from every line: the replicas are then ` +
+      `${wish}, found ${stranger.id}. Correct this id. You can also leave out all ids, and the replicas are then ` +
       'numbered in order',
   };
 }

@@ -132,9 +132,9 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
   }
   if (!/(?:^|[\s/])(?:acceptor|learner)\.sh\s+\S/m.test(text)) return null;
   return [
-    `${file}: run this script with bash, not with paxos-tui. The script needs a folder with the nodes' programs`,
+    `${file}: run this script with bash, not with paxos-tui. The script starts the nodes from a folder of programs`,
     'to create that folder, run "paxos-tui course-kit paxos"',
-    `then run "bash ${shellQuoted([file])} paxos 100", which makes each client submit 100 values`,
+    `then run "bash ${shellQuoted([file])} paxos 100" ("paxos" is the folder, and each client submits 100 values)`,
     'to start the same nodes without the script, run "paxos-tui multicast"',
   ].join('\n');
 }

@@ -67,7 +67,8 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   if (late !== undefined) {
     return {
       lineNumber: late.lineNumber,
-      reason: 'this node is listed after a client. List all nodes (lines ending in "con") before the clients ("cli")',
+      reason:
+        'this consensus node ("con") is listed after a client ("cli"). Move all "con" lines above the "cli" lines',
     };
   }
   const nodes = processes.filter(({ isClient }) => !isClient).length;

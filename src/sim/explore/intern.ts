@@ -88,7 +88,7 @@ export function intern<Item>(table: InternTable<Item>, key: string, item: Item, 
 export function itemOf<Item>(table: InternTable<Item>, number: number): Item {
   const item = table.items[number];
   if (item === undefined)
-    throw new RangeError(`the search looked up entry ${number} in a table that has only ${table.items.length} entries`);
+    throw new RangeError(`bug in "explore": entry ${number} is missing from a table of ${table.items.length} entries`);
   return item;
 }
 

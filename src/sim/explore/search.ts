@@ -123,7 +123,8 @@ async function findTrailTo(shards: readonly SendShardTask[], last: Fingerprint):
   for (let state = last; ; ) {
     const answers = await Promise.all(shards.map((ask) => ask({ type: 'parent', state })));
     const parent = answers.find((answer) => answer.parent !== null)?.parent ?? null;
-    if (parent === null) throw new Error(`the search did not record how it reached a state (hash ${state.join(' ')})`);
+    if (parent === null)
+      throw new Error(`bug in "explore": the steps that lead to a state were not recorded (hash ${state.join(' ')})`);
     if (parent[0] === state[0] && parent[1] === state[1]) return trail.reverse();
     trail.push(parent);
     state = parent;

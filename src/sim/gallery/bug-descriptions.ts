@@ -72,8 +72,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'ballots-without-node': describeBug(
     'promise-monotone',
-    'A ballot such as 1.p0 is a round number and a proposer. Bug: acceptors compare only the round numbers. So an ' +
-      'acceptor that has promised 1.p1 still accepts the lower ballot 1.p0.',
+    'A ballot is a round number plus a proposer id that breaks ties: 1.p0 is lower than 1.p1. Bug: acceptors ' +
+      'compare only the round numbers. So an acceptor that has promised 1.p1 still accepts 1.p0.',
   ),
   'answers-before-sync': describeBug(
     'promise-monotone',
@@ -84,7 +84,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
     'promise-monotone',
     'Bug: a node that lost its disk continues to vote, as if it had never promised anything.',
     'Paxos Made Live (2007), section 5.1, describes this problem and a cure: after losing its disk, a replica ' +
-      'does not vote until it has watched a new instance of Paxos from start to finish.',
+      'does not vote until it has seen all of Paxos run for a slot that began after its recovery.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
@@ -98,8 +98,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'small-phase-2-quorum': describeBug(
     'chosen-means-quorum',
-    'Bug: a value is treated as chosen with one vote too few. The next proposer can then find a quorum that ' +
-      'includes none of these voters, and get a different value chosen.',
+    'Bug: a value is treated as chosen when the acceptors that voted for it are one short of a quorum. The next ' +
+      'proposer may hear from none of these acceptors, and get a different value chosen.',
   ),
   'skips-prepare': describeBug(
     'safe-at',
@@ -214,8 +214,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'one-part-is-a-promise': describeLogBug(
     'safe-at',
-    'A long promise is split into several messages. Bug: the leader reads only the first message, and misses the ' +
-      'accepted values in the remaining messages.',
+    'A promise that reports many accepted values is split into several messages. Bug: the leader reads only the ' +
+      'first message, and misses the accepted values in the remaining messages.',
   ),
   'joiner-votes': describeLogBug(
     'membership',
@@ -232,8 +232,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Only decided slots are deleted, so a new leader waits to be sent their values. Bug: a restarted replica ' +
-      'wrongly reports slots as deleted. If it crashes and nobody else knows the decisions, the leader waits forever.',
+    'A promise can say "slot 2 is decided, and I deleted it". The leader then proposes nothing for slot 2, and ' +
+      'waits to be told the decision. Bug: after a restart, r2 says this although no other replica knows the ' +
+      'decision. If r2 crashes, the leader waits forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -242,8 +243,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'proposes-over-reports': describeLogBug(
     'safe-at',
-    'Bug: a new leader ignores the accepted commands that the promises report, and proposes no-ops (empty ' +
-      'commands) in their slots.',
+    'A promise reports that a command was accepted in a slot. Bug: the new leader ignores this report, and ' +
+      'proposes a no-op (an empty command) for that slot.',
   ),
   'fills-holes-early': describeLogBug(
     'safe-at',
@@ -265,21 +266,20 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'Leader r0 proposes x for a slot, but leader r1 gets y chosen. Bug: r0 learns of y, but does not step ' +
-      'down. It announces "this slot is decided" without naming the value. So a replica that accepted x ' +
-      'believes that x ' +
-      'was chosen.',
+    'Leader r0 proposes x for a slot, but leader r1 gets y chosen. Bug: r0 learns of y, but does not step down. ' +
+      'It announces "this slot is decided" without naming the value. A replica that accepted x from r0 assumes that ' +
+      'r0 means x.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'Leader r0 proposes x for a slot, but a newer leader gets y chosen. r0 loads a snapshot (a copy of the ' +
-      'state) with y, and should now step down. Bug: r0 announces "this slot is decided" instead. A replica ' +
-      'that accepted x from r0 takes this to mean that x was chosen.',
+    'When a leader announces "slot 5 is decided", replicas assume that its own proposal won. Bug: a leader also ' +
+      'announces this after it loads a snapshot (a copy of the state) that covers slot 5. But the snapshot may ' +
+      "contain another leader's value.",
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
-    'During phase 1, a replica learns that a newer leader already got a value chosen for a slot. Bug: the ' +
-      'replica ignores this, and proposes a different value for that slot.',
+    'While a replica runs phase 1 to become leader, it learns that a slot was already decided in a higher ballot. ' +
+      'Bug: the replica still proposes a different value for that slot.',
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
@@ -312,8 +312,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'snapshot-without-clients': describeLogBug(
     'executed-once',
-    'Bug: a snapshot (a copy of the state) does not record which commands were executed. So a replica that loads ' +
-      'it executes a resent command a second time.',
+    'Replicas remember which commands they executed, to detect duplicates. Bug: a snapshot (a copy of the state) ' +
+      'leaves this out. After loading a snapshot, a replica executes a resent command a second time.',
   ),
   'answers-end-once': describeLogBug(
     'progress',
@@ -326,8 +326,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'Bug: a membership change that is decided in slot 5 already applies to slot 6. But a leader works on ' +
-      'several slots at once, so the old members may already be voting on slot 6.',
+    'A leader works on several slots at once, so a membership change must wait several slots. Bug: a change ' +
+      'decided in slot 5 applies from slot 6. So slot 6 may be decided with the vote of a replica that was just ' +
+      'removed.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -335,8 +336,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'All members of a cluster lose their disks and start a new log. A replica that was waiting to join still has ' +
-      'the old log. Bug: the members copy its old decisions into the new log.',
+    'A replica that waits to join a cluster already copies the log. Then all members lose their disks and start a ' +
+      'new log. Bug: the members copy old decisions from the waiting replica into the new log.',
   ),
 };
 
@@ -346,8 +347,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'founds-alone': {
     breaks: 'membership',
     sentence:
-      'A new list of acceptors may be used only after a quorum has stored it. Bug: proposers and learners use the ' +
-      'list as soon as one acceptor has stored it.',
+      'The nodes must agree on a list of the acceptors that may vote. The list is valid once a quorum of the ' +
+      'listed acceptors has stored it. Bug: proposers and learners use the list as soon as one acceptor has ' +
+      'stored it.',
     known: null,
   },
   'believes-any-table': {
@@ -360,59 +362,61 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'unites-runs': {
     breaks: 'agreement',
     sentence:
-      'An acceptor still holds a value that it accepted in an older cluster. Bug: a proposer lets this ' +
-      'acceptor join the new cluster. The acceptor reports the old value in phase 1, and that value can ' +
-      'replace a chosen one.',
+      'The cluster was set up again from scratch, but one acceptor kept its old disk. Bug: this acceptor is ' +
+      'allowed to join. In phase 1 it reports a value from the old cluster, and that value can replace a chosen ' +
+      'one.',
     known: null,
   },
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'An acceptor saves a proposed list of acceptors, which never takes effect. Bug: after a restart, it treats ' +
-      'that list as the valid one. So it refuses proposers that use the real list, and they may never get a quorum.',
+      'Two lists of voting acceptors are proposed. Acceptor a1 saves list A, but the cluster adopts list B. Bug: ' +
+      'after a restart, a1 treats list A as adopted, and refuses proposers that use list B. These proposers may ' +
+      'never get a quorum.',
     known: null,
   },
   'heeds-unseated-proposers': {
     breaks: 'agreement',
     sentence:
-      'The cluster was set up again from scratch, but one old proposer is still running. Bug: the new ' +
-      'acceptors send it promises. It can then get a second value chosen for a slot.',
+      'The cluster was set up again from scratch, but one old proposer is still running. Bug: the new acceptors ' +
+      'obey this proposer. So in a slot where x is already chosen, the old proposer can get y chosen too.',
     known: null,
   },
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Bug: acceptors tell a new leader "this slot is decided" before they save the decision to disk. The leader ' +
-      'skips the slot, since it seems finished. If the acceptors then restart and forget the decision, the ' +
-      'learners never get the value.',
+      'Bug: acceptors tell a new leader "this slot is decided" before they save the decision to disk. So the ' +
+      'leader will never propose for that slot. If the acceptors then restart and forget the decision, nobody can ' +
+      'tell the learners the value.',
     known: null,
   },
   'counts-twins-promises': {
     breaks: 'agreement',
     sentence:
-      'Two proposers were started with the same id. Bug: each also counts the promises given to the other, so both ' +
-      'lead with the same ballot.',
+      'Two proposers were started with the same id, so they can pick the same ballot. Bug: each also counts the ' +
+      'promises given to the other, so both lead with that ballot.',
     known: null,
   },
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer has forgotten its last ballot, so it asks the acceptors. Only a newly added ' +
-      'acceptor reports that ballot. Bug: the proposer ignores this answer, and uses the same ballot again.',
+      'A restarted proposer has forgotten its last ballot, so it asks the acceptors what they promised. Bug: it ' +
+      'ignores acceptors that it does not yet know as members. If only those report its last ballot, the proposer ' +
+      'uses that ballot again.',
     known: null,
   },
   'counts-votes-without-digest': {
     breaks: 'agreement',
     sentence:
-      'To save space, a vote carries only a checksum of the value, and learners get the value separately. ' +
-      'Bug: a learner ignores the checksum. If it holds the value y, it counts votes for x as votes for y.',
+      'To save space, a vote names its value only by a checksum. The value itself reaches learners in another ' +
+      'message. Bug: a learner ignores the checksum. If it has received y, it counts votes for x as votes for y.',
     known: null,
   },
   'tells-each-value-once': {
     breaks: 'all-learned',
     sentence:
-      'A value that is submitted twice must be printed twice. Bug: if both copies are decided in the same ' +
-      'slot, the learner prints only one.',
+      'A value that is submitted twice must be printed twice. One slot can hold a batch of several values. Bug: ' +
+      'if both copies are in the same batch, the learner prints only one.',
     known: null,
   },
 };

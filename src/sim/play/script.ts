@@ -101,7 +101,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^deliver everything$/, () => 'All messages arrive.'],
   [
     /^deliver everything among (.+)$/,
-    (nodes = '') => `The messages between ${formatList(nodes.split(/[, ]+/))} now arrive.`,
+    (nodes = '') => `Messages in flight between ${formatList(nodes.split(/[, ]+/))} arrive.`,
   ],
   [/^deliver all (\S+)(.*)$/, (type = '', link = '') => `All ${messageNoun(type)}s${linkWords(link)} arrive.`],
   [/^drop all((?: (?:from|to)=\S+)*)$/, (link = '') => `All messages${linkWords(link) || ' in flight'} are lost.`],
@@ -134,10 +134,13 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^campaign (\S+)$/, (node) => `${node} tries to become the leader.`],
   [/^ballot (\S+)$/, (node) => `${node} begins a new ballot.`],
   [/^election$/, () => 'The nodes elect a leader.'],
-  [/^open-decree (\S+)$/, (decree) => `A new instance of Paxos begins (decree ${decree}).`],
+  [/^open-decree (\S+)$/, (decree) => `Paxos starts afresh to choose one more value (decree ${decree}).`],
   [/^found (\S+) with (.+)$/, (node, others) => `${node} forms a cluster with ${others}.`],
   [/^start (\S+) again$/, (node) => `A second process starts with the same id as ${node}.`],
-  [/^crash (\S+) .+$/, (node) => `${node} keeps running for now, but will crash in the middle of a later step.`],
+  [
+    /^crash (\S+) .+$/,
+    (node) => `${node} keeps running for now, but will crash when it receives or sends a certain message.`,
+  ],
   [/^spare (\S+)$/, (node) => `The planned crash of ${node} is cancelled.`],
   [/^hold-disk (\S+)$/, (node) => `The disk of ${node} stalls: it completes no writes for now.`],
   [/^sync (\S+)$/, (node) => `The disk of ${node} completes its pending writes.`],
@@ -159,7 +162,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [
     /^copy (\S+)->(\S+) (.+)$/,
     (from, to, message) =>
-      `${messageWords(from, to, message)} is duplicated. The copy arrives, and the original is still held back.`,
+      `${messageWords(from, to, message)} is duplicated. The copy arrives, but the network holds the original.`,
   ],
 ];
 

@@ -67,11 +67,11 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
     }
     const cutOff = far.length === 0 ? '' : `${processNamesOf(far)} ${far.length === 1 ? 'is' : 'are'} cut off. `;
     const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
-    const reached = isToFew ? `, but its proposal reaches ${receivers}` : '';
+    const reached = isToFew ? `. The list that it sends reaches ${receivers}` : '';
     const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
     const start = isStarted ? `${each.name} ${how}. Then ` : '';
     walk.stepDescriptions.push(
-      `${cutOff}${start}${node.name} tries to propose a list of acceptors for the cluster${reached}`,
+      `${cutOff}${start}${node.name} tries to get the cluster to agree on which acceptors may vote${reached}`,
     );
   }
 }
@@ -393,8 +393,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   cut([behind]);
   runCampaignOf(broadcastWalk, leader, {}, true);
   walk.stepDescriptions.push(
-    `${leader.name} adds ${processNamesOf(late)} to the list of acceptors. ${behind.name} is cut off, so it ` +
-      'keeps the old list',
+    `${leader.name} adds ${processNamesOf(late)} to the list of acceptors. ${behind.name} is cut off from all ` +
+      'nodes, and does not learn of the change',
   );
   for (const node of [leader, ...late]) walk.cluster.restartProcess(node);
   const gone = acceptors.filter((node) => node !== behind && !late.includes(node));
@@ -431,8 +431,8 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
   walk.cluster.restartProcess(late, true);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${leader.name} adds ${late.name} to the list of acceptors. The new list reaches only ${heard.name}. Then ` +
-      `${late.name} loses its disk`,
+    `${leader.name} tries to add ${late.name} to the list of acceptors, but only ${heard.name} receives the new ` +
+      `list. Then ${late.name} loses its disk`,
   );
 };
 

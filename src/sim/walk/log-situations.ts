@@ -50,8 +50,8 @@ function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
   for (const node of [leader, away]) walk.cluster.restartProcess(node);
   walk.deliverAll({ lostTypes: ['pre-vote'] });
   walk.stepDescriptions.push(
-    `${away.name} is cut off while ${leader.name} leads. Afterwards, ${away.name} fetches the decisions that ` +
-      'it missed. Then both restart',
+    `${leader.name} leads, but cannot reach ${away.name}. Later, ${away.name} fetches the decisions that it ` +
+      `missed. Then ${leader.name} and ${away.name} restart`,
   );
   return true;
 }
@@ -96,16 +96,16 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [behind, ...strangers].includes(from) || [behind, ...strangers].includes(to));
   lead();
   walk.stepDescriptions.push(
-    `${processNamesOf(members)} lose their disks and start a new log. The old log still exists on ` +
-      `${processNamesOf(strangers)}`,
+    `${processNamesOf(members)} lose their disks and start a new log. A copy of their old log survives on ` +
+      `${processNamesOf(strangers)}, where no disk was lost`,
   );
   const far = members.filter((node) => node !== behind);
   walk.setConnectivity((from, to) => far.includes(from) !== far.includes(to));
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
-    `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. ` +
-      `The log there is from before the cluster started over, so ${behind.name} must not copy decisions from it`,
+    `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}, with ` +
+      `the old log. ${behind.name} must not copy old decisions into the new log`,
   );
   return true;
 }
@@ -149,9 +149,9 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   for (const inFlight of late) if (inFlight.to === node) walk.deliverMessage(inFlight);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${next.name} replaces the leader ${node.name}, which is cut off. The client ${reader.name} asks ` +
-      `${node.name} to read a value. Delayed replies to an old heartbeat must not convince ${node.name} that it ` +
-      'still leads',
+    `The leader ${node.name} sends a heartbeat, but the replies are delayed. Meanwhile ${next.name} takes over. ` +
+      `The client ${reader.name} sends a read to the old leader, and then the replies arrive. The old leader must ` +
+      'not take them as proof that it still leads',
   );
   return true;
 }
@@ -294,8 +294,9 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [node, friend].includes(from) !== [node, friend].includes(to));
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} restarts and begins phase 1, but the promises are delayed. Meanwhile ${next.name} becomes ` +
-      `the leader and sends its decisions to ${node.name}. When the promises arrive, they are out of date`,
+    `${node.name} restarts and begins phase 1, but the promises are delayed. Meanwhile ${next.name} becomes the ` +
+      `leader, and tells ${node.name} about newly decided slots. The delayed promises arrive last, and do not ` +
+      'mention these decisions',
   );
   for (const told of [catchUp(logWalk, node), sendHeartbeat(logWalk, node)])
     if (told !== null) walk.stepDescriptions.push(told);

@@ -90,7 +90,10 @@ export function requestOperation(logWalk: LogWalk, node: ManualProcess, operatio
     isDelivered: ({ message, to }) => message.type !== 'slot-accept' || to === node || heard.includes(to),
   });
   const receivers = processNamesOf([node, ...heard]);
-  return `${client.name} sends "${operation}" to ${node.name}. Only ${receivers} can receive the "accept" messages`;
+  return (
+    `${client.name} sends "${operation}" to ${node.name}. If the leader proposes it, the proposal can reach only ` +
+    `${receivers}`
+  );
 }
 
 /** Picks no replica, one, or all that are reachable. */
@@ -121,7 +124,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
   const isFar = walk.chanceOneIn(2);
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
   walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: (inFlight) => isFar && isOfPast(inFlight) });
-  const note = isFar ? '; these requests and their replies get through even where links are cut' : '';
+  const note = isFar ? '; the test lets these requests and their replies cross any cut link' : '';
   return `${node.name} asks for any decisions that it missed${note}`;
 };
 
@@ -239,7 +242,8 @@ function decideOnStoppingReplicas(
   for (const node of isTold ? gone : []) catchUpFromAll(logWalk, node);
   const names = processNamesOf(gone);
   const detail = isTold
-    ? `but cannot reach ${names}. Afterwards, ${names} ${gone.length > 1 ? 'ask' : 'asks'} for the missed decisions`
+    ? `but for a while it cannot reach ${names}, which later ${gone.length > 1 ? 'ask' : 'asks'} for the missed ` +
+      'decisions'
     : 'but its heartbeats, which announce the decisions to the other replicas, are lost';
   walk.stepDescriptions.push(`${leader.name} leads and proposes more commands, ${detail}`);
 }
@@ -292,7 +296,7 @@ const endSession: LogWalkStep = ({ walk, clients, clientsWithoutSession }, node)
   clientsWithoutSession.add(client);
   walk.cluster.handleInput(client, { type: 'propose', decree: firstDecree, value: 'end-session', proposer: node.node });
   walk.deliverAll({ lostTypes: walk.chanceOneIn(2) ? ['client-reply'] : [] });
-  return `${client.name} tells ${node.name} that it has no more requests, which ends its client session`;
+  return `${client.name} has no more requests, and sends "end-session" to ${node.name}`;
 };
 
 const slowDownDisk: LogWalkStep = (_, node) => {

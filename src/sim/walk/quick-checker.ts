@@ -112,8 +112,8 @@ export class QuickChecker {
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
-        `a replica told the others that it had executed all slots up to slot ${claimed - 1}. After a restart, it no ` +
-        `longer has the command in slot ${applied}. The others trusted its report, and may have deleted their copies`;
+        `a replica lost the command in slot ${applied} when it restarted. It had already reported all slots up to ` +
+        `${claimed - 1} as executed, so the other replicas may have deleted that command`;
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {
@@ -172,8 +172,8 @@ export class QuickChecker {
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
         const text =
-          `a read missed the command in slot ${floor - 1}, which had completed before the read began. The read ` +
-          `saw only the slots before slot ${effect.index}`;
+          `a read is stale: the command in slot ${floor - 1} was answered before the read began, but the read did ` +
+          'not see that command';
         return effect.index < floor ? { text, slot: null } : null;
       }
       case 'send': {
@@ -268,8 +268,8 @@ export class QuickChecker {
       if (chosen && chosen.value !== value) {
         return {
           text:
-            `the leader of ballot ${this.#ballotText(ballot)} announces that the value it proposed was chosen. ` +
-            'In fact, a different value was chosen',
+            `the leader of ballot ${this.#ballotText(ballot)} wrongly announces that its own proposal was chosen. ` +
+            'A different value was chosen',
           slot,
         };
       }
@@ -330,7 +330,11 @@ export class QuickChecker {
       if (number > 0) this.#voters = null;
       const disks = members.map(({ disk }) => disk).join(' ');
       const known = this.#configurations.get(number) ?? disks;
-      if (known !== disks) return { text: `nodes disagree about the members of configuration ${number}`, slot: null };
+      if (known !== disks)
+        return {
+          text: `nodes disagree about which replicas belong to the cluster in configuration ${number}`,
+          slot: null,
+        };
       this.#configurations.set(number, disks);
     }
     for (const { disk } of members) this.#voters?.add(disk);

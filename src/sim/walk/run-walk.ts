@@ -259,7 +259,10 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     findProblem: () => {
       const node = seating.findRunningNonMember();
       if (node === null) return null;
-      return `${labelOf(preset.configuration, node)} is running, but the cluster has not made it a voting acceptor`;
+      return (
+        `${labelOf(preset.configuration, node)} is running, but cannot vote: the cluster has not added it to the ` +
+        'list of acceptors'
+      );
     },
     lostProcesses: processesOfNodes(manualProcesses, gone),
     isCheckable: isFirstRun && duplicateNodes.length === 0,

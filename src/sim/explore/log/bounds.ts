@@ -82,7 +82,7 @@ export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, 
     count === 0 ? `no ${nouns}` : `at most ${count} ${count === 1 ? noun : nouns}`;
   return [
     `${formatQuantity(replicas, 'replica')}, of which ${leaders} may become leader`,
-    `Ballots go up to round ${rounds} (ballot 1.r0 is round 1 of replica r0)`,
+    `No ballot has a round number above ${rounds}`,
     `Each run has ${atMost(crashes, 'crash', 'crashes')} and ${atMost(slots, 'slot')}`,
     catchUps === 0
       ? 'The search leaves out runs in which a replica asks for missed decisions'

@@ -59,7 +59,7 @@ type LogViolationTrace = {
 function logCounterexampleOf({ core, bounds, quirks, findings, moves }: LogViolationTrace): Counterexample {
   const { replicas, leaders } = bounds;
   const comments = [
-    `# The shortest run to a violation has ${formatQuantity(moves.length, 'step')}.`,
+    `# The shortest run that ends in a violation has ${formatQuantity(moves.length, 'step')}.`,
     `# ${describeLogBounds(bounds)}.`,
     ...findings.map(({ property, text }) => `# ${property}: ${text}.`),
   ].join('\n');

@@ -44,7 +44,7 @@ const clientValues = ['x', 'y', 'z', 'w'] as const;
 export function valueOfProposer(proposer: number): string {
   const value = clientValues[proposer];
   if (value === undefined)
-    throw new RangeError(`too many proposers: the search has no value for proposer ${proposer} to propose`);
+    throw new RangeError(`too many proposers: "explore" supports at most ${clientValues.length}`);
   return value;
 }
 
@@ -70,11 +70,11 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
     some(proposers, 'proposer'),
     some(acceptors, 'acceptor'),
     some(learners, 'learner'),
-    `ballots up to round ${rounds} (ballot 1.p0 is round 1 of proposer p0)`,
+    `ballots with round numbers up to ${rounds}`,
     duplicates === 'any' ? 'unlimited duplicates' : some(duplicates, 'duplicate'),
     crashes === 1 ? '1 crash' : crashes === 0 ? 'no crashes' : `${crashes} crashes`,
     repetitions,
-    `messages may be lost${loss ? ' (the search tries each loss as a separate step)' : ''}`,
+    `messages may be lost${loss ? ' (the search also tries dropping each message)' : ''}`,
   ].join(', ');
 }
 

@@ -67,7 +67,8 @@ export function counterexampleOf({
     'verdict',
   ];
   const comments = [
-    `# The shortest run to a violation has ${formatStepCount(steps.length)}, not counting the client requests.`,
+    `# The shortest run that ends in a violation has ${formatStepCount(steps.length)}, not counting the client ` +
+      'requests.',
     `# ${describeSingleDecreeBounds(bounds)}.`,
     ...findings.map(({ property, text }) => `# ${property}: ${text}.`),
   ];
@@ -188,7 +189,9 @@ export function stepsAlongTrail<Step>(
     });
     const [taken] = found;
     if (taken === undefined)
-      throw new Error(`cannot rebuild the run that the search found: no step leads to its next state (hash ${a} ${b})`);
+      throw new Error(
+        `bug in "explore": cannot rebuild the run that was found, because a step is missing (hash ${a} ${b})`,
+      );
     steps.push(taken.step);
     state = taken.next;
   }

@@ -86,7 +86,8 @@ export function createProposerLearnerLinks(envelopes: Envelopes): ProposerLearne
         const { from, to } = itemOf(envelopes, parcel);
         if (from === null || to === null)
           throw new Error(
-            'the search stored a message in the wrong list: this list is only for proposers and learners',
+            'bug in "explore": a message to or from an acceptor was stored with those between proposers and ' +
+              'learners',
           );
         return { envelopeId: parcel, from, to, remainingLinksId: add(withoutEnvelope(set, parcel)) };
       });

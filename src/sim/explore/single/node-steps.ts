@@ -180,7 +180,7 @@ function acceptorMovesOf(
   for (const parcel of inbound) {
     const { from, message } = itemOf(envelopes, parcel);
     const left = withoutEnvelope(inbound, parcel);
-    if (from === null) throw new Error(`the search does not know who sent a message to acceptor ${id}`);
+    if (from === null) throw new Error(`bug in "explore": a message to acceptor ${id} has no sender`);
     step(nodes.stepNode(acceptorState, { type: 'message', from, message }), parcel, left, deliveryMoveTypes);
     if (bounds.loss) move(moveTypes.drop, parcel, { ...column, inbound: left }, null);
   }
@@ -222,7 +222,7 @@ function outboundDeliveriesOf(
 ): readonly OutboundDelivery[] {
   return column.outbound.map((parcel) => {
     const { to } = itemOf(envelopes, parcel);
-    if (to === null) throw new Error('an acceptor sent a message to an acceptor, which the search does not support');
+    if (to === null) throw new Error('"explore" does not support messages between acceptors, but an acceptor sent one');
     return {
       envelopeId: parcel,
       to,
@@ -286,8 +286,7 @@ export function createProposerLearnerSteps(options: ProposerLearnerStepsOptions)
       if (known >= 0) return steps[known] ?? null;
       const { from, message } = itemOf(envelopes, parcel);
       const sender = from ?? configuration.acceptors[place];
-      if (sender === undefined)
-        throw new RangeError(`the search looked up index ${place} in the list of acceptors, but the list is too short`);
+      if (sender === undefined) throw new RangeError(`bug in "explore": there is no acceptor with index ${place}`);
       const step = proposerLearnerStepOf(
         options,
         state,

@@ -219,7 +219,7 @@ function createStateReceiver({
   const numberOf = (numbers: readonly number[], theirs: number): number => {
     const number = numbers[theirs];
     if (number === undefined)
-      throw new RangeError(`a search thread received a reference (id ${theirs}) to data that it does not have`);
+      throw new RangeError(`bug in "explore": one thread sent another an unknown id (${theirs})`);
     return number;
   };
   const set = (theirs: EnvelopeSet): EnvelopeSet =>
