@@ -202,13 +202,13 @@ async function openHostSocket(
     const hint =
       replicaIdHint(own, hosts, places) ??
       `the config file says that replica ${own} belongs on ${hosts[own]}. Start it on that host. To run it ` +
-        `here instead, stop the program that uses its port`;
+        `on this host, its port must be free here: stop the program that is using the port`;
     throw new WorkerFailure(error.code, `${error.message}; ${hint}`, { cause: error });
   });
   if (ownIndex === null) return { socket, listenAddress: `port ${socket.port}` };
   if (isStray && (await duplicateIdCheck?.isDuplicateRunning(ownIndex, socket)) === true) {
     socket.close();
-    const hint = replicaIdHint(ownIndex, hosts, places) ?? 'stop it there before you start it on this host';
+    const hint = replicaIdHint(ownIndex, hosts, places) ?? 'stop that replica first, then run this command again';
     const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }

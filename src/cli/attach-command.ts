@@ -13,12 +13,13 @@ Without an argument, the dashboard connects to your running cluster. If you have
 several clusters, choose one from the list, or give its address as the argument.
 
 With --config FILE, the dashboard shows the nodes that you started yourself with
-that FILE. FILE lists either replicas (as in config.txt), or the multicast
-addresses of proposers, acceptors, learners and clients (as in paxos.conf).
+that FILE. FILE can have any name, and one of two formats. It lists either the
+replicas (like config.txt and hosts.txt below), or the multicast addresses of
+proposers, acceptors, learners and clients (like paxos.conf).
 
 You can start the nodes and the dashboard in any order. The nodes find the
 dashboard within a second or so, and keep running when you close the dashboard.
-With --key, nodes on other hosts can connect too, over TCP.
+With --key, nodes on other hosts can also reach the dashboard, over TCP.
 
 General options that also apply:
   --app <app>  the app that the replicas run; only used with --config (default:
@@ -55,7 +56,7 @@ export function addAttachCommand(
       '[url]',
       'address of the cluster, shown when you press i in its dashboard (default: your running cluster)',
     )
-    .option('--config <file>', 'show the nodes that were started with this file: config.txt or paxos.conf')
+    .option('--config <file>', 'show the nodes that you started with this config file')
     .option('--key <file>', 'file with the secret key of the cluster, if its replicas run on several hosts')
     .option(
       '--port <number>',
@@ -64,12 +65,12 @@ export function addAttachCommand(
     )
     .option(
       '--f <number>',
-      'how many replicas may fail; use the same --f as for the replicas',
+      'how many replicas may fail; give the number that you started the replicas with',
       wholeNumberParser(0, 999_999),
     )
     .option(
       '--acceptors <number>',
-      'number of acceptors, for a paxos.conf; use the same --acceptors as for the nodes',
+      'if the config file lists multicast addresses: the number of acceptors that the nodes were told to expect',
       wholeNumberParser(1, idsPerGroup - 1),
       3,
     )

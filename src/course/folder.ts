@@ -51,7 +51,7 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
   if (!stats.isDirectory())
     return failureResult(
       `${folder}: expected a folder with scripts such as acceptor.sh, found a file; ` +
-        'to test a single program, use "grade -w WORKLOAD" or "host --bin"',
+        'to test a single program, add -w to "grade", or use "host --bin" (see "paxos-tui host --help")',
     );
   const whole = path.resolve(folder);
   const place = { ok: true, name: path.basename(whole), folder: whole } as const;

@@ -98,7 +98,7 @@ export function presetOfCoursePlan(plan: CoursePlan): Preset {
   const isDecidable = acceptors.running > acceptors.max / 2;
   return {
     name,
-    title: `your Paxos programs, with ${acceptors.running} of ${acceptors.max} acceptors`,
+    title: `your Paxos programs, ${acceptors.running} of ${acceptors.max} acceptors run`,
     teaches: '',
     configuration: {
       clients: ids('clients', values.length + (plan.acceptsMoreValues ? 1 : 0)),

@@ -205,7 +205,10 @@ class CourseSession {
     this.#run.guard.addGroup(this.#relay.pid);
     if (!this.#relay.isMulticastLocal && !this.plan.allowsExternalTraffic) return failed(externalTrafficText);
     if (this.#relay.commandPrefix.length === 0)
-      this.#run.note('info', "cannot isolate the programs in their own network, so they run on this machine's network");
+      this.#run.note(
+        'info',
+        'cannot isolate the programs in their own network, so they share ports with other software on this machine',
+      );
     try {
       for (const folder of new Set(this.#programs.nodes.map(({ name }) => this.#folderOf(name)))) {
         copyFolder(this.plan.folder, folder);
@@ -313,7 +316,8 @@ class CourseSession {
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
     const why =
       "To clean up after a test, the course's scripts kill the processes whose arguments include the config " +
-      "file's path. Pass that path to every process that you start";
+      "file's path. Your scripts must pass that path to every process that they start, " +
+      'or the cleanup misses the process';
     this.#run.note(
       'warning',
       `${name} was stopped, but left processes running: ${truncateText(first, 80)}${more}. ${why}`,
@@ -394,7 +398,7 @@ class CourseSession {
   #submitTypedValue(value: string): Promise<SessionAnswer> | SessionAnswer {
     const id = manualClientId(this.plan);
     const client = id === null ? undefined : this.#programs.find(id);
-    if (client === undefined) return requestRejected('this run accepts no more values');
+    if (client === undefined) return requestRejected('you cannot add values to this run');
     return this.#programs.restart(client, () => this.#start(client, [value]));
   }
 
@@ -507,9 +511,9 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `messages from ${node.name} to other ${node.role} are lost. paxos-tui forwards all messages between ` +
-          `the programs, but cannot share the port that ${node.name} listens on. Sharing it needs Node.js ` +
-          '22.12 or later, or Perl: install one of them',
+        `messages from ${node.name} to other ${node.role} are lost. To forward them, paxos-tui must listen on ` +
+          `the same port as ${node.name}, but could not. To make this possible, install Node.js ` +
+          '22.12 or later, or install Perl, which paxos-tui can use to open the port',
       );
     }
     if (event.type === 'overflow') {
@@ -572,7 +576,7 @@ const valueBatchMax = 500;
 const externalTrafficText =
   "paxos-tui cannot isolate the network, so the programs' multicast messages might reach other computers.\n" +
   'To prevent that, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1". ' +
-  'To run anyway, add --may-leave';
+  'To allow the messages to leave this machine, add --may-leave';
 
 /**
  * Returns a multicast address and ports that no other node of this run uses. A unique address alone is not enough: some

@@ -178,7 +178,8 @@ export class ClientLoad {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(
           'info',
-          'at the end of the test, the nodes return different data. paxos-tui keeps reading until they agree. ' +
+          'the last step of the test reads from the nodes, and their answers still differ. ' +
+            'paxos-tui keeps reading until they agree. ' +
             `It gives up if nothing changes for ${seconds} s`,
         );
       }

@@ -86,7 +86,7 @@ function handleRequest<Node extends ProgramNode>(
   const { run, network, preset, programs } = options;
   if (run.isClosed) return requestRejected('the run has ended');
   if (isNodeFault(request))
-    return requestRejected('this fault works only on built-in nodes; kill or pause your program instead');
+    return requestRejected('this fault does not work on your own program; kill or pause it instead');
   switch (request.type) {
     case 'kill':
     case 'stop':
@@ -118,7 +118,7 @@ function handleRequest<Node extends ProgramNode>(
     case 'load':
       return requestRejected(options.loadRefusalReason);
     case 'next-decree':
-      return requestRejected('starting a new decree (an instance of Paxos) works only with built-in nodes');
+      return requestRejected('paxos-tui cannot make your own program start a new instance of Paxos');
   }
 }
 

@@ -66,7 +66,7 @@ export async function waitForStart<Answer>(
 const markerEnvironmentVariable = 'PAXOS_TUI_HOSTED';
 const machineLoadIntervalMs = 1_000;
 const processorShortageTexts = {
-  ours: 'a request got no answer, perhaps because your programs keep all CPUs of this machine busy',
+  ours: 'a request got no answer, perhaps because your nodes keep all CPUs of this machine busy',
   theirs: 'a request got no answer, perhaps because other software keeps this machine busy',
 };
 const withdrawnWarningPrefix = 'no longer true: ';

@@ -412,8 +412,8 @@ class HostedSession {
 
   #warnOfDelayedAnswers({ name }: HostedNode): void {
     this.#warnOnce(
-      `${name} answers each request only when the next one arrives. Perhaps it waits for new input, for example ` +
-        'in select(), while lines are still in its own read buffer. Handle all buffered lines before waiting',
+      `${name} answers each request only when the next one arrives. Perhaps it reads several lines at once, ` +
+        'but handles only the first. Handle every line that you have read before you wait for more input',
     );
   }
 
@@ -483,7 +483,8 @@ const messageStepInput = (from: NetworkParticipant, text: string) =>
   ({ type: 'message', from: from.node, message: { type: 'json', body: text } }) as const;
 
 const missingShebangText =
-  'The file was run as a shell script. If it is not one, add a first line such as #!/usr/bin/env python3';
+  'The file was run as a shell script. If it is written in another language, ' +
+  'add a first line such as #!/usr/bin/env python3';
 
 /** Guesses from a program's output why the program did not answer `init`. Returns a hint for the user. */
 function initFailureHint({ hasPrinted, firstInvalidLine }: HostedNode, program: Program): string {

@@ -30,7 +30,7 @@ export function parseProgramLine(text: string, isParticipant: (name: string) => 
     // `}{"` suggests two messages on one line, but could also occur inside a string. So we also check that the first
     // part is valid JSON.
     if (second !== undefined && isJson(first)) {
-      return invalidLine('two messages in one line, perhaps from threads that print without a lock');
+      return invalidLine('two messages in one line, perhaps because two threads printed at the same time');
     }
     return invalidLine('not JSON');
   }

@@ -158,7 +158,7 @@ class PendingRequests {
       const hint =
         this.#refusalHint === null
           ? ''
-          : `; a network packet was rejected, which may be the cause: ${this.#refusalHint}`;
+          : `. A possible cause is that this client or a node ignored a message, because ${this.#refusalHint}`;
       this.#reject(id, `no answer within ${timeoutMs / 1_000} s${hint}`, true);
     };
     const timer = setTimeout(late, Math.min(timeoutMs, timeoutMaxMs));

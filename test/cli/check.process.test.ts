@@ -76,7 +76,9 @@ describe('a recording', () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/^.*whole\.ndjson: run3, seed 2, \d+ records of 9 nodes\ndecided: decree 0 = \d+\n\n/);
     expect(stdout.match(/^holds {5}\S+ +\S/gm)).toHaveLength(propertyCount);
-    expect(stdout).toMatch(/\n\nreplay: paxos-tui ran \d+ recorded steps again, with the same results\n\nsafety/);
+    expect(stdout).toMatch(
+      /\n\nreplay: paxos-tui ran \d+ recorded steps again, and got the recorded results\n\nsafety/,
+    );
     expect(stdout).toMatch(/\n\nsafety holds: no property was violated\n$/);
   });
 

@@ -94,12 +94,12 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or the word "any"; see --help'],
   [
     'explore --loss --duplicate any',
-    '--loss does not work with "--duplicate any". Remove --loss: even without it, the search tries runs in ' +
+    '--loss does not work with "--duplicate any". Remove --loss. The search will still try runs in ' +
       'which messages never arrive',
   ],
   [
     'explore --quirk answers-before-sync',
-    '"explore" cannot find the bug answers-before-sync, because it assumes that disks are never slow ' +
+    '"explore" cannot find the bug answers-before-sync, because the search assumes that disks are never slow ' +
       'and never lose data. To see the bug, run "paxos-tui gallery answers-before-sync"',
   ],
   [
@@ -113,10 +113,7 @@ test.each<readonly [words: string, sentence: string]>([
       'accept-respects-promise, one-value-per-ballot, learned-means-chosen',
   ],
   ['explore --log --learners 1', 'leave out --learners: in a replicated log, every replica is a learner'],
-  [
-    'explore --log --loss',
-    'leave out --loss: the search of a replicated log always includes lost and duplicated messages',
-  ],
+  ['explore --log --loss', 'leave out --loss: with --log, the search always includes lost and duplicated messages'],
   ['explore --log --timers 1', 'leave out --timers: this option does not apply to a replicated log (--log)'],
   [
     'explore --quirk unites-runs',
@@ -134,7 +131,8 @@ test.each<readonly [words: string, sentence: string]>([
   ],
   [
     'explore --log --quirk joiner-votes',
-    '"explore" cannot find the bug joiner-votes, because the search leaves out that part of the protocol. ' +
+    '"explore" cannot find the bug joiner-votes, ' +
+      'because the bug is in a part of the protocol that the search does not run. ' +
       'To see the bug, run "paxos-tui gallery joiner-votes"',
   ],
   ['explore --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],

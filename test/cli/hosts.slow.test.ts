@@ -158,7 +158,7 @@ test.skipIf(bridge === null || !isLong)(
       return program.stderr();
     };
     expect(await refused(0, 3)).toBe(
-      'paxos-tui: replica 0 is already running on one; stop it there before you start it on this host\n',
+      'paxos-tui: replica 0 is already running on one; stop that replica first, then run this command again\n',
     );
     expect(await refused(0, 1)).toMatch(
       / it is in use; the config file says that this host \(two\) runs replica 1\. Use --id 1 instead of --id 0\n$/,

@@ -59,7 +59,7 @@ test.each(lectures)('%s plays to its end, and has a figure for each step', async
 test.each([
   ['until 1.p0\nText.', 'x.txt:1: this "until" line needs a "run" line above it, such as "run duel"'],
   ['run nowhere\n\nuntil 1s\nText.', /^x.txt:1: .*nowhere/],
-  ['run case-1\n\nuntil the moon rises\nText.', /^x.txt:3: cannot find the moment "the moon rises" in the rest of/],
+  ['run case-1\n\nuntil the moon rises\nText.', /^x.txt:3: "until the moon rises" matches nothing in the rest of/],
   [
     'run case-1\n\nThen this.',
     'x.txt:3: expected "run" and a preset name, or "until" and a moment such as 2.0s, found "Then this."',

@@ -211,14 +211,14 @@ describe('an invalid request is refused in one sentence with exit code 2', () =>
       'package.json is not a recording of a run. To make a recording, use --record, ' +
         'as in "paxos-tui run2 --record run.ndjson"',
     ],
-    [['why', decided, '7'], `${decided}: there is no decree 7: the run has only decree 0`],
+    [['why', decided, '7'], `${decided}: there is no decree 7: the run has only one decree, and its number is 0`],
     [['why', twoDecrees, '2'], `${twoDecrees}: there is no decree 2: the run's decrees are numbered 0 to 1`],
     [
       ['why', toldBy('decisions')],
       `${toldBy('decisions')}: this recording has too little detail for an explanation (trace=decisions); ` +
         'record again with --set trace=steps',
     ],
-    [['why', decided, 'x'], 'expected the number of a decree or slot (0 or greater), found "x"'],
+    [['why', decided, 'x'], 'expected the number of the decision to explain (0 or greater), found "x"'],
     [['export', decided], 'missing --as: give one of text, mermaid, svg, shiviz, html'],
     [['export', decided, '--as', 'png'], '--as png: expected one of text, mermaid, svg, shiviz, html; see --help'],
     [
@@ -233,7 +233,7 @@ describe('an invalid request is refused in one sentence with exit code 2', () =>
     [['export', decided, '--as', 'svg', '--from', '9s'], '--from 9s: the recording ends before that time, at 0.014 s'],
     [
       ['export', decided, '--as', 'svg', '--from', '9ms', '--to', '8ms'],
-      '--to 8ms: this must not be earlier than --from 9ms',
+      '--to 8ms: the end time is earlier than the start time, --from 9ms',
     ],
     [
       ['export', decided, '--as', 'svg', '--node', 'p9'],

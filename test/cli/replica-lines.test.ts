@@ -52,7 +52,7 @@ describe('membership and leadership', () => {
 
   test('a replica with the log of another run is reported, with advice', () => {
     expect(told([{ type: 'ignored', from: nodeId(3), reason: 'the log of another run of this cluster' }])).toEqual([
-      'replica 3 cannot join, because its data comes from a different run of this cluster. ' +
+      'replica 3 cannot join, because its data belongs to another cluster that used the same config file. ' +
         'Stop replica 3, empty its data folder and start it again',
     ]);
   });
@@ -111,7 +111,7 @@ describe('membership and leadership', () => {
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
       'this replica cannot vote, because its disk is new, so it may have forgotten earlier promises. ' +
         'It only learns decisions. To vote again, the replica must rejoin the cluster with its new disk. ' +
-        'Type "members add 0 remove 0" in a client. This one command replaces the old replica 0 with the new one',
+        'To replace the old replica 0 with the new one, type "members add 0 remove 0" in a client',
     );
   });
 

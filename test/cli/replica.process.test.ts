@@ -53,7 +53,7 @@ describe('a replica that cannot start is refused in one sentence', () => {
     expect(strange.stderr()).toMatch(
       new RegExp(
         '^paxos-tui: .*this disk file belongs to another cluster \\(cluster id [0-9a-f]{16}\\)\\. ' +
-          'That cluster used a different config file .*\\n$',
+          'The file was written with a different config file .*\\n$',
       ),
     );
     // A replica with another --app can start if its storage is empty. The others then refuse it and print why.

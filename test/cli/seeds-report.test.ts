@@ -138,11 +138,12 @@ describe('the summary', () => {
     summaryLines(keptOf(1, seeds + 1, { last: seeds, events: 2_000 * seeds, sightings }));
 
   test('names the goals that no seed reached, and says what that means after many seeds', () => {
-    const missing = `25 of 26 tricky situations occurred in these runs. Never seen: ${describeCoverageGoal('a duel')}`;
+    const missing =
+      '25 of 26 known corner cases of Paxos occurred in these runs. ' + `Never seen: ${describeCoverageGoal('a duel')}`;
     expect(linesOf(1_000, duelless).slice(2)).toEqual([missing]);
     expect(linesOf(1_001, duelless).slice(2)).toEqual([
       missing,
-      'some situations may be impossible in this cluster; for example, a duel needs two proposers',
+      'the cases that were never seen may be impossible in this cluster; for example, some need two proposers',
     ]);
   });
 
@@ -157,7 +158,7 @@ describe('the summary', () => {
   test('describes a missing goal in plain words if its name is unclear', () => {
     const { 'a wiped acceptor asked to vote': _wiped, ...others } = all;
     expect(linesOf(1_000, others).slice(2)).toEqual([
-      '25 of 26 tricky situations occurred in these runs. Never seen: ' +
+      '25 of 26 known corner cases of Paxos occurred in these runs. Never seen: ' +
         'an acceptor that was asked to vote after it had lost its disk',
     ]);
   });
@@ -166,7 +167,7 @@ describe('the summary', () => {
     expect(linesOf(10_000, all)).toEqual([
       'run3, seeds 1 to 10000: 10,000 runs finished, no property was violated',
       '20,000,000 events, 0 decrees; not checked: whether the same seed gives the same result twice',
-      '26 of 26 tricky situations occurred in these runs',
+      '26 of 26 known corner cases of Paxos occurred in these runs',
     ]);
   });
 });

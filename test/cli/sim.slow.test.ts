@@ -83,7 +83,7 @@ describe('one seed', () => {
     const stuck = await runHere('sim', 'run3', '--set', 'loss=100%', '--shrink');
     expect(stuck).toMatchObject({ code: 3, stderr: '' });
     expect(stuck.stdout).toMatch(
-      /^seed 1: this run was safe, but did not end as expected\. --shrink shortens only runs that violate safety\n/,
+      /^seed 1: this run was safe, but did not have the outcome that its preset expects\. --shrink shortens only .*\n/,
     );
   });
 
@@ -131,7 +131,7 @@ describe('many seeds', () => {
     expect(stdout).toMatch(
       /^[\d,]+ events, \d+ decrees; repeated every run, to check that the same seed gives the same result\n/m,
     );
-    expect(stdout).toMatch(/^\d+ of \d+ tricky situations occurred in these runs/m);
+    expect(stdout).toMatch(/^\d+ of \d+ known corner cases of Paxos occurred in these runs/m);
     // On a slow machine, a progress line may precede this summary.
     expect(stderr).toMatch(
       /(^|\n)paxos-tui: simulated 4 runs \([\d,]+ events\) in [\d.]+ s, [\d,]+ events a second\n$/,
@@ -195,7 +195,8 @@ describe('seeds on many machines', () => {
     const missing = 'sim run3 --seeds 3..4 --report 3-4.json';
     expect(early.stderr).toBe(
       'paxos-tui: there are no results for 2 seeds (3..4). ' +
-        `To simulate these seeds, run "paxos-tui ${missing}". Then merge again, and include 3-4.json\n`,
+        `To simulate these seeds, run "paxos-tui ${missing}". ` +
+        'That command writes 3-4.json. Then merge again, and include that file\n',
     );
     const merged = await runHere('sim', '--merge', first, ...others, '--report', file('merged.json'));
     expect(merged).toMatchObject({ code: 0, stdout: whole.stdout, stderr: '' });

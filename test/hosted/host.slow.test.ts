@@ -65,7 +65,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
       'misfit.mjs',
       'echo',
       ['--', 'interlaces'],
-      /n\d: two messages in one line, perhaps from threads that print without a lock: \{"src"/,
+      /n\d: two messages in one line, perhaps because two threads printed at the same time: \{"src"/,
     ],
   ])('%s', async (_name, program, workload, rest, sentence) => {
     const { code, stdout } = await host(program, workload, ...rest);
@@ -135,7 +135,7 @@ test.concurrent('a program that needs a while after a kill is waited for', async
 test.concurrent('a program that answers one request late gets a hint about the cause', async () => {
   const words = ['--bin', fixture('misfit.mjs'), '-w', 'echo', '--node-count', '1', '--', 'is-behind'];
   const program = start(['host', '--headless', ...words]);
-  await program.waitFor(/n0 answers each request only when the next one arrives\. Perhaps .* waits for new input/);
+  await program.waitFor(/n0 answers each request only when the next one arrives\. Perhaps it reads several lines/);
   program.kill('SIGINT');
   await program.exit;
   await program.nothingLeft();
@@ -160,7 +160,7 @@ test.runIf(hasPython)(
         runWith('--bin env -- PYTHONUNBUFFERED=1 python3'),
       ]);
       expect(silent.text).toMatch(
-        /printed nothing\. .* flush the output .*\. Your PYTHONUNBUFFERED setting has no effect, .* does not pass it/,
+        /printed nothing\. .* flush the output .*\. Setting PYTHONUNBUFFERED is no substitute, .* does not pass/,
       );
       expect(silent.code).toBe(3);
       expect(asked.code).toBe(0);
@@ -222,7 +222,7 @@ test.concurrent('a disk path that outlives the run causes a warning', async () =
   try {
     const write = (disk: string) => run('node', '--script', path.join(folder, 'node'), '--disk', disk);
     expect((await write(path.join(folder, 'disks'))).stderr).toMatch(
-      /--disk .+ is an absolute path, so each test starts with the data of the previous test, .*\. Use a relative path/,
+      /--disk .+ is an absolute path, so all tests use the same folder\. .*\. Use a relative path/,
     );
     expect((await write('disks')).stderr).toBe('');
   } finally {

@@ -18,7 +18,7 @@ test('the text of a body is kept verbatim if the body is the last field', () => 
 test.each([
   ['hello', 'not JSON'],
   ['[1]', 'not a JSON object'],
-  [message + message, 'two messages in one line, perhaps from threads that print without a lock'],
+  [message + message, 'two messages in one line, perhaps because two threads printed at the same time'],
   [`{"a":"}{\\""}}{"b`, 'not JSON'],
   ['{"src":"n0","body":{}}', 'no "dest"'],
   ['{"src":"n0","dest":"c1","body":"x"}', '"body" is not an object'],

@@ -111,14 +111,16 @@ test('a hunt that is interrupted while it shortens keeps its failure', async () 
   const program = start([], { shell: `TERM=xterm exec ${shellQuoted(command)}` });
   expect((await program.exit).code).toBe(130);
   await program.nothingLeft();
-  expect(program.stderr()).toMatch(/a shorter failing run might exist: the search stopped early\n.* seed 3 /);
+  expect(program.stderr()).toMatch(
+    /a shorter failing run might exist: paxos-tui stopped shortening this run early\n.* seed 3 /,
+  );
   expect(readFileSync(file, 'utf8')).toContain('agreement is violated: ');
   expect((await hunt('paxos.mjs', '--replay', file, '--', 'own-value')).code).toBe(1);
 });
 
 test('a short search suggests a longer time limit', async () => {
   const { code, stderr } = await hunt('paxos.mjs', '--time-limit', '0.2');
-  expect(stderr).toMatch(/can take thousands of schedules; .* --time-limit 2\n/);
+  expect(stderr).toMatch(/only after thousands of tries; .* --time-limit 2\n/);
   expect(code).toBe(0);
 });
 

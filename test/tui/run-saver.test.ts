@@ -112,7 +112,7 @@ describe('the run saver saves', () => {
 
 describe('the run saver refuses', () => {
   test.each([
-    ['preset', { userRequests: [] }, /This saves the faults that you cause\. Kill a node or cut a link/],
+    ['preset', { userRequests: [] }, /No faults to save in a preset yet\. Kill a node or cut a link/],
     ['recording', { records: [] }, /nothing to save yet/],
   ] as const)('a %s that would be empty', async (what, changed, reason) => {
     const { isSaved, text } = await keep(what, 'nothing', changed as Partial<typeof run>);

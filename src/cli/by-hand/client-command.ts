@@ -18,7 +18,8 @@ answer before it sends the next operation, and prints one result per line.
 
 General options that also apply:
   --app <app>  the app that the replicas run. By default, the client uses the
-               app of a replica that runs on this host, otherwise chat.
+               same app as a replica on this host. If no replica runs on this
+               host, the client uses the app "chat".
 
 Examples:
   paxos-tui client --config config.txt

@@ -22,7 +22,8 @@ Choosing an app:
 Files that replica 0 writes:
   logs/learner0.txt  the chat messages
   disks/replica0/    its "disk": a folder with its promises and votes
-  "--log-dir out/logs" moves both folders, to out/logs/ and out/disks/.
+  --log-dir replaces the folder logs/. The folder disks/ is created next to it,
+  so "--log-dir out/logs" writes to out/logs/ and out/disks/.
   "--storage FOLDER" moves only the disk.
 
 Restarting a replica:

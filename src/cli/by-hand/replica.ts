@@ -167,7 +167,7 @@ function createDelayedPrinter() {
 /** Explains how a member with a new disk becomes a voter again. */
 const rejoinAdvice = (id: number): string =>
   'To vote again, the replica must rejoin the cluster with its new disk. ' +
-  `Type "members add ${id} remove ${id}" in a client. This one command replaces the old replica ${id} with the new one`;
+  `To replace the old replica ${id} with the new one, type "members add ${id} remove ${id}" in a client`;
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
@@ -185,7 +185,7 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
     case 'other version':
       return `${message}; use the version of paxos-tui that wrote this data, or a later version`;
     case 'other cluster':
-      return `${message}. That cluster used a different config file or app; ${elsewhere}`;
+      return `${message}. The file was written with a different config file or app; ${elsewhere}`;
     case 'other node':
       return `${message}, but you are starting replica ${id}; ${elsewhere}`;
     case 'no disk':
@@ -262,7 +262,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
       case 'ignored':
         if (effect.reason === differentLogReason) {
           return [
-            `replica ${effect.from} cannot join, because its data comes from a different run of this cluster. ` +
+            `replica ${effect.from} cannot join, ` +
+              'because its data belongs to another cluster that used the same config file. ' +
               `Stop replica ${effect.from}, empty its data folder and start it again`,
           ];
         }
@@ -398,7 +399,7 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
  * docs/your-files.md).
  */
 const historyLineLegend =
-  'each EXECUTION HISTORY line below shows how many slots this replica has executed (SEQ NUM). ' +
+  'in each EXECUTION HISTORY line below, SEQ NUM is the number of slots that this replica has executed. ' +
   'HASH is a checksum of the executed commands. All replicas should print the same HASH for the same SEQ NUM';
 
 const historyLine = (slot: Slot, history: number): string =>

@@ -8,8 +8,10 @@ import type { Installation } from '../basics/installation.js';
 import type { RunOptions } from '../basics/run-options.js';
 
 const kitHelpText = `
-Writes the scripts acceptor.sh, proposer.sh, learner.sh (also as learn.sh) and
-client.sh, and the program that they start. Run a script as ./ROLE.sh ID CONFIG.
+Fills the given folder with a Paxos program and four scripts that start it:
+acceptor.sh, proposer.sh, learner.sh and client.sh. The extra script learn.sh
+does the same as learner.sh. Run a script as ./ROLE.sh ID CONFIG.
+
 You can copy the folder to any machine with Node.js. If you run course-kit again
 on the same folder, it overwrites these files.
 

@@ -80,7 +80,7 @@ const courseFlags = {
   ttl: {
     environmentVariable: 'PAXOS_TTL',
     placeholder: 'N',
-    about: 'multicast TTL: 0 stays on this machine, 1 reaches the local network (default: 0 on 127.0.0.1, else 1)',
+    about: 'multicast TTL: 0 for this machine, 1 for the local network (default: 1, or 0 if --interface is 127.0.0.1)',
     expected: 'a whole number from 0 to 255',
     isValid: isWholeNumber(0, 255),
   },
@@ -211,16 +211,16 @@ export function courseHelp(role: CourseRole | null): string {
       return `  ${`--${name} ${placeholder}`.padEnd(20)} ${about}${variable === null ? '' : ` [${variable}]`}\n`;
     });
   const call = role === null ? 'ROLE ID CONFIG' : `./${role}.sh ID CONFIG`;
-  const legend = 'A name in brackets is an environment variable that sets the same option.\n';
+  const legend = 'Instead of an option, you can set the environment variable shown after it, such as [PAXOS_LOSS].\n';
   return `usage: ${call} [OPTION...]\n\n${roleDescriptions[role ?? 'all']}\n\n${flags.join('')}\n${legend}`;
 }
 
 const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {
   all: `Runs one process of an atomic broadcast. ROLE is one of: ${courseRoles.join(', ')}.`,
   client: 'Submits each line of standard input as a value. Runs until you stop it, even after the input ends.',
-  proposer: 'One proposer leads. The others wait, and take over if the leader fails. Runs until you stop it.',
+  proposer: 'Proposes values if it is the leader. Otherwise it waits, ready to take over. Runs until you stop it.',
   acceptor:
     'Accepts or rejects proposals. It has no disk, so a restart erases its promises. ' +
-    'Votes that it sends after a restart do not count.',
+    'For that reason, the other nodes ignore its votes after a restart.',
   learner: 'Prints the learned values, one per line. All learners print them in the same order.',
 };

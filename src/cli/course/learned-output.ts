@@ -26,7 +26,9 @@ export function createLearnedValueWriter(
     for (const effect of effects) {
       if (effect.type !== 'chat-log' || effect.lines.length === 0) continue;
       if (effect.from !== count)
-        throw new Error(`values were learned out of order: expected value number ${count + 1}, got ${effect.from + 1}`);
+        throw new Error(
+          `values were learned out of order: line ${count + 1} of the output was due, but line ${effect.from + 1} came`,
+        );
       count += effect.lines.length;
       output.write(Buffer.from(`${effect.lines.join('\n')}\n`, 'latin1'));
     }
@@ -104,7 +106,7 @@ export function openLearnedValuesFile(path: string, fail: (reason: string) => vo
     const other = findDifference(file, bytes, known, bytesLearned);
     if (other !== null) {
       stopWithReason(
-        `${path}:${linesLearned + other.line}: ${other.description}. The file is from another run; ` +
+        `${path}:${linesLearned + other.line}: ${other.description}. So the file holds the output of an earlier run; ` +
           'write to a new file with --out',
       );
       return;

@@ -20,12 +20,12 @@ const tutorialScenarios = [
   {
     scenario: 'case-1',
     title: 'Case 1: a value is chosen',
-    who: 'A majority accepted the value. Majorities overlap, so the next proposer hears of it and must propose it.',
+    who: 'A majority accepted the value. Any later quorum includes one of these acceptors, so the value stays.',
   },
   {
     scenario: 'case-2',
     title: 'Case 2: a promise reports a value',
-    who: 'The next proposer hears of one vote for the value. Others may have voted too, so it must propose it.',
+    who: 'One promise reports a value. That value may already be chosen, so the next proposer must propose it.',
   },
   {
     scenario: 'case-3',
@@ -86,7 +86,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
     },
     ...tutorialScenarios.map(({ scenario, title, who }) => ({
       section: 'Learn' as const,
-      group: 'by hand, message by message',
+      group: 'you deliver the messages',
       name: '',
       title,
       teaches: [who, playByHandText],
@@ -180,7 +180,7 @@ export async function loadAllEntries(
       name: '',
       title: question,
       words,
-      teaches: [answer, 'Press Enter to see an example run, then the same run with a rule broken.'],
+      teaches: [answer, 'Press Enter for an example run, then one where nodes break a Paxos rule.'],
       target: { type: 'question', number, withoutRule: 0 } as const,
     })),
     ...glossary.flatMap((term) => {

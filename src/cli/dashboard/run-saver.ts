@@ -145,7 +145,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   const { configuration, quirks = [] } = preset;
   if (decisionUnitOf(configuration) === 'slot') {
     return {
-      problem: 'Only single-decree runs can be saved as a scenario. Type :record instead.',
+      problem: 'A run with slots cannot be saved as a scenario. Save it with :record.',
     };
   }
   const commands = commandsFromTrace(records, configuration, wholeTrace);
@@ -157,7 +157,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
     // The commands could not be replayed. Real processes may fire their timers in an order that a scenario cannot
     // repeat.
     return {
-      problem: 'This run cannot be saved as a scenario. Type :record to save a recording.',
+      problem: 'A scenario cannot repeat this run. To save its events, type :record.',
     };
   }
 }
@@ -196,8 +196,7 @@ async function presetWithManualFaults(
     return fault === null ? [] : [{ atMs, fault }];
   });
   const [earliest] = written;
-  if (earliest === undefined)
-    return { problem: 'This saves the faults that you cause. Kill a node or cut a link first.' };
+  if (earliest === undefined) return { problem: 'No faults to save in a preset yet. Kill a node or cut a link first.' };
   if (!document.has('faults')) document.set('faults', document.createNode([]));
   for (const { atMs, fault } of written) {
     const at = `${Math.max(0, Math.round(clock.toPresetMs(atMs)))}ms`;

@@ -47,7 +47,7 @@ const courseTests = {
     planOverrides: { acceptors: runningOfThreeAcceptors(1), timeLimitMs: 5_000 },
   },
   'own-loss': {
-    about: 'each receiver misses a different 10% of the multicasts',
+    about: 'each receiver loses 10% of its messages, independently',
     values: 100,
     planOverrides: { rules: [{ ...noFault, lossRatio }] },
   },

@@ -10,19 +10,19 @@ import type { GradeOptions } from './grade.js';
 const helpText = `
 A submission for the atomic broadcast course is a folder with acceptor.sh,
 proposer.sh, learner.sh and client.sh. Each test runs in a copy of the folder,
-on an isolated network.
+on an isolated network. (A submission can also be a single program: see below.)
 
-The tests are:
+The tests for a folder are named:
 
-  run            each of two clients submits 100 values
-  run-1000       each of two clients submits 1,000 values
+  run            each of two clients sends 100 values
+  run-1000       each of two clients sends 1,000 values
   loss           10% of the multicasts are lost, and reach no receiver
+  own-loss       each receiver loses 10% of its messages, independently
   catch-up       one learner starts late and must learn the earlier values
   2-acceptors    only two of the three acceptors are started
   1-acceptor     only one of three acceptors runs: learners must learn nothing
-  own-loss       each receiver misses a different 10% of the multicasts
-  acceptor-dies  one acceptor is killed while clients submit values
-  leader-dies    the leader (a proposer) is killed while clients submit values
+  acceptor-dies  one acceptor is killed while clients send values
+  leader-dies    the leader (a proposer) is killed while clients send values
 
 In the table of results:
 
@@ -78,7 +78,7 @@ export function addGradeCommand(
     .addOption(
       new Option(
         '-w, --workload <name>',
-        'the kind of requests that clients send; use it if each submission is a single program (see below)',
+        'grade submissions that are single programs, by sending them this kind of requests (see below)',
       ).choices(hostedWorkloads),
     )
     .option('--bin <file>', 'the name of the program in each folder')

@@ -273,7 +273,7 @@ function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attem
   const [busy, all] = [busyMs, passedMs].map((ms) => Math.round(ms / 1_000));
   const reason =
     `${attempt.reason}. The test gets no verdict, because other software was slowing this machine down ` +
-    `for ${busy} out of ${all} s`;
+    `for ${busy} s of the test's ${all} s`;
   return { ...attempt, state: 'too busy', reason };
 }
 

@@ -52,7 +52,7 @@ export function harderTestLines(
     `${hadDelays ? '' : 'this run had no faults and no delays. '}For a harder test, run:`,
     `  ${shellQuoted(['paxos-tui', ...kept, ...[...added].flat(), ...words.slice(end)])}`,
     ...(faults.includes('kill')
-      ? ['this harder test kills and restarts nodes. Only data that your program saves on disk survives a kill']
+      ? ['the command above kills and restarts nodes. A restarted node has only the data that it saved on disk']
       : []),
   ];
 }

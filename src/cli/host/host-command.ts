@@ -37,11 +37,13 @@ Workloads:
 Faults:
   --nemesis chooses the faults to inject, such as partition or kill.
   --latency and --loss affect only messages between nodes, not client messages.
-  Each node has its own folder. Files there are kept when the node restarts.
+  A killed node loses its memory, but keeps the files in its working folder.
+  Each node has its own working folder.
 
 Output without a dashboard:
   Only warnings and the verdict are printed. To see what the nodes print on
-  standard error, add "--log-level info". Recordings always have that output.
+  standard error, add "--log-level info". A recording (--record) includes the
+  nodes' standard error at every log level.
 
 Testing a course project on atomic broadcast, instead of a single program:
   Give --course a folder that contains one of the following:
@@ -132,7 +134,8 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--latency-dist <name>',
-        'how delays vary: "uniform" is from 0 to twice --latency; "exponential" is mostly short, sometimes long',
+        'how delays vary: with --latency 100, "uniform" picks 0 to 200 ms; "exponential" is mostly short, ' +
+          'sometimes long',
       )
         .choices(latencyDistributions)
         .default('constant'),
@@ -168,7 +171,7 @@ export function addHostCommand(
     .addOption(createConsistencyOption())
     .option(
       '--key-count <n>',
-      'for the kafka and transaction (txn) workloads: number of keys that clients use at a time',
+      'with -w kafka or a transaction (txn) workload: number of keys in use at a time, shared by all clients',
       parseCount,
       defaultWorkloadSizes.keyCount,
     )
@@ -204,7 +207,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--acceptors <n>',
-        'with --course: how many acceptors to start: "2" starts two out of three, "2/5" two out of five',
+        'with --course: how many acceptors to start, such as 2/5 for two out of five; the total is 3 if you omit it',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
@@ -304,7 +307,9 @@ function parseConcurrency(text: string): Concurrency {
 function parseAvailability(text: string): number {
   const share = text === 'total' ? 1 : parseRatioText(text);
   if (share !== null) return share;
-  throw new InvalidArgumentError('expected the fraction of requests that must succeed, such as 0.95 ("total" means 1)');
+  throw new InvalidArgumentError(
+    'expected the fraction of requests that must succeed, such as 0.95, or the word "total" for all requests',
+  );
 }
 
 function parseNemesis(text: string): readonly NemesisName[] {

@@ -9,12 +9,13 @@ one JSON object per line (see "paxos-tui host --help"). Any test tool that uses
 this format will work.
 
 Together, the nodes form a key-value store with read, write and compare-and-set.
-To test such a store, choose the workload lin-kv.
+To test such a store, give "paxos-tui host" the option -w lin-kv.
 
 With --disk, a node remembers its promises after it is killed. Without --disk, a
 restarted node cannot vote.
 
-Example: generate a start script, then test the nodes under three faults.
+Example: generate a start script, then test the nodes while --nemesis injects
+three kinds of faults.
   paxos-tui node --script ./paxos-node --disk disks
   paxos-tui host --bin ./paxos-node -w lin-kv --nemesis partition,kill,pause
 
@@ -30,7 +31,7 @@ export function addNodeCommand(program: Command, setExitCode: (code: number) => 
     .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
     .option(
       '--script <file>',
-      'write a script that starts the node, then exit; for test tools that cannot pass arguments',
+      'do not run the node, but write a script that starts it; for test tools that cannot pass arguments',
     )
     .addHelpText('after', helpText)
     .action(async (options: HostedNodeOptions) => {

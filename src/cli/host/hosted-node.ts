@@ -250,7 +250,8 @@ function writeStartScript(file: string, disk: string | undefined): number {
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(
-      `--disk ${disk} is an absolute path, so each test starts with the data of the previous test, and may fail. ` +
+      `--disk ${disk} is an absolute path, so all tests use the same folder. ` +
+        'A test may fail on data that an earlier test left there. ' +
         'Use a relative path: "paxos-tui host" starts each node in a new, empty folder',
     );
   }

@@ -23,8 +23,8 @@ to a file. Replay that file after each change to your program:
   paxos-tui hunt --bin ./node -w consensus
   paxos-tui hunt --bin ./node --replay hunt-1.txt
 
-Shortening a schedule takes up to 60 s extra. To allow more time, set
---time-limit above 60.
+The search for a failing schedule stops after --time-limit seconds. Shortening
+the schedule may then take the same time again, or 60 s if that is longer.
 
 Each node runs in its own folder, and its files survive a kill. If your program
 keeps its state only in memory, a kill erases that state. For such a program,
@@ -42,7 +42,7 @@ export function addHuntCommand(
 ): void {
   program
     .command('hunt')
-    .description('try to break your implementation by reordering and losing messages, and by killing nodes')
+    .description('search for bugs in your program by reordering and losing messages, and by killing nodes')
     .argument('[words...]', 'arguments to pass to your program; put "--" before them')
     .requiredOption('--bin <file>', 'your program: a file, or a command in PATH')
     .addOption(

@@ -123,7 +123,8 @@ async function search(
   if (shortest !== null) {
     const code = reportFailure(shortest, own, options, seed, scheduleCount);
     const when = signal === null ? `after ${shorteningLimitS} s (to search longer, raise --time-limit)` : 'early';
-    if (shrunk === null) printNotice(`a shorter failing run might exist: the search stopped ${when}\n${tried}`);
+    if (shrunk === null)
+      printNotice(`a shorter failing run might exist: paxos-tui stopped shortening this run ${when}\n${tried}`);
     return signal === null ? code : reportInterruption(signal);
   }
   if (signal !== null) {
@@ -134,7 +135,7 @@ async function search(
   process.stdout.write(options.json === true ? resultJson(null, { seed, schedules: scheduleCount }) : text);
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
-    printNotice(`finding a rare bug can take thousands of schedules; to search longer, use ${longer}`);
+    printNotice(`a rare bug may show up only after thousands of tries; to search longer, use ${longer}`);
   }
   return exitCodes.success;
 }

@@ -141,14 +141,17 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
       ? ''
       : `. Part of the recording is missing, so ${formatQuantity(skipped, 'step')} could not be run again`;
   if (difference === null) {
-    return [`replay: paxos-tui ran ${formatQuantity(steps, 'recorded step')} again, with the same results${rest}`];
+    return [
+      `replay: paxos-tui ran ${formatQuantity(steps, 'recorded step')} again, and got the recorded results${rest}`,
+    ];
   }
   const { node, incarnation, sequence, atMs, recorded, now } = difference;
   const cause = isSame ? coreMismatchText : 'The cause may be that another version of paxos-tui wrote the recording';
   return [
     `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}. ` +
       `The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s. ` +
-      `To find that step, search the recording for "incarnation":${incarnation} and "sequence":${sequence}`,
+      `To find that step, search the recording for a line with the JSON fields "incarnation":${incarnation} ` +
+      `and "sequence":${sequence}`,
     ...recorded.map((line) => `  - ${line}`),
     ...(now ?? [`(in the replay, ${node} fails with an error at this step)`]).map((line) => `  + ${line}`),
   ];
@@ -179,7 +182,7 @@ function decidedValuesText({ decided, properties, trace }: CheckReport): string 
 
 function closingText({ state, violationCount, properties, core }: CheckReport): string {
   if (state !== 'violated' && hasReplayMismatch(core)) {
-    return 'the recording cannot be trusted: running its steps again gives different results';
+    return 'the recording cannot be trusted: paxos-tui ran its steps again and got different results';
   }
   if (properties.every((finding) => finding.state === 'not checked')) return nothingCheckedText;
   if (state === 'violated') return `safety is VIOLATED: ${formatQuantity(violationCount, 'violation')}`;

@@ -14,8 +14,8 @@ Examples:
   paxos-tui ask                        list all questions
   paxos-tui ask partition              search for the word "partition"
   paxos-tui ask 45                     show question 45 and its example run
-  paxos-tui ask 45 --without-rule      break the first rule that it relies on
-  paxos-tui ask 45 --without-rule 3    break the third rule that it relies on
+  paxos-tui ask 45 --without-rule      break the first rule behind answer 45
+  paxos-tui ask 45 --without-rule 3    break the third rule behind answer 45
 
 With --headless, the answers are printed as plain text.
 `;
@@ -35,7 +35,12 @@ export function addAskCommand(program: Command, installation: Installation, setE
       const number = /^\d+$/.test(typed) ? Number(typed) : null;
       const rule = withoutRule === undefined ? 0 : withoutRule === true ? 1 : Number(withoutRule);
       if (withoutRule !== undefined && (number === null || !(rule >= 1))) {
-        setExitCode(exitWithUsageError('--without-rule needs the number of a question, as in "ask 2 --without-rule"'));
+        setExitCode(
+          exitWithUsageError(
+            'expected a question number, then --without-rule, then optionally a rule number from 1 up, ' +
+              'as in "ask 45 --without-rule 3"',
+          ),
+        );
       } else if (isHeadless(options)) {
         const { printAnswers } = await import('./ask.js');
         setExitCode(await printAnswers(typed, options, installation));

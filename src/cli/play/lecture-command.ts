@@ -15,7 +15,7 @@ Examples:
   paxos-tui lecture                   list the built-in lectures
   paxos-tui lecture duel              two proposers in a duel
   paxos-tui lecture leader            a leader that dies
-  paxos-tui lecture disk              a disk that forgets
+  paxos-tui lecture disk              acceptors that forget their promises
   paxos-tui lecture mine.txt          a lecture that you wrote
   paxos-tui lecture duel --figures slides --handout pages
                                       write an SVG for each step, and web pages
@@ -29,9 +29,9 @@ A lecture file looks like this:
   until 1.p1
   Another proposer has a higher ballot.
 
-The first line is the title. The word "run" is followed by the name of a preset,
-a scenario or a broken version of Paxos. Lines right below the "run" line, such
-as "seed: 3", change settings of the preset.
+The first line is the title. The line "run duel" says what to simulate: name a
+preset, a scenario or a broken version of Paxos. Lines right below it, such as
+"seed: 3", change settings of the preset.
 
 Each step begins with "until" and the moment at which the run stops. The lines
 below it are the text for the class. A moment can be a ballot (1.p1), a time

@@ -10,6 +10,7 @@ General options that also apply:
   --no-color  no colours
   --ascii     draw with ASCII characters only
 
+How to play:
 Five friends (the nodes) use Paxos to choose a film (the value), and you are the
 network. Select a message and press Enter to deliver it. Other keys drop or
 duplicate a message, fire a timer, propose a value, crash or restart a node, or
@@ -27,7 +28,7 @@ Examples:
   paxos-tui play --names Ann,Bob,Cleo
   paxos-tui play one-value-is-chosen
                                  step through a scenario
-  paxos-tui play mine.txt        step through your own scenario, then take over
+  paxos-tui play mine.txt        replay your saved steps, then play on by hand
 
 Exit codes:
   0 you quit, or all steps were printed
@@ -43,14 +44,14 @@ export function addPlayCommand(
 ): void {
   program
     .command('play')
-    .description('play Paxos by hand: you deliver, drop and duplicate every message')
+    .description('play Paxos by hand: you decide what happens to each message')
     .argument('[scenario]', 'name of a scenario (such as case-1, case-2 or case-3), or a file')
     .option('--print', 'print all steps of a scenario (the default if there is no terminal)')
     .addOption(new Option('--as <format>', 'export a web page that lets you play in a browser').choices(['html']))
     .option('--out <file>', 'with --as html: write the web page to this file')
     .option('--acceptors <n>', 'number of acceptors, if you give no scenario (default: 5)', parseCount)
     .option('--proposers <n>', 'number of nodes that may propose, if you give no scenario (default: all)', parseCount)
-    .option('--names <names>', 'names of the nodes, such as Ann,Bob,Cleo, if you give no scenario', parseNames)
+    .option('--names <names>', 'if you give no scenario: names of the nodes, such as Ann,Bob,Cleo', parseNames)
     .addHelpText('after', helpText)
     .action(async (scenario: string | undefined, own: PlayOptions) => {
       const { playByHand } = await import('./play.js');

@@ -37,7 +37,7 @@ const unexplorableBugs: readonly BugName[] = ['answers-before-sync', 'wiped-disk
 const unexplorableBugText = (bug: BugName, reason: string): string =>
   `"explore" cannot find the bug ${bug}, because ${reason}. To see the bug, run "paxos-tui gallery ${bug}"`;
 
-const perfectDisksReason = 'it assumes that disks are never slow and never lose data';
+const perfectDisksReason = 'the search assumes that disks are never slow and never lose data';
 
 /** Returns what to explore: a single decree or a log, and its bounds. For invalid options, returns an error text. */
 export function explorationSubject(
@@ -63,7 +63,7 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
     return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
     return (
-      '--loss does not work with "--duplicate any". Remove --loss: even without it, the search tries ' +
+      '--loss does not work with "--duplicate any". Remove --loss. The search will still try ' +
       'runs in which messages never arrive'
     );
   const ofLog = quirks.find(isLogBug);
@@ -79,7 +79,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   if (options.learners !== undefined) return 'leave out --learners: in a replicated log, every replica is a learner';
   if (options.duplicate !== undefined || options.loss !== undefined) {
     const name = options.loss === true ? '--loss' : '--duplicate';
-    return `leave out ${name}: the search of a replicated log always includes lost and duplicated messages`;
+    return `leave out ${name}: with --log, the search always includes lost and duplicated messages`;
   }
   // The model of a replicated log has no retransmission timers: it assumes that any message can be resent at any time.
   if (options.timers !== undefined) return 'leave out --timers: this option does not apply to a replicated log (--log)';
@@ -97,7 +97,8 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   const outside = quirks.find((name) => !explorableLogBugs.includes(name));
   if (outside !== undefined) {
     if (unexplorableBugs.includes(outside)) return unexplorableBugText(outside, perfectDisksReason);
-    if (isLogBug(outside)) return unexplorableBugText(outside, 'the search leaves out that part of the protocol');
+    if (isLogBug(outside))
+      return unexplorableBugText(outside, 'the bug is in a part of the protocol that the search does not run');
     return `${outside} is a bug in single-decree Paxos; leave out --log to explore it`;
   }
   const bounds = { replicas: acceptors, leaders: proposers, slots, rounds, catchUps: catchUp, crashes: crash };

@@ -98,7 +98,7 @@ function printExploration(
   const { states, depth, end } = result;
   const size = `${formatQuantity(states, 'state').replace(/^\d+/, (count) => formatThousands(Number(count)))}`;
   const held = only === null ? 'all properties hold' : `the property "${only}" holds`;
-  const checked = `checked ${size}, up to ${formatQuantity(depth, 'step')} from the start`;
+  const checked = `checked ${size}, in runs of up to ${formatQuantity(depth, 'step')}`;
   const lines: string[] = [];
   if (end.state === 'complete') lines.push(`search complete: ${checked}; ${held} within the bounds listed below`);
   if (end.state === 'stopped') lines.push(`interrupted: ${checked}; no violation so far`);

@@ -109,10 +109,9 @@ Commands for a replicated log (replicas agree on a sequence of operations):
   lead r0 with r1,r2       Makes r0 the leader, with promises from r1 and r2.
   propose c4 value=put a x
                            Client c4 sends the operation "put a x".
-  deliver everything       Delivers all messages. To shorten the output of any
-                           command, put the word "quietly" before the command.
-  campaign r2 with r1      Makes r2 try to become the leader, supported by r1.
-                           Its prepare messages are sent, but not delivered.
+  deliver everything       Delivers messages of all types, until none is left.
+  campaign r2 with r1      Like "lead", but stops earlier: r2 sends its prepare
+                           messages, and you decide which ones to deliver.
   applied                  Shows how far each replica has executed the log.
 
 Commands for an atomic broadcast (learners print values in the same order):
@@ -126,12 +125,15 @@ Commands for an atomic broadcast (learners print values in the same order):
   start p1 again           Starts a second process with the same id as p1.
 
 Other commands:
-  for messages             drop, duplicate, inject, in-flight
+  for messages             drop, duplicate, in-flight (list the messages),
+                           inject (add a message that nobody sent)
   for nodes                crash, restart, pause, resume, timer, timers
-  for disks                hold-disk, sync, state
+  for disks                state, hold-disk (delay a node's writes),
+                           sync (complete the delayed writes)
   for the cluster          election (let the nodes hold their first election),
                            open-decree (start the next instance of Paxos)
 
+To shorten the output of any command, put the word "quietly" before it.
 docs/scenarios.md in the repository explains every command and setting.
 
 Exit codes:
@@ -159,7 +161,8 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--small', 'for a replicated log: use fewer replicas, commands and slots, so that rare cases happen sooner')
     .option(
       '--shrink',
-      'if the run violates a property, shorten the run to a scenario with as few commands as possible',
+      'if a property is violated, ' +
+        'print a scenario (a list of steps) that reaches the violation in as few steps as it can',
     )
     .option('--out <file>', 'with --shrink: save the shortened run in this file')
     .option(
@@ -170,7 +173,8 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
-      'with --seeds: simulate every n-th seed twice, and compare the results; 0 turns this off (default: every seed)',
+      'with --seeds: check that runs are repeatable, by simulating one seed in <n> twice; ' +
+        '0 turns this off (default: 1)',
       wholeNumberParser(0, 999_999),
     )
     .option('--cores <n>', 'with --seeds: number of cores to use (default: all)', wholeNumberParser(1, 999_999))
@@ -228,9 +232,7 @@ function parseRange(text: string): SeedRange {
 function parseShard(text: string): Shard {
   const [, part = '', parts = ''] = /^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? [];
   if (Number(part) >= 1 && Number(part) <= Number(parts)) return { part: Number(part), parts: Number(parts) };
-  throw new InvalidArgumentError(
-    'expected two numbers such as 3/64, which splits the seeds into 64 parts and runs the third',
-  );
+  throw new InvalidArgumentError('expected PART/TOTAL; for example, 3/64 runs the third of 64 parts of the seeds');
 }
 
 // The command `gallery`: broken versions of Paxos, each with a run that shows the bug.
@@ -246,8 +248,8 @@ Examples:
   paxos-tui gallery forgets-promise --headless
                                      print the same run
   paxos-tui sim run2 --seeds 1..100 --quirk forgets-promise
-                                     --quirk selects a broken version; run it
-                                     under random faults until the bug shows
+                                     simulate the preset run2 with this bug, up
+                                     to 100 times, until a run fails
 
 Exit codes:
   0 the list was printed, or the run was shown in the dashboard
@@ -284,9 +286,10 @@ order of events within the bounds that the options set. If it finds a violation,
 it prints the shortest run that leads there. While the search runs, "depth"
 shows the number of steps in the runs that it is trying.
 
-The number of states grows very fast with more proposers, ballots (--rounds),
-learners, crashes or duplicates. To limit the search, set --states-max. To see
-how it finds a bug, choose a broken version of Paxos with --quirk.
+The number of states grows very fast with more proposers, rounds (ballots per
+proposer), learners, crashes or duplicates. To limit the search, set
+--states-max. To see the search find a bug, choose a broken version of Paxos
+with --quirk.
 
 What is explored for single-decree Paxos (the nodes agree on one value):
   - The nodes are proposers, acceptors and learners. No leader is elected. Each
@@ -299,16 +302,16 @@ What is explored for single-decree Paxos (the nodes agree on one value):
     reduction).
 
 What is explored with --log:
-  - The nodes are replicas of a log. --acceptors sets the number of replicas,
-    and --proposers sets how many of them may become leader. Each possible
-    leader has one client.
+  - The nodes are replicas of a log. Every replica is an acceptor, so
+    --acceptors sets the number of replicas. --proposers sets how many of them
+    may become leader. Each possible leader has one client.
   - A message from a possible leader may arrive late, several times, or never.
   - Replies are simplified, to keep the search small:
       The promises or votes of a quorum arrive together.
       A rejection arrives immediately or never.
       A replica that asks for missed decisions (--catch-up) gets them at once.
-  - In this search, a leader sends a heartbeat only to tell the other replicas
-    that a slot is decided.
+  - There are no periodic heartbeats. A leader sends a heartbeat only when it
+    has a decided slot to announce.
   - Reads, snapshots, membership changes and cluster startup are not explored.
 
 Examples:
@@ -361,7 +364,8 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--loss',
-      'show each lost message as a step (slower, same verdict); by default, a lost message just never arrives',
+      'add steps that drop a message (slower, same verdict); rarely needed, ' +
+        'since the search already tries runs in which a message is never delivered',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(
@@ -375,7 +379,11 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
       ]),
     )
     .option('--quirk <name>', 'explore a broken version of Paxos (see "paxos-tui gallery")')
-    .option('--states-max <n>', 'stop soon after visiting this many states', wholeNumberParser(1, 1_000_000_000))
+    .option(
+      '--states-max <n>',
+      'stop the search once it has visited about this many states',
+      wholeNumberParser(1, 1_000_000_000),
+    )
     .option('--cores <n>', 'number of cores to use (default: all)', wholeNumberParser(1, 64))
     .option('--out <file>', 'if a run violates a property, save it to this file as a scenario')
     .addHelpText('after', exploreHelpText)

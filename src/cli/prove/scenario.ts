@@ -80,7 +80,7 @@ function changesText(unanswered: number, different: number): string {
 
 function writeAnswers(file: string, before: string, after: string, what: string): number {
   if (before === after) {
-    printNotice(`${file}: nothing to update; the file already has the output of each command`);
+    printNotice(`${file}: nothing to update; the expected output in this scenario is already correct`);
     return exitCodes.success;
   }
   try {

@@ -162,7 +162,7 @@ const notAReportText = (file: string): string =>
 export function readEarlierReport(file: string, empty: SeedsReportFile): ReadReportResult | null {
   if (!existsSync(file)) return null;
   const read = readReportFile(file);
-  if (!read.ok) return { ok: false, reason: `--report ${read.reason}; choose another name` };
+  if (!read.ok) return { ok: false, reason: `--report ${read.reason}; choose another file name` };
   const difference = continueProblem(read.report, empty);
   if (difference === null) return read;
   const reason = `--report ${file}: this file already holds a report ${difference}`;
@@ -202,7 +202,7 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
 const seedsForFullCoverage = 1_000;
 const missingGoalsShownMax = 5;
 const unreachableGoalHint =
-  'some situations may be impossible in this cluster; for example, a duel needs two proposers';
+  'the cases that were never seen may be impossible in this cluster; for example, some need two proposers';
 
 export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange = kept): readonly string[] {
   const { name, seeds, events, decrees, repeated, failed, sights, sightings, slotWord } = kept;
@@ -219,7 +219,7 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   return [
     `${name}, seeds ${first} to ${last}: ${runs} finished, ${held}`,
     `${formatThousands(events)} events, ${formatThousands(decrees)} ${slotWord}; ${repeatedSeedsText(seeds, repeated)}`,
-    `${sights.length - unseen.length} of ${sights.length} tricky situations occurred in these runs${
+    `${sights.length - unseen.length} of ${sights.length} known corner cases of Paxos occurred in these runs${
       unseen.length === 0 ? '' : `. Never seen: ${missing.join(', ')}${more}`
     }`,
     ...(isTame ? [unreachableGoalHint] : []),

@@ -32,7 +32,7 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'not-by-hand') {
     printNotice(
       `seed ${seed} violates "${outcome.property}", but --shrink cannot shorten this run. ` +
-        '--shrink first converts the run to a scenario, and that scenario did not show the violation',
+        '--shrink first repeats the steps of the run as scenario commands, and the violation did not occur again',
     );
     return exitCodes.propertyViolated;
   }
@@ -64,7 +64,7 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   if (verdict.state === 'unknown') {
     process.stdout.write(
       `seed ${seed}: no violation was found, so --shrink has no failing run to shorten\n` +
-        `safety could not be fully checked: ${verdict.unknown[0]}\n`,
+        `however, a violation may have been missed, because safety could not be fully checked: ${verdict.unknown[0]}\n`,
     );
     return exitCodes.verdictUnknown;
   }
@@ -77,7 +77,8 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   }
   const why = stuck === null ? '' : `\nwhy: ${printable(stuck)}`;
   process.stdout.write(
-    `seed ${seed}: this run was safe, but did not end as expected. --shrink shortens only runs that violate safety\n` +
+    `seed ${seed}: this run was safe, but did not have the outcome that its preset expects. ` +
+      '--shrink shortens only runs that violate safety\n' +
       `${printable(outcome.text)}${why}\n`,
   );
   return exitCodes.notInTime;
@@ -93,7 +94,8 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
     notes.push(
-      '--shrink tried to reduce the run to one decree (instance of Paxos), but then the violation disappeared',
+      '--shrink had to start from all decrees (instances of Paxos), ' +
+        'because one decree alone did not show the violation',
     );
   if (keptPart === 'election')
     notes.push('the scenario includes the leader election, because the violation depends on it');
@@ -109,7 +111,7 @@ function scenarioComment(
   const { property, violation, before, after } = shrunk;
   const bugs = quirks.map((quirk) => `"${quirk}"`).join(' and ');
   const wrong = quirks.length === 0 ? '' : ` with the ${quirks.length === 1 ? 'bug' : 'bugs'} ${bugs}`;
-  const faults = { plain: '', swarm: ' under random faults', strokes: ' on a random walk' }[mode];
+  const faults = { plain: '', swarm: ' under random faults', strokes: ' with randomly chosen steps' }[mode];
   return [
     `${property} is violated: ${violation.text}.`,
     `This is a shortened run of the preset "${name}"${wrong}${faults} (seed ${seed}). ` +

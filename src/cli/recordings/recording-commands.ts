@@ -38,7 +38,7 @@ For a recording, paxos-tui checks the properties of Paxos. It also replays the
 recorded steps, to see whether they give the same results.
 
 --course checks the output files of the learner processes of any Paxos program.
-A university course on atomic broadcast requires these three checks:
+The first three checks come from a university course on atomic broadcast:
   1. All learners wrote the same file.
   2. The file contains only proposed values.
   3. The file contains all proposed values.
@@ -51,7 +51,7 @@ must be empty. In that case, check 3 is expected to fail.
 
 Exit codes:
   0 every property holds
-  1 a property is violated, or a check failed that was expected to pass
+  1 a property is violated, or a check of --course failed unexpectedly
   2 bad usage or input
   4 unknown: events are missing from the recording
   5 a replay of the run differs from the recording, although the same version
@@ -79,6 +79,7 @@ General options that also apply:
   --log-level debug  with --as text: also draw acknowledgements, heartbeats and
                      resent messages
 
+Exporting a web page:
 With --as html, you get a web page that steps through the run. If the run was
 simulated without random faults, the page also lets you kill a node and see what
 would have happened.
@@ -120,7 +121,8 @@ export function addRecordingCommands(
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many acceptors ran: "2" means two out of three, "2/5" two out of five (default: 3)',
+      'with --course: how many acceptors ran, such as 2/5 for two out of five; ' +
+        'the total is 3 if you omit it (default: 3/3)',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)
@@ -133,8 +135,8 @@ export function addRecordingCommands(
     .argument('<file>', recordingArgument)
     .argument(
       '[decree]',
-      'which decision to explain: the number of a decree (one instance of Paxos) or of a slot in a log, ' +
-        'counting from 0 (default: the last one that was decided)',
+      'a run can decide many values, one per decree or log slot; give the number of the one to explain, ' +
+        'counting from 0 (default: the last one decided)',
     )
     .addHelpText('after', whyHelpText)
     .action(async (file: string, decree: string | undefined) => {

@@ -16,7 +16,7 @@ import { type DecisionReport, formatDecisionReport, reportColumns } from '../out
 export async function runWhyCommand(file: string, decreeText: string | null, isJson: boolean): Promise<number> {
   const asked = decreeText === null ? null : parseDecree(decreeText);
   if (decreeText !== null && asked === null)
-    return exitWithUsageError(`expected the number of a decree or slot (0 or greater), found "${decreeText}"`);
+    return exitWithUsageError(`expected the number of the decision to explain (0 or greater), found "${decreeText}"`);
   const decisionSearch = new DecisionSearch(asked);
   const summary = await readWithProgress(file, (record) => {
     const problem = record.kind === 'run' ? explanationProblem(record) : null;
@@ -58,7 +58,7 @@ function explanationProblem({ preset }: RunStartRecord): string | null {
   if (isHosted(preset.configuration)) {
     return (
       ': paxos-tui cannot explain the decisions of your own programs. ' +
-      'To check the answers that their clients got, use "paxos-tui check"'
+      'To check the answers that your programs gave to the clients, use "paxos-tui check"'
     );
   }
   const { trace = 'steps' } = preset;
@@ -121,7 +121,7 @@ function highestDecreeIn(record: TraceRecord): number {
 
 const decreeRangeText = (place: string, last: Decree): string =>
   last === firstDecree
-    ? `the run has only ${place} ${firstDecree}`
+    ? `the run has only one ${place}, and its number is ${firstDecree}`
     : `the run's ${place}s are numbered ${firstDecree} to ${last}`;
 
 function formatReport(answer: DecisionReport, { preset }: RunStartRecord): string {

@@ -19,7 +19,7 @@ export async function runPreset(
     return exitWithUsageError('in a simulation, use --seed instead of --set seed');
   }
   if (options.sim === true && options.netem !== undefined) {
-    return exitWithUsageError('--netem needs a real network; a simulation has none');
+    return exitWithUsageError('--netem injects faults into a real network, so it does not work with --sim');
   }
   if (headless && options.sim === true) {
     const { runSimCommand } = await import('../prove/sim.js');

@@ -125,8 +125,9 @@ export async function openQuestion(
     return {
       ok: false,
       reason:
-        `--without-rule ${withoutRule} is too high: question ${number} has only ` +
-        `${formatQuantity(rules.length, 'rule')} of Paxos that you can break`,
+        `--without-rule ${withoutRule}: there is no rule ${withoutRule}. ` +
+        `The answer to question ${number} relies on only ` +
+        `${formatQuantity(rules.length, 'rule')} of Paxos`,
     };
   const galleryText = await readFile(path.join(installation.galleryFolder, `${rule.bug}.txt`), 'utf8');
   const scenario =
@@ -152,7 +153,7 @@ export async function openQuestion(
   };
   const next = !isBroken
     ? 'When the run ends, press ] to replay it with one Paxos rule broken.'
-    : `Then press ] ${isLast ? 'for the next question' : 'to see a different rule broken'}.`;
+    : `Then press ] ${isLast ? 'for the next question' : 'to break another Paxos rule'}.`;
   const where =
     openingStepCount <= setUpStepCount
       ? 'An example run begins below.'

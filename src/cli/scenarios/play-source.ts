@@ -45,7 +45,7 @@ export function createFreePlayScript({ names, acceptors, proposers }: FreePlayOp
     const option = (acceptors ?? 0) >= (proposers ?? 0) ? `--acceptors ${acceptors}` : `--proposers ${proposers}`;
     return {
       ok: false,
-      reason: `${option} needs ${wanted} names, but --names lists only ${friends.length}`,
+      reason: `${option} needs ${wanted} node names, but --names lists only ${friends.length}`,
     };
   }
   const voters = names === undefined ? (acceptors ?? defaultAcceptors) : acceptors;
