@@ -32,7 +32,7 @@ import { sentenceLevels } from '../views/sentences/sentence.js';
 
 const helpText = `
 Examples:
-  paxos-tui                            open the main menu
+  paxos-tui                            open the home screen
   paxos-tui tour                       learn Paxos in ten minutes
   paxos-tui run2                       run the preset (ready-made cluster) run2
   paxos-tui run2 --set loss=20%        lose a fifth of all messages

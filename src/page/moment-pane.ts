@@ -92,7 +92,7 @@ export function showComparison(branches: readonly (readonly [title: string, stor
 /** Returns a short note on a node's current fault, such as " cut off", or '' for a healthy node. */
 function problemText({ processState, mustAbstain, lossRatio }: NodeView): string {
   if (processState !== 'up') return ` ${processState}`;
-  if (mustAbstain) return ' lost its disk';
+  if (mustAbstain) return ' disk lost';
   return lossRatio === 0 ? '' : lossRatio === 1 ? ' cut off' : ` loses ${formatRatio(lossRatio)}`;
 }
 

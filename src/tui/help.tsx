@@ -326,7 +326,7 @@ const playWordHelp: readonly HelpLine[] = [
     keys: '1.Amy',
     text:
       "Amy's ballot in round 1. The higher round wins, so 2.Amy beats 1.Ben. If the rounds are equal, " +
-      'the name that comes later in the Friends table wins',
+      'the name that is listed later in the Friends table wins',
   },
   {
     keys: 'promised',

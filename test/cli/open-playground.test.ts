@@ -53,7 +53,7 @@ test('a proposer whose own promise is a quorum is told so', () => {
   const commands = ['cluster friends=Amy,Ben quorum=1', 'propose Amy value=x', 'deliver Amy->Amy', 'deliver Amy->Amy'];
   const { playedCommands } = createTourPlayground(commands, null).state();
   expect(playedCommands.flatMap(({ explanation }) => explanation).join(' ')).toContain(
-    'Amy has a quorum: its own promise is the only one needed',
+    "Amy has a quorum: Amy's own promise is the only one needed",
   );
 });
 

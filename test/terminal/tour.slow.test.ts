@@ -43,7 +43,7 @@ describe.each([
         if (typeof press === 'string') terminal.press(press);
         else await terminal.until(press);
       }
-      await terminal.until(new RegExp(`^ ${title} ${place} of ${of.length}: done, press \\] for the next step`));
+      await terminal.until(new RegExp(`^ ${title} ${place} of ${of.length}: done, press \\] for the next task`));
       terminal.press(']');
     },
   );

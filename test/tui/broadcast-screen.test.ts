@@ -111,7 +111,7 @@ describe('the page of a node', () => {
           'members +a1 a2 a3; any 2 of these acceptors are a quorum',
       ),
     );
-    expect(pageText(l1)).toMatch(/learned +200 values since this learner started\nbehind +no\n/);
+    expect(pageText(l1)).toMatch(/learned +200 values since this learner started\nlag +none\n/);
     expect(pageText(nodeInGroup('learners', 2), begun)).toContain('not started yet');
   });
 });

@@ -79,7 +79,7 @@ describe('the table of keys', () => {
     ['undo', /^undo the last/],
     ['diagram', /^replace the (?:event log|Story pane) with a diagram of who sends what to whom/],
     ['why', /^show the promises and votes/],
-    ['home', /^go home/],
+    ['home', /go to the home screen/],
     ['begin again', /^end this run and start it again|^start over/],
   ])('%s has the same key in a run, in its lists and in the playground', (_name, label) => {
     const keysIn = (...scopes: readonly KeyScope[]) =>

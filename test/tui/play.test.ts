@@ -162,7 +162,7 @@ describe('keys', () => {
     hand.press('f\r ');
     expect(hand.playground.state().scenarioProgress).toBeNull();
     expect(hand.notice).toBe(
-      'Your moves differ from the scenario. Press u to undo your moves, or Enter to leave the scenario.',
+      'Your moves differ from the scenario. Press u to undo your moves, or Enter to play on without the scenario.',
     );
     expect(hand.press('u').playground.state().scenarioProgress?.playedCount).toBe(5);
   });

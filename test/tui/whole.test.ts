@@ -72,7 +72,7 @@ describe('the : command line', () => {
     expect(adviceOn('kill ')).toBe('kill NODE: p0, a1, a2, a3, l4, c5, c6, c7, c8');
     expect(adviceOn('kill a')).toBe('kill NODE: a1, a2, a3');
     expect(adviceOn('kill a1')).toBe('kill NODE');
-    expect(adviceOn('tour ')).toMatch(/^tour \[STEP\]: ballot, promise, .*, \.\.\.$/);
+    expect(adviceOn('tour ')).toMatch(/^tour \[TASK\]: ballot, promise, .*, \.\.\.$/);
     expect(adviceOn('export ')).toBe('export text|svg|mermaid|shiviz|html [FILE]: text, svg, mermaid, shiviz, ...');
     expect(adviceOn('save ')).toMatch(/: scenario, preset$/);
     expect(adviceOn('filter ')).toBe('filter TEXT');

@@ -155,7 +155,8 @@ export class CourseRunChecker {
       this.#isFirstReport('quorum', learner)
     ) {
       const few = `only ${formatQuantity(this.#acceptors.size, 'acceptor')} ran (a quorum needs ${this.#quorum})`;
-      const never = `A quorum needs ${this.#quorum} acceptors, but fewer ran after the value was submitted`;
+      const needs = `A quorum needs ${formatQuantity(this.#quorum, 'acceptor')}`;
+      const never = `${needs}, but that many never ran at once after the value was submitted`;
       const sentence = `${label} learned ${quoteBytes(text)} without a quorum. ${never}`;
       this.violations.addViolation('needs-quorum', sentence, evidence(this.#noQuorumSince, few), submitted, printed);
     }

@@ -145,7 +145,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'no learner skipped a value; given enough time without faults, each learner learned every value',
+    sentence: 'no learner skipped a value; each learner learned every value if there was enough time without faults',
     paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,

@@ -116,7 +116,7 @@ const decreePropertySentences = {
     'if the promises reported votes, it proposed the value of the vote with the highest ballot',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
-  progress: 'given enough time without faults, the decision was learned',
+  progress: 'the decision was learned if there was enough time without faults',
 } as const satisfies Partial<Record<PropertyName, string>>;
 
 export const decreePropertyNames = Object.keys(
@@ -184,7 +184,9 @@ const hostedPropertySentences = {
   'unique-offsets': 'no two entries of a log got the same position (offset)',
   'nothing-skipped': 'when a client read a log, the answer skipped no entry that had been successfully appended',
   'growing-offsets': 'each read of a log returned entries in ascending order, from the requested position on',
-  'committed-offsets': 'clients save how far they have read a log; no node returned a position beyond what was saved',
+  'committed-offsets':
+    'clients save how far they have read a log; each position that a node returned was at most one past ' +
+    'the highest position that a client had asked to save',
   'read-uncommitted': 'the transactions can be put in a single order, such that each key was written in that order',
   'read-committed': 'no transaction saw the writes of an aborted or half-finished transaction',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',

@@ -90,7 +90,7 @@ export function createTargetOpener(
     ]);
     const step = findStep(name);
     if (step === null)
-      return { ok: false, reason: `the tour has no step "${name}"; choose from ${stepNames.join(', ')}` };
+      return { ok: false, reason: `the tour has no task "${name}"; choose from ${stepNames.join(', ')}` };
     const { setup } = step;
     // Uses the fast pace, so that the student sees the first election soon.
     if (setup.type === 'preset') return openPreset(setup.name, setup.isSimulated, { defaultOverrides: ['pace=fast'] });

@@ -69,7 +69,7 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       teaches: [
         'Small tasks with a short explanation after each: what a ballot is for, why a majority is enough, and what ' +
           'a node must remember when it restarts.',
-        'No prior knowledge needed. Press ] for the next step, [ for the previous one.',
+        'No prior knowledge needed. Press ] for the next task, [ for the previous one.',
       ],
       target: { type: 'step', name: 'ballot' },
     },

@@ -8,7 +8,7 @@ import { exitWithUsageError } from '../basics/say.js';
 const helpText = `
 The tour is a series of small tasks: deliver messages by hand, follow a
 simulation, or break a running cluster. Press ] for the next task, [ for the
-previous task, and P for the menu.
+previous task, and P for the home screen.
 
 Examples:
   paxos-tui tour                 start with the first task
@@ -24,7 +24,7 @@ export function addTourCommand(
   program
     .command('tour')
     .description('learn Paxos in ten minutes, with small tasks')
-    .argument('[step]', 'number or name of the step to start with')
+    .argument('[task]', 'number or name of the task to start with')
     .addHelpText('after', helpText)
     .action(async (name: string | undefined) => {
       const options = program.opts<RunOptions>();

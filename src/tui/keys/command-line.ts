@@ -73,7 +73,7 @@ export const openRunUsage: readonly string[] = [
   'play [SCENARIO]',
   'scenario NAME',
   'gallery QUIRK',
-  'tour [STEP]',
+  'tour [TASK]',
   'replay FILE',
   'attach ADDRESS',
 ];

@@ -41,8 +41,7 @@ const mayReleaseMessages: Permission = (state, facts) => {
 
 const showFaultsKey: KeyRow = {
   keys: 'B',
-  hint: 'break',
-  currentHint: (state, facts) => (mayControl(state, facts) === null ? null : 'faults'),
+  hint: 'faults',
   label: 'list the faults that are in force (such as message loss), and add new faults',
   effect: openList('faults'),
 };
@@ -113,7 +112,7 @@ export const faultKeys: readonly KeySection[] = [
         effect: (state, facts) => transitionTo(state, deliverHeldMessages(facts)),
         whyUnavailable: mayReleaseMessages,
       },
-      { ...showFaultsKey, hint: 'faults' },
+      showFaultsKey,
     ],
   },
   {

@@ -223,7 +223,7 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   },
   fault: {
     prompt: ({ overlay }) => (overlay?.type === 'input' && overlay.replacedFault !== null ? 'Change:' : 'Add:'),
-    hint: commandUsageFor,
+    hint: (text) => `Enter applies the fault, Esc cancels. ${commandUsageFor(text)}`,
     parse: parseFaultInput,
   },
   'home-filter': {

@@ -70,7 +70,7 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
   if (scenarioProgress === null) {
     return title === 'play' || title === ''
       ? 'No scenario is loaded. Press Enter to deliver a message.'
-      : 'Your moves differ from the scenario. Press u to undo your moves, or Enter to leave the scenario.';
+      : 'Your moves differ from the scenario. Press u to undo your moves, or Enter to play on without the scenario.';
   }
   return scenarioProgress.nextCommand === null
     ? 'The scenario has no more steps. You can go on with moves of your own.'
@@ -392,7 +392,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'P',
         hint: 'home',
-        label: 'go home: show the main menu (asks first if your moves are not saved)',
+        label: 'go to the home screen (asks first if your moves are not saved)',
         effect: goHome,
       },
       {
@@ -404,13 +404,13 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: '] ctrl-n',
         currentHint: nextQuestionHint,
-        label: 'open the next scenario or tour step',
+        label: 'open the next scenario or task of the tour',
         effect: (state, facts) => openAdjacentTarget(state, facts, 1),
         whyUnavailable: mayRestartRun,
       },
       {
         keys: '[ ctrl-p',
-        label: 'open the previous scenario or tour step',
+        label: 'open the previous scenario or task of the tour',
         effect: (state, facts) => openAdjacentTarget(state, facts, -1),
         whyUnavailable: mayRestartRun,
       },

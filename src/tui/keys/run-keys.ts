@@ -147,14 +147,14 @@ const adjacentTargetKeys: KeySection = {
       keys: '] ctrl-n',
       hint: 'next',
       currentHint: (state) => (state.guide?.isLecture === true ? '' : nextQuestionHint(state)),
-      label: 'end this run and open the next preset or tour step (asks first)',
+      label: 'end this run and open the next preset or task of the tour (asks first)',
       effect: (state, facts) => openAdjacentTarget(state, facts, 1),
       whyUnavailable: mayRestartRun,
       comesFirstAfterDecision: true,
     },
     {
       keys: '[ ctrl-p',
-      label: 'end this run and open the previous preset or tour step (asks first)',
+      label: 'end this run and open the previous preset or task of the tour (asks first)',
       effect: (state, facts) => openAdjacentTarget(state, facts, -1),
       whyUnavailable: mayRestartRun,
     },
@@ -169,12 +169,12 @@ const wholeRunKeys: KeySection = {
       keys: 'P',
       hint: 'home',
       currentHint: ({ guide }) => (guide?.isLecture === true ? '' : null),
-      label: 'go home: end this run and show the main menu (asks first)',
+      label: 'end this run and go to the home screen (asks first)',
       effect: goHome,
     },
     {
       keys: 'W',
-      hint: 'keep',
+      hint: 'save',
       label:
         'save the recording of this run to a file. For a diagram, type ":export svg"; for a scenario, type ":save ' +
         'scenario"',

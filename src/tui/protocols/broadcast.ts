@@ -173,14 +173,14 @@ function clientRows({
 function learnerRows(node: NodeView, replica: ReplicaView, facts: RunFacts): readonly PageRow[] {
   const order = learnedViewOf(facts);
   const [learned, submitted] = [order.linesLearnedBy(node.node), order.submittedCount];
-  const behind = Math.max(0, submitted - learned);
+  const lag = Math.max(0, submitted - learned);
   return [
     pageRow('learned', `${formatCount(learned, 'value')} since this learner started`),
     pageRow(
-      'behind',
-      behind === 0
-        ? 'no'
-        : `has yet to print ${formatThousands(behind)} of the ${formatThousands(submitted)} values submitted so far`,
+      'lag',
+      lag === 0
+        ? 'none'
+        : `has yet to print ${formatThousands(lag)} of the ${formatThousands(submitted)} values submitted so far`,
     ),
     pageRow(
       'slots',

@@ -182,7 +182,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
 }
 
 const membershipTexts = {
-  member: "member: this replica's votes are counted",
+  member: 'member: this replica has the right to vote',
   joiner: 'joining: this replica copies the log, but its votes do not count yet',
   removed: 'removed from the cluster: the votes of this replica no longer count',
 } as const;
@@ -204,9 +204,9 @@ function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterVie
 function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, facts: RunFacts): readonly PageRow[] {
   const upTo = (slot: number | null): string => (slot === null ? 'nothing yet' : `up to slot ${slot}`);
   const lag = slotsBehind(replica, log);
-  const behind =
+  const lagText =
     lag === 0
-      ? 'no'
+      ? 'none'
       : `${formatCount(lag, 'slot')}${replica.isCatchingUp ? ', which this replica is now fetching' : ''}`;
   const waits = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other)).join(', ');
   return [
@@ -221,7 +221,7 @@ function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, 
     pageRow('accepted', upTo(replica.lastAcceptedSlot)),
     pageRow('decided', upTo(replica.lastDecidedSlot)),
     pageRow('executed', upTo(replica.lastAppliedSlot)),
-    pageRow('behind', behind),
+    pageRow('lag', lagText),
     pageRow(
       'snapshot',
       replica.snapshotSlot === null

@@ -194,7 +194,7 @@ function nodePage(node: NodeView, facts: RunFacts): Page {
         `${formatThousands(node.receivedMessages)} in, ${formatThousands(node.sentMessages)} ` +
           `out${messageCountNote}`,
       ),
-      pageRow('lost', `${formatCount(node.lostMessages, 'message')} got lost on the way to this node`),
+      pageRow('lost', `${formatCount(node.lostMessages, 'message')} addressed to this node`),
       ...(isHosted
         ? []
         : [

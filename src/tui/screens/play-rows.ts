@@ -156,7 +156,7 @@ export function playNodeDetailRow(state: PlayState, playView: PlayView, columns:
 function playNodeDetailText(friend: PlayNode): string {
   const { ballotProgress, requestedValue, processState, mustAbstain, isAcceptor, isProposer } = friend;
   if (processState === 'gone') return 'down; press r to restart, or R to restart with an empty disk';
-  if (mustAbstain) return 'lost its disk, so it no longer votes or proposes';
+  if (mustAbstain) return 'disk lost; no longer votes or proposes';
   const may = isAcceptor
     ? isProposer
       ? ''
@@ -167,7 +167,7 @@ function playNodeDetailText(friend: PlayNode): string {
   if (ballotProgress === null)
     return (
       [requestedValue === null ? '' : `wants ${requestedValue}`, may].filter((part) => part !== '').join('; ') ||
-      'is not proposing a value'
+      'not proposing a value'
     );
   const { promisedBy, acceptedBy, proposalsInPromises, value, phase } = ballotProgress;
   // Names the value that the node may propose, and the nodes that replied. The ballot and the number of replies are
@@ -186,7 +186,9 @@ function playNodeDetailText(friend: PlayNode): string {
 }
 
 const repliesText = (reply: 'promise' | 'vote', senders: readonly string[]): string =>
-  senders.length === 0 ? `no ${reply} has arrived yet` : `has ${reply}s from ${senders.join(', ')}`;
+  senders.length === 0
+    ? `no ${reply} has arrived yet`
+    : `has ${formatQuantity(senders.length, reply)} (${senders.join(', ')})`;
 
 type ColumnWidths = {
   readonly nameWidth: number;

@@ -106,7 +106,7 @@ export const tourSteps: readonly TourStep[] = [
       'many votes does that take, and who knows that the film is chosen?',
     explanation:
       'A film is chosen for good once a majority (2 of the 3 friends) has voted for it in the same ballot. At ' +
-      'that moment nobody knows that Alien is chosen, since each friend knows only its own vote.',
+      "that moment nobody knows that Alien is chosen, since no friend has heard of another friend's vote.",
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 0,
     offTrackReason: noMessagesHint,
   },
@@ -152,7 +152,7 @@ export const tourSteps: readonly TourStep[] = [
     offTrackReason: (seen) =>
       proposedValue(seen, 'Cal') === ''
         ? noMessagesHintForCal(seen)
-        : 'Cal has heard of only one film, but this step needs both. Press u to go back. Then deliver the ' +
+        : 'Cal has heard of only one film, but this task needs both. Press u to go back. Then deliver the ' +
           'promises from Amy and from Ben, but not the one that Cal sent to himself.',
   },
   {
@@ -187,7 +187,7 @@ export const tourSteps: readonly TourStep[] = [
     isDone: (seen) => playedCommandsOf(seen).includes('restart Amy') && findFriend(seen, 'Amy')?.promisedBallot !== '',
     offTrackReason: (seen) =>
       findFriend(seen, 'Amy')?.mustAbstain === true
-        ? "You also erased Amy's disk; that is the topic of the next step. Press u to undo, and r to restart her " +
+        ? "You also erased Amy's disk; that is the topic of the next task. Press u to undo, and r to restart her " +
           'with her disk.'
         : null,
   },
@@ -243,7 +243,7 @@ export const tourSteps: readonly TourStep[] = [
     },
     offTrackReason: (seen) =>
       deadNodes(seen, 'acceptor').length > 1
-        ? 'Two acceptors are dead, but this step asks you to kill only one. Select a dead acceptor with Up or ' +
+        ? 'Two acceptors are dead, but this task asks you to kill only one. Select a dead acceptor with Up or ' +
           'Down, and press r to restart it.'
         : deadProposerHint(seen),
   },
@@ -360,7 +360,7 @@ export const challenges: readonly TourStep[] = [
     setup: { type: 'play', commands: [`${friendsCommand} quirk=forgets-promise`] },
     task:
       'These friends have a bug: they do not write promises to disk, so a crash makes them forget. Your goal: get ' +
-      'two different films chosen. Keys: p proposes, X crashes a friend, r restarts it, u undoes. Tab moves ' +
+      'two different films chosen. Keys: p proposes, X crashes a friend, r restarts one, u undoes. Tab moves ' +
       'between messages, timers and friends.',
     explanation:
       'A promise must survive a crash. Here a promise was forgotten, so two different films each got a majority. ' +

@@ -61,7 +61,7 @@ export const withTourProgress = (entries: readonly HomeEntry[], reached: readonl
     if (track === undefined || at < 1) return entry;
     return {
       ...entry,
-      title: `${entry.title} (at step ${at + 1} of ${track.steps.length})`,
+      title: `${entry.title} (at task ${at + 1} of ${track.steps.length})`,
       target: { type: 'step', name },
     };
   });
@@ -152,7 +152,7 @@ export function formatTour(
   const step = findStep(name);
   const place = `${track.title} ${track.steps.findIndex((each) => each.name === name) + 1} of ${track.steps.length}`;
   const label = isDone
-    ? ` ${place}: done, press ] for the next step `
+    ? ` ${place}: done, press ] for the next task `
     : offTrackReason === null
       ? ` ${place} `
       : ` ${place}: try again `;

@@ -109,7 +109,7 @@ function explainStep(step: StepToExplain): string[] {
   if (refusal !== undefined) {
     const self = step.label(record.node);
     return step.statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true
-      ? [`${self} lost its disk and may have forgotten promises, so ${self} no longer votes.`]
+      ? [`${self}'s disk was lost, so ${self} may have forgotten promises and no longer votes.`]
       : [`${self} ignores the message: ${ignoredReasonWords(refusal.reason, step.ballotText)}.`];
   }
   const wrongStep = explainWrongStep(step, input);
@@ -138,9 +138,9 @@ function explainStep(step: StepToExplain): string[] {
 
 function refusalText(record: RefusedDatagramRecord, from: string, self: string): string {
   if (record.reason === 'not the disk of that seat')
-    return `${from} lost its disk and may have forgotten promises, so ${from} must not vote or propose`;
+    return `${from}'s disk was lost, so ${from} may have forgotten promises and must not vote or propose`;
   if (record.reason !== 'not for this disk') return datagramRefusalWords(record);
-  return `the message was meant for another node, or for ${self} before ${self} lost its disk`;
+  return `the message was meant for another node, or for ${self} before ${self}'s disk was lost`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {
@@ -150,7 +150,9 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
   const { record, statusBefore } = step;
   const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;
   if (isVote && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
-    return [`${self} lost its disk and may have forgotten promises. ${self} must not vote, but votes anyway.`];
+    return [
+      `${self}'s disk was lost, so ${self} may have forgotten promises. ${self} must not vote, but votes anyway.`,
+    ];
   }
   switch (message.type) {
     case 'request':

@@ -45,7 +45,7 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
   }
   if (statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
     return [
-      `${self} lost its disk, and no longer knows which ballots it has used. ` +
+      `${self}'s disk was lost, and with it the record of the ballots that ${self} has used. ` +
         `A ballot must never be used for two values, so ${self} must not propose.`,
     ];
   }
@@ -156,7 +156,7 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
-      `${who} asks ${self} what was decided. ${self} does not know, and reports its earlier vote instead. ` +
+      `${who} asks ${self} what was decided. ${self} does not know, and reports an earlier vote instead. ` +
         'A vote is not yet a decision.',
       ...inquiry,
     ];
@@ -244,6 +244,10 @@ export function explainLostMessages(lost: readonly ManuallyMovedMessage[], namin
     const copies = lost.filter(({ message }) => message.type === type);
     const from = nodeNames(naming, new Set(copies.map((copy) => copy.from)));
     const to = nodeNames(naming, new Set(copies.map((copy) => copy.to)));
+    // After a `drop` command, the Story has just said that this message is lost. So we begin with the consequence.
+    if (copies.length === 1 && (type === 'prepare' || type === 'accept')) {
+      return `${to} cannot answer ${from}'s ${messageNoun(type)}, which never arrives.`;
+    }
     const [noun, verb] =
       copies.length === 1
         ? [`The ${messageNoun(type)}`, 'is']

@@ -90,7 +90,9 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   const self = step.label(record.node);
   const noun = promisedBy.length === 1 ? 'a promise' : 'promises';
   const isOwn = promisedBy.length === 1 && promisedBy[0] === record.node;
-  const promises = isOwn ? `its own promise is the only one needed` : `${noun} from ${nodeNames(step, promisedBy)}`;
+  const promises = isOwn
+    ? `${self}'s own promise is the only one needed`
+    : `${noun} from ${nodeNames(step, promisedBy)}`;
   const quorum = `${self} has a quorum: ${promises}.`;
   const own = statusBefore.requestedValues.get(record.node) ?? null;
   const highest = highestProposalInPromises(proposalsInPromises);
@@ -161,7 +163,7 @@ export function explainAccepted(
   const isOwn = voters.length === 1 && from === record.node;
   const what = `for ${proposal.value} in ballot ${ballot}`;
   const votes = isOwn
-    ? `${self} counts its own vote ${what}`
+    ? `${self} has one vote (${self}'s own) ${what}`
     : `${self} has ${noun} from ${nodeNames(step, voters)} ${what}`;
   return [`${votes}: ${quorumProgressText(voters.length, statusBefore)}.${explainUnlearnedChoice(step, proposal)}`];
 }
@@ -216,7 +218,11 @@ function higherBallotText(step: StepToExplain, higher: Ballot, lower: Ballot): s
 /** Explains the tie-break between two ballots of the same round, in parentheses. Empty if there is no tie. */
 function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
   if (higher.round !== lower.round || higher.node === lower.node) return '';
-  return ` (in the same round, node numbers break the tie: ${step.label(higher.node)} beats ${step.label(lower.node)})`;
+  const [winner, loser] = [step.label(higher.node), step.label(lower.node)];
+  // A label such as "p1" shows the node's number. A name such as "Amy" does not.
+  const isNumbered = winner.slice(1) === String(higher.node);
+  const rule = isNumbered ? 'the higher node number wins' : 'the name that is listed later wins';
+  return ` (if the rounds are equal, ${rule}: ${winner} beats ${loser})`;
 }
 
 function explainPreemption(step: StepToExplain, { ballot, proposal }: BallotProgress): string {

@@ -98,7 +98,7 @@ export const glossary: readonly GlossaryTerm[] = [
       'Enough acceptors to choose a value: usually a majority (more than half), such as 2 of 3 or 3 of 5. ' +
       "Any two quorums share an acceptor, so the next proposer's quorum includes an acceptor that voted for the " +
       'chosen value.',
-    screenLocation: 'certificate of a decision (press y)',
+    screenLocation: 'the page that says why a value was chosen (press y)',
     searchWords: 'how many votes are needed with five servers',
   },
   {
@@ -240,9 +240,10 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'lag',
     text:
-      "A replica's lag is the number of decided slots that it has not executed yet. The lag returns to 0 when the " +
-      'replica catches up, for example after a crash.',
-    screenLocation: 'the "lag" column in the node table of a replicated log',
+      "A replica's lag is the number of decided slots that it has not executed yet, for example after a crash. " +
+      'In an atomic broadcast, the lag counts values, not slots: ' +
+      'the submitted values that a learner has not printed yet.',
+    screenLocation: 'the "lag" column of the node table',
   },
   {
     word: 'no-op',
@@ -280,7 +281,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The votes that prove a decision: which acceptors accepted the value, in which ballot. A certificate also ' +
       'shows why no other value could be chosen.',
-    screenLocation: 'press y',
+    screenLocation: 'the page that says why a value was chosen (press y)',
   },
   {
     word: 'partition',

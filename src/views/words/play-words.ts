@@ -3,7 +3,7 @@ import type { PlayBallotProgress, PlayNode } from '../../schema/playground.js';
 
 /** Describes what the node does as a proposer. The text is empty if the node has proposed nothing. */
 export function proposerText({ ballotProgress, requestedValue, mustAbstain }: PlayNode, quorum: number): string {
-  if (mustAbstain) return 'lost its disk';
+  if (mustAbstain) return 'disk lost';
   if (ballotProgress === null) return requestedValue === null ? '' : `wants ${requestedValue}`;
   return ballotProgressText(ballotProgress, quorum);
 }

@@ -70,7 +70,7 @@ const played: { readonly [name: string]: Played } = {
     right: ['deliver Cal->Ben prepare', 'deliver Ben->Cal promise'],
     astray: [
       ['propose Cal value=Jaws', 'deliver all prepare', 'deliver Cal->Cal promise', 'deliver Ben->Cal promise'],
-      /Cal has heard of only one film, but this step needs both\. Press u to go back/,
+      /Cal has heard of only one film, but this task needs both\. Press u to go back/,
     ],
   },
   'without-phase-1': {
@@ -304,7 +304,7 @@ describe('the tour banner and the navigation between steps', () => {
           name,
           text: said.replaceAll('Alien', film),
         });
-        expect(label).toMatch(isDone ? /^ \w+ \d+ of \d+: done, press \] for the next step $/ : /^ \w+ \d+ of \d+ $/);
+        expect(label).toMatch(isDone ? /^ \w+ \d+ of \d+: done, press \] for the next task $/ : /^ \w+ \d+ of \d+ $/);
       }
     }
   });
@@ -330,7 +330,7 @@ describe('the tour banner and the navigation between steps', () => {
       'Break it: break-promises',
     ]);
     const midst = left(left(fresh, 'duel', false), 'new-leader', true);
-    const [tourLine, logLine] = ['Tour (at step 10 of 13): duel', 'Log (at step 2 of 3): new-seat'];
+    const [tourLine, logLine] = ['Tour (at task 10 of 13): duel', 'Log (at task 2 of 3): new-seat'];
     expect(offered(midst)).toEqual([tourLine, logLine, 'Break it: break-promises']);
     // A finished tour starts from the beginning. Challenges keep no progress, since each has its own entry on the home
     // screen.
