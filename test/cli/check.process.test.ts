@@ -88,7 +88,7 @@ describe('a recording', () => {
     expect(stdout).toMatch(/^VIOLATED {2}learned-means-chosen {5}\S.*\n {12}\d+\.\d{3} s: .*\n {12}\d+\.\d{3} s: /m);
     expect(stdout).toMatch(/^safety is VIOLATED: \d+ violations?$/m);
     expect(stdout).toMatch(/^replay: .* The first difference .* step of l\d at .*"incarnation":1 and "sequence":\d+$/m);
-    expect(stdout).toMatch(/^ {2}- counts a quorum of votes: .* is decided\n {2}\+ \(nothing\)$/m);
+    expect(stdout).toMatch(/^ {2}- has votes from a quorum in ballot .* is decided\n {2}\+ \(nothing\)$/m);
   });
 
   test('with a gap makes all properties unknown, with exit code 4', async () => {

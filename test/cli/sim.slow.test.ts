@@ -33,7 +33,9 @@ describe('one seed', () => {
     const first = await run('sim', 'run3', '--seed', '6');
     expect(first).toMatchObject({ code: 0, stderr: '' });
     expect(first.stdout).toMatch(/^ {3}0\.\d{3} {5}p0 -> a2 {2}prepare 1\.p0$/m);
-    expect(first.stdout).toMatch(/^ {3}0\.\d{3} {11}p0 {2}counts a quorum of votes: 1\.p0 = \d+ is chosen$/m);
+    expect(first.stdout).toMatch(
+      /^ {3}0\.\d{3} {11}p0 {2}has votes from a quorum in ballot 1\.p0, so the value \d+ is chosen$/m,
+    );
     expect(first.stdout).toMatch(
       /^safety holds: no property was violated\nthe expectation held: .*\nseed 6 \(repeat with --seed 6\)\n/m,
     );

@@ -8,7 +8,7 @@ import { startApp } from '../../src/paxos/log/state-machine.js';
 import { plainIgnoredReason, plainMembershipProblem, plainResult } from '../../src/views/words/recorded-words.js';
 
 test.each([
-  ['members', 'expected a command such as "members add 3"'],
+  ['members', 'expected node numbers, as in "members add 3"'],
   ['members add x', 'cannot add "x": expected a node number below 100'],
   ['members remove x', 'cannot remove "x": expected a node number below 100'],
   ['members quorums 2', 'expected two quorum sizes'],

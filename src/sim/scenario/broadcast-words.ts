@@ -99,9 +99,9 @@ export function describeBroadcastEffect(effect: Effect, ballotText: BallotFormat
     case 'leader-changed':
       return effect.ballot === null ? 'hears no leader' : `hears ${ballotText(effect.ballot)}`;
     case 'invoke':
-      return `submits ${describeValue(effect.operation)} with sequence number ${effect.sequence}`;
+      return `submits ${describeValue(effect.operation)} (submission ${effect.sequence})`;
     case 'respond':
-      return `is told that its value with sequence number ${effect.sequence} is decided`;
+      return `is told that its submission ${effect.sequence} has been decided`;
     case 'applied':
       return `has learned slot ${effect.decree}`;
     case 'chat-log':

@@ -21,9 +21,9 @@ const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
 const clusterUsage =
-  'expected proposers=N, acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N, storage=memory|disk, ' +
-  'late=NODE, quirk=NAME or crash=PLAN. For a replicated log, write "cluster replicas=3". ' +
-  'For an atomic broadcast, write "cluster broadcast"';
+  'expected proposers=N, acceptors=N, learners=N or clients=N. For a replicated log, write "cluster replicas=3". ' +
+  'For an atomic broadcast, write "cluster broadcast". ' +
+  'docs/scenarios.md explains the other options: friends=, quorum=, storage=, late=, quirk= and crash=';
 const broadcastClusterUsage =
   'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N, window=N or batch=N';
 const crashUsage =
@@ -248,8 +248,9 @@ function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | nul
 const isLogCluster = (words: readonly string[]): boolean => words.some((word) => word.startsWith('replicas='));
 
 const logClusterUsage =
-  'expected replicas=N, joiners=N (replicas that join later), clients=N, window=N, batch=N, snapshot-every=N, ' +
-  `app=${appNames.join('|')}, skip-slot=SLOT or quorums=N+N (the sizes for phases 1 and 2)`;
+  `expected replicas=N, joiners=N (replicas that join later), clients=N or app=${appNames.join('|')}. ` +
+  'The other options are window=N (slots in progress at once), batch=N (commands per slot), snapshot-every=N, ' +
+  'skip-slot=SLOT and quorums=3+2 (quorum size 3 in phase 1, and 2 in phase 2)';
 
 type LogClusterOptions = {
   replicas: number;

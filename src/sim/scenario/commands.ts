@@ -79,19 +79,17 @@ const refusalsByProtocol: { readonly [Name in PaxosProtocol]: CommandRefusals } 
     applied: 'this cluster keeps no log',
   },
   log: {
-    election: 'the command "election" does not exist in a replicated log; use "lead NODE"',
+    election: 'this cluster has no "election" command; to make a node the leader, use "lead NODE"',
     propose: null,
     submit: submitRefusal,
     open: null,
     applied: null,
   },
   broadcast: {
-    election: 'the command "election" does not exist in an atomic broadcast; use "lead NODE"',
-    propose: 'the command "propose" does not exist in an atomic broadcast; use "submit CLIENT value=VALUE"',
+    election: 'this cluster has no "election" command; to make a node the leader, use "lead NODE"',
+    propose: 'this cluster has no "propose" command; use "submit CLIENT value=VALUE"',
     submit: null,
-    open:
-      'the command "open-decree" does not exist in an atomic broadcast, which starts each instance of Paxos ' +
-      'automatically',
+    open: 'this cluster has no "open-decree" command; its leader moves on to the next slot automatically',
     applied: 'this cluster keeps no log',
   },
 };
@@ -148,7 +146,7 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
     runWithNode(cluster, name, (node) =>
       completeHeldSync(cluster.world, node)
         ? describeNewRecords(scenario, cluster)
-        : requestRejected(`${name} is not waiting for its disk, so there is nothing to sync`),
+        : requestRejected(`${name} has no disk write to finish; "sync" finishes a write that "hold-disk" has held`),
     ),
   state: (_stage, cluster, [name]) =>
     runWithNode(cluster, name, (node) => commandSucceeded([describeDiskState(cluster, node)])),
@@ -310,7 +308,7 @@ function ballotCommand(
   if (more.length > 0) return requestRejected(`expected "ballot ${name}"`);
   if (paxosProtocolOf(preset.configuration) !== 'decrees')
     return requestRejected(
-      'the command "ballot" exists only in single-decree Paxos; to start a new ballot here, use "campaign NODE"',
+      'this cluster has no "ballot" command; use "campaign NODE", which makes the node start phase 1',
     );
   return runWithNode(cluster, name, (node) => {
     const seat = world.nodes.byProcessKey.get(node);
@@ -430,8 +428,7 @@ function startCommand(
     const node = nodeOfProcess(place);
     if (multicastGroupOf(cluster.preset.configuration, node) !== 'proposers') {
       return requestRejected(
-        `cannot start a second process with the id of ${name}. Scenarios support this only for the proposers ` +
-          'of an atomic broadcast',
+        `cannot run two copies of ${name}; "start NODE again" works only for a proposer in "cluster broadcast"`,
       );
     }
     const twin = startSecondProcess(nodes, node);
@@ -500,7 +497,7 @@ function appliedSlotLines(cluster: ScenarioCluster): readonly string[] {
   return replicasOf(logSettingsOf(preset.configuration)).map((node) => {
     const { slot, historyHash } = progress.appliedStateOf(node);
     const told = historyHash === null ? '' : `, history ${historyHash.toString(16).padStart(8, '0')}`;
-    return `${label(node)} applied the slots below ${slot}${told}`;
+    return `${label(node)} has applied the commands in all slots below ${slot}${told}`;
   });
 }
 

@@ -63,7 +63,7 @@ const electionStepsOf = ({ preset: { configuration } }: ScenarioCluster): Electi
     log: (log) => ({
       voters: replicasOf(log),
       allowedCandidates: null,
-      bootstrap: () => 'this command works only in an atomic broadcast, not in a replicated log',
+      bootstrap: () => 'this command works only in a scenario that begins with "cluster broadcast"',
       campaign,
       becomeLeader,
     }),
@@ -115,7 +115,7 @@ function campaign(election: ScenarioElection): string | null {
   for (const voter of voters) {
     const before = new Set(inFlight);
     if (!expireElectionTimer(cluster, voter, () => hasNoLeader(cluster, voter)))
-      return `${cluster.label(voter)} will not help to elect a new leader, because it still hears from the current one`;
+      return `${cluster.label(voter)} sees no need for a new leader: it believes that the current leader is alive`;
     // The voter's election timeout also made it send pre-vote requests of its own. Drop them, so that the voter cannot
     // become a rival candidate.
     dropMessages(cluster, (datagram) => !before.has(datagram));
@@ -210,8 +210,8 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
   dropNewMessages(election, before, discoveryMessageTypes);
   return isFounded()
     ? null
-    : `${cluster.label(candidate)} could not set up the cluster. Before phase 1, a quorum of acceptors must ` +
-        'store the list of all acceptors, but too few did';
+    : `${cluster.label(candidate)} could not set up the cluster. It must first tell a quorum of acceptors ` +
+        'which nodes may vote, but too few acceptors confirmed that list';
 }
 
 /**
@@ -228,7 +228,7 @@ function campaignInBroadcast(election: ScenarioElection): string | null {
     for (let words = 0; words < acceptorStatusesMax && !hasNoLeader(cluster, voter); words++)
       expireTimerOfType(cluster, voter, 'acceptor-status');
     if (!hasNoLeader(cluster, voter))
-      return `${cluster.label(voter)} will not help to elect a new leader, because it still hears from the current one`;
+      return `${cluster.label(voter)} sees no need for a new leader: it believes that the current leader is alive`;
   }
   dropNewMessages(election, inFlight, discoveryMessageTypes);
   for (let rolls = 0; rolls < acceptorProbesMax && !hasEffect(election, 'scout'); rolls++) {
@@ -238,7 +238,7 @@ function campaignInBroadcast(election: ScenarioElection): string | null {
   }
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} could not reach a quorum of acceptors, so it could not start phase 1`;
+    : `${cluster.label(candidate)} did not start phase 1: it first asks which acceptors are available, and too few are`;
 }
 
 /** Completes the election: delivers the candidate's prepares, the voters' promises and the first heartbeat. */

@@ -124,8 +124,7 @@ const messageParsers: { readonly [Name in PaxosProtocol]: MessageParser } = {
   broadcast: {
     parse: parseBroadcastMessage,
     expected:
-      'a message such as "accept 1.p1 slot 0: no-op", which proposes a no-op for slot 0 in ballot 1.p1. ' +
-      'For the other types of message, see docs/scenarios.md',
+      'a message such as "rejected 1.p1 promised 2.p1". docs/scenarios.md lists the messages that you can inject',
     parseSender: parseSenderWithDisk,
   },
 };

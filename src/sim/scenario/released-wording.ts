@@ -68,6 +68,27 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     'the cluster was restarted from scratch, and one of the two replicas still has the old replicated log',
     plainIgnoredReason('the log of another run of this cluster'),
   ],
+  [
+    'the message is meant for another node, or this node lost its disk and counts as a new node',
+    datagramRefusalWords({ reason: 'not for this disk' }),
+  ],
+  [
+    'the sender and this replica have different logs; one log is left over from an earlier run of the cluster',
+    plainIgnoredReason('the log of another run of this cluster'),
+  ],
+  [
+    /only the proposer that owns a ballot may send (\w+) messages for that ballot/,
+    'this $1 message uses a ballot that does not belong to its sender',
+  ],
+  ['proposers may send a decision', 'proposers may announce the decided value'],
+  [
+    /this node knows that the decision is (.*), but the message names another value/,
+    'this node has already decided $1, but the sender announces a different decision',
+  ],
+  [/(\S+) messages belong to a replicated log/, 'the message type $1 belongs to a replicated log'],
+  [/its data about client session (\S+)/, 'its data about a client (session $1)'],
+  [': restart the replica only with an empty disk', ', so erase its disk before you restart it'],
+  ['has ended its session with the cluster', 'has signed off from the cluster'],
 
   // Leaders, slots and clients:
   [/(?:scouts|campaigns) at (\S+) from slot (\d+)/, 'prepares ballot $1 for all slots from $2 on'],
@@ -80,34 +101,58 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['starts its work, now that ', 'starts Paxos, now that '],
   ['is elected in election ', 'wins election '],
   [/counts a quorum(?=:| for )/, 'counts a quorum of votes'],
+  [/counts a quorum of votes: (\S+) = /, 'has votes from a quorum in ballot $1, so the value '],
+  [
+    /counts a quorum of votes for (\S+) = (.*) in slot (\d+)$/,
+    'has votes from a quorum in ballot $1, so slot $3 is decided: $2',
+  ],
   [/ forgets the slots below (\d+)$/, ' deletes the slots below $1 from its log'],
   [/moves on from (\S+) to /, 'gives up on $1 and tries '],
   [/is told that (\S+) = (.*) in slot (\d+) is decided$/, 'is told the decision for slot $3: $2 (ballot $1)'],
+  [/is told the decision for slot (\d+): (.*) \(ballot (\S+)\)$/, 'is told that slot $1 was decided in ballot $3: $2'],
+  [/^(\S+) applied the slots below /, '$1 has applied the commands in all slots below '],
   [' a snapshot to slot ', ' a snapshot of the slots below '],
+  [' takes a snapshot of ', ' creates a snapshot of '],
+  [' installs a snapshot of ', ' loads a snapshot of '],
   [' of its chat log', ' to its copy of the chat'],
-  ['serves a read below slot ', 'answers a read, using the state after executing the slots below '],
-  [/ as its number (\d+)$/, ' with sequence number $1'],
-  ['is told that its number ', 'is told that its value with sequence number '],
+  [
+    /serves a read below slot |answers a read, using the state after executing the slots below /,
+    'answers a read; the answer reflects all commands before slot ',
+  ],
+  [/ (?:as its|with sequence) number (\d+)$/, ' (submission $1)'],
+  [
+    /is told that its (?:value with sequence )?number (\d+) is decided/,
+    'is told that its submission $1 has been decided',
+  ],
   ['is asked for a load', 'starts sending a stream of requests'],
   ['is asked to end its load', 'stops sending its stream of requests'],
 
-  // Texts about membership. In the "cannot form" text, current output has commas between the node names, and earlier
-  // releases had none. The next entry removes those commas, so that both versions compare equal.
-  [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot form)/g, ''],
+  // Texts about membership. In the "cannot begin work" text, current output has commas between the node names, and
+  // earlier releases had none. The next entry removes those commas, so that both versions compare equal.
+  [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot )/g, ''],
+  [' but the cluster cannot form until ', ' but the cluster cannot begin work until '],
   [
     ' are up, and the first members have not met',
-    ' are running, but the cluster cannot form until all its members have started',
+    ' are running, but the cluster cannot begin work until all its members have started',
   ],
   [
     /knows configuration (\d+) from slot (\d+): (.+)$/,
-    'knows that from slot $2 on, the members are $3 (configuration $1)',
+    'knows that configuration $1 starts at slot $2 and has the members $3',
+  ],
+  [
+    /knows that from slot (\d+) on, the members are (.+) \(configuration (\d+)\)$/,
+    'knows that configuration $3 starts at slot $1 and has the members $2',
   ],
   [/(knows that configuration .+) is in force$/, '$1 is active'],
   [/ holds back (.+) no more$/, ' no longer delays $1'],
   [' holds back ', ' delays '],
   [/ no longer delays ([^"].*)$/, ' no longer delays "$1"'],
   [/ delays (.+): no answer from /, ' delays "$1", because it gets no answer from '],
-  [/ know (?:the first members|which replicas the cluster starts with)/, ' know the initial members'],
+  [/, because it gets no answer from (.+)$/, ', because the new members would have no quorum (no answer from $1)'],
+  [
+    / know (?:the (?:first|initial) members|which replicas the cluster starts with)/,
+    ' know which replicas are members of the cluster',
+  ],
   ['answers the change of the members', 'completes the membership change'],
   [
     /does not answer the change until the log is at (.+)$/,
@@ -119,6 +164,14 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ],
   [/; the change removes (.+), which must run until then$/, '; until then, $1 must keep running despite being removed'],
   [
+    /waits for (.+) to catch up(?:: a membership change is done only when .*| with the log)/,
+    'cannot complete the membership change yet: too few members have the whole log (behind: $1)',
+  ],
+  [
+    /; until then, (.+) must keep running despite being removed$/,
+    '. Keep $1 running: the log may have to be copied from a removed member',
+  ],
+  [
     /Start node (\d+), which then asks automatically, and repeat/,
     'A node asks when it starts, so start node $1 and repeat',
   ],
@@ -126,7 +179,18 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     'is still listed as a member with its old disk; to replace that entry, send',
     'has a new disk, so it must be removed and added again: use',
   ],
-  ['. You may also say which disk the node must have, as in', ', or a node number and a disk id, such as'],
+  [
+    ', so it must be removed and added again: use',
+    ' and may have forgotten its promises. To make it a new member, use',
+  ],
+  [
+    /\. You may also say which disk the node must have, as in|, or a node number and a disk id, such as/,
+    ', or that number with the id of its disk, such as',
+  ],
+  [
+    /expected a command such as ("members add 3" .*)\. To set the quorum sizes, write /,
+    'expected node numbers, as in $1, or quorum sizes, as in ',
+  ],
 
   // Verdicts, and explanations of why nothing is decided:
   [/ \([RAC]\d(?:, [RAC]\d)?\)$/, ''],

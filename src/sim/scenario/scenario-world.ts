@@ -152,11 +152,11 @@ function startLogCluster(scenario: ScenarioState, cluster: ScenarioCluster, ids:
   if (logSettingsOf(cluster.preset.configuration).members.some((node) => late.has(node))) {
     return commandSucceeded([
       `${ids.map(cluster.label).join(', ')} are running, ` +
-        'but the cluster cannot form until all its members have started',
+        'but the cluster cannot begin work until all its members have started',
     ]);
   }
   bootstrapCluster(cluster.world);
-  return reportClusterStarted(scenario, cluster, ids, 'know the initial members');
+  return reportClusterStarted(scenario, cluster, ids, 'know which replicas are members of the cluster');
 }
 
 /**

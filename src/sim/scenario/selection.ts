@@ -143,11 +143,20 @@ function matchesDatagram(
   );
 }
 
-/** Updates the old wording of a promise: "from 0 on: had nothing" becomes "from slot 0 on: had accepted nothing". */
+/**
+ * Updates the old wordings of a promise: "from 0 on: had nothing" and "from slot 0 on: had accepted nothing" both
+ * become "from slot 0 on: reports no votes". The text may stop after any word, as it may in a command.
+ */
 export const withCurrentPromiseWords = (text: string): string =>
   text
-    .replace(/(?<=promise \S+ from )\d+ on[^:]*: had\b/, '$& accepted')
-    .replace(/(?<=promise \S+ from )\d/, 'slot $&');
+    .replace(/(?<=promise \S+ from )\d/, 'slot $&')
+    .replace(
+      /(?<=promise \S+ from slot \d+ on[^:]*: )had\b(?: accepted)?(?: (nothing|slots|slot)\b)?/,
+      (_old, reported?: keyof typeof reportedVotesWords) =>
+        reported === undefined ? 'reports' : `reports ${reportedVotesWords[reported]}`,
+    );
+
+const reportedVotesWords = { nothing: 'no votes', slot: 'a vote in slot', slots: 'votes in slots' };
 
 /** Replaces the older name of a message by the current one: "p2a 1.r0" becomes "accept 1.r0". */
 export function withCurrentMessageName(words: string, protocol: PaxosProtocol): string {
@@ -163,13 +172,14 @@ export function withCurrentMessageName(words: string, protocol: PaxosProtocol): 
 /**
  * Updates two phrases that earlier releases used to describe messages:
  * - "acceptor-probe configuration ... is in force" becomes "acceptor-probe announcing configuration ...".
- * - "no slot from 3 on" becomes "no slots (starting at 3)".
+ * - "decisions no slot from 3 on" and "decisions no slots (starting at 3)" become "decisions none for slot 3".
  */
 export const withCurrentMessageDetails = (text: string): string =>
   text
     .replace(/(?<=acceptor-probe )configuration\b/, 'announcing $&')
     .replace(/(?<=acceptor-probe announcing .+) is in force\b/, '')
-    .replace(/\bno slot from (\d+) on\b/, 'no slots (starting at $1)');
+    .replace(/\bno (?:slot from (\d+) on\b|slots \(starting at (\d+)\))/, 'none for slot $1$2')
+    .replace(/^decisions no(?: slots?)?$/, 'decisions none');
 
 const typesWithConfiguration: ReadonlySet<MessageType> = new Set(['acceptor-status', 'acceptor-probe', 'slot-prepare']);
 

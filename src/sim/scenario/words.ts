@@ -1,5 +1,5 @@
 /** Describes records as a scenario's output, with one line for each effect of a step. */
-import { type BallotFormatter, type Decree, formatBallot, type NodeId } from '../../paxos/ballot.js';
+import { type BallotFormatter, type Decree, formatBallot, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import {
   type Effect,
   type Input,
@@ -247,10 +247,10 @@ export function describeEffect(
       return `proposes ${formatProposal(effect.proposal, ballotText)}, ${source}${decree}`;
     }
     case 'chosen':
-      return `counts a quorum of votes: ${formatProposal(effect.proposal, ballotText)} is chosen${decree}`;
+      return `${hasQuorumWords(effect.proposal, ballotText)}, so the value ${effect.proposal.value} is chosen${decree}`;
     case 'decide':
       return effect.counted
-        ? `counts a quorum of votes: ${formatProposal(effect.proposal, ballotText)} is decided${decree}`
+        ? `${hasQuorumWords(effect.proposal, ballotText)}, so the value ${effect.proposal.value} is decided${decree}`
         : `is told that ${formatProposal(effect.proposal, ballotText)} is decided${decree}`;
     case 'submit':
       return `submits ${effect.value} to ${label(effect.proposer)}${decree}`;
@@ -271,15 +271,20 @@ export function describeEffect(
  */
 function describeSlotEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   if (effect.type !== 'propose' && effect.type !== 'decide') return null;
-  const value = slotValueWords(effect.decree, effect.proposal, ballotText);
   if (effect.type === 'decide') {
-    if (effect.counted) return `counts a quorum of votes for ${value}`;
-    const { ballot, value: batch } = effect.proposal;
-    return `is told the decision for slot ${effect.decree}: ${batchWords(batch)} (ballot ${ballotText(ballot)})`;
+    const { decree: slot, proposal } = effect;
+    const batch = batchWords(proposal.value);
+    return effect.counted
+      ? `${hasQuorumWords(proposal, ballotText)}, so slot ${slot} is decided: ${batch}`
+      : `is told that slot ${slot} was decided in ballot ${ballotText(proposal.ballot)}: ${batch}`;
   }
+  const value = slotValueWords(effect.decree, effect.proposal, ballotText);
   const own = effect.proposal.value === noOp ? '' : ', its own value';
   return `proposes ${value}${effect.adoptedFrom === null ? own : `, adopted from ${ballotText(effect.adoptedFrom)}`}`;
 }
+
+const hasQuorumWords = ({ ballot }: Proposal, ballotText: BallotFormatter): string =>
+  `has votes from a quorum in ballot ${ballotText(ballot)}`;
 
 /** Returns " in decree N", or nothing for the first decree, so that the output of one-decree scenarios stays short. */
 const decreeSuffix = (decree: Decree | null): string => (decree === null || decree === 0 ? '' : ` in decree ${decree}`);

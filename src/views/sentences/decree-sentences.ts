@@ -74,7 +74,7 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
     case 'open-decree':
       return debug(`opens decree ${input.decree}`);
     case 'load':
-      return info(input.workload === null ? 'stops its stream of requests' : 'starts a stream of requests');
+      return info(input.workload === null ? 'stops its stream of requests' : 'starts sending a stream of requests');
     case 'message':
       if (input.message.type === 'decision') return lateAnswerSentence(node, input.message, effects, context);
       return input.message.type === 'role' ? roleSentence(input.message, label) : null;
@@ -116,7 +116,8 @@ function recoveredStateText(recovered: readonly PersistRecord[], ballotText: Bal
 
 function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
   return debug(
-    `receives the list of proposers, acceptors and learners from ${label(message.leader)}, the election's winner`,
+    `receives the list of proposers, acceptors and learners from ${label(message.leader)}, ` +
+      'which was elected to assign these roles',
   );
 }
 
@@ -133,11 +134,11 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
       // line is at level info.
       return (record.node === effect.leader ? info : debug)(startMessageText(record, label));
     case 'suspect':
-      return warning(`gets no answer from ${label(effect.node)}, so it skips that node in the election`);
+      return warning(`gets no answer from ${label(effect.node)}, so the election goes on without that node`);
     case 'preempted':
       return info(
-        `sees that its ballot ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}; ` +
-          'it will wait, then try a higher ballot',
+        `sees that its ballot ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}, ` +
+          'a higher ballot; it will wait, then try again with a new ballot',
       );
     case 'propose':
       return info(proposeText(effect, record.node, context));
@@ -267,10 +268,10 @@ function unansweredMessageSentence(
   switch (message.type) {
     case 'token':
       return debug(
-        `does not forward ${tokenWords(message.candidate, label)}, ` +
+        `does not pass on ${tokenWords(message.candidate, label)}, ` +
           (message.candidate < self
             ? `since ${label(self)} has a higher id and the highest id wins`
-            : `since ${label(self)} has seen this token before`),
+            : `since ${label(self)} has seen it before`),
       );
     case 'promise':
     case 'accepted':
@@ -331,9 +332,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'decision-ack':
       return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
     case 'start-query':
-      return debug(
-        `waits for the signal to start Paxos, and asks ${formatNodes(to, label)} whether the election is over`,
-      );
+      return debug(`has not been told to start Paxos yet, so it asks ${formatNodes(to, label)} whether it may start`);
     case 'json':
       return null; // hosted-sentences.ts describes these messages.
     case 'query':
@@ -343,14 +342,14 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
   }
 }
 
-const tokenWords = (candidate: NodeId, label: NodeLabel): string => `the token that nominates ${label(candidate)}`;
+const tokenWords = (candidate: NodeId, label: NodeLabel): string => `the nomination of ${label(candidate)}`;
 
 function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: string, label: NodeLabel): string {
   const token = tokenWords(candidate, label);
-  if (isRepeat) return `sends ${next} ${token} again`;
+  if (isRepeat) return `sends ${token} to ${next} again`;
   return candidate === self
-    ? `sends ${next} a message (a "token") that nominates ${label(self)} as the node that assigns the roles`
-    : `sends ${next} ${token}; the node with the highest id will win the election`;
+    ? `nominates itself to assign the roles, and sends the nomination (a "token") to ${next}`
+    : `passes ${token} on to ${next}; the nominee with the highest id wins`;
 }
 
 const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>
@@ -392,7 +391,7 @@ function rejectionText(
 ): string {
   const { label, ballotText } = context;
   const what = `${input.type === 'message' ? input.message.type : 'ballot'} ${ballotText(ballot)}`;
-  const order = promised.round === ballot.round ? ' (same round, but the higher node id wins)' : '';
+  const order = promised.round === ballot.round ? ' (with equal rounds, the node id breaks the tie)' : '';
   const why = `it has promised the higher ballot ${ballotText(promised)}${order}`;
   return `rejects ${what} from ${formatNodes(to, label)}: ${why}`;
 }

@@ -81,8 +81,8 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
     case 'preempted':
       if (!logTracker.isFirstMention(`${node} preempted`, ballotText(effect.ballot))) return null;
       return info(
-        `is pre-empted: it gives up its ballot ${ballotText(effect.ballot)}, ` +
-          `since an acceptor promised the higher ballot ${ballotText(effect.by)}`,
+        `gives up its ballot ${ballotText(effect.ballot)}, since an acceptor promised the higher ballot ` +
+          `${ballotText(effect.by)} (${ballotText(effect.ballot)} is "pre-empted")`,
       );
     case 'ignored':
       return warning(
@@ -98,7 +98,7 @@ const leadsText = (
   { label, ballotText }: Pick<LogSentenceContext, 'label' | 'ballotText'>,
 ): string => {
   const names = formatList([...nodesOfMemberIds(promises)].sort((a, b) => a - b).map(label));
-  return `leads with ballot ${ballotText(ballot)}: ${names} promised it for slot ${from} and all later slots`;
+  return `leads with ballot ${ballotText(ballot)}: ${names} promised that ballot for slot ${from} and all later slots`;
 };
 
 // Sentences about sent messages. New messages are at level info, and repeated messages are at level debug.
@@ -158,13 +158,13 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       return once(
         'fetches',
         String(message.slot),
-        `is far behind, so it asks ${receivers} for a snapshot (a copy of the data before slot ${message.slot})`,
+        `is far behind, so it asks ${receivers} for a snapshot to replace the slots below ${message.slot}`,
       );
     case 'join-reply': {
       const isBootstrap = to.every((each) => logTracker.settings.members.includes(each));
       const text = isBootstrap
         ? `tells ${receivers} which replicas are members of the cluster`
-        : `lets ${receivers} copy the log; ${receivers} cannot vote until a "members add" command makes it a member`;
+        : `lets ${receivers} copy the log, but ${receivers} cannot vote until you add it with "members add"`;
       return once('welcomes', receivers, text);
     }
     case 'acceptor-probe': {
@@ -181,7 +181,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       // sentence leaves these ids out.
       const text = isActive
         ? `announces that the acceptors are ${names}`
-        : `picks ${names} as the acceptors, and asks them to store this list`;
+        : `sets up the cluster: asks ${names} to record that they are its acceptors`;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
     default:
@@ -213,15 +213,16 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     const [values, they] = adopted.length === 1 ? ['the value', 'that value'] : ['the values', 'those values'];
     const earlier = `${from.size === 1 ? 'ballot' : 'ballots'} ${formatList([...from])}`;
     sentences.push(
-      info(`must propose ${values} from ${earlier} again for ${slots(adopted)}: ${they} may already be chosen`),
+      info(`must propose ${values} of ${earlier} again, since ${they} may already be chosen in ${slots(adopted)}`),
     );
   }
   if (holes.length > 0) {
-    const whySafe = logTracker.lacksRule ? '' : '; this is safe, since no promise reported a value there';
-    sentences.push(info(`fills ${slots(holes)} with ${noOps(holes)}, so that later slots can be executed${whySafe}`));
+    const whySafe = logTracker.lacksRule ? '' : '; this is safe, since phase 1 found no value to keep';
+    const fills = `fills ${slots(holes)} with ${noOps(holes)} ("do nothing")`;
+    sentences.push(info(`${fills}, so that later slots can be executed${whySafe}`));
   }
   if (fillers.length > 0) {
-    const why = logTracker.lacksRule ? '' : ', to reach the slot where the membership change takes effect';
+    const why = logTracker.lacksRule ? '' : ', because the membership change takes effect only in a later slot';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
@@ -317,7 +318,7 @@ export function membersSentence(
   const text =
     number === 0
       ? `knows that ${who}`
-      : `knows that from slot ${from} on, ${who}; the old members still decide the earlier slots`;
+      : `knows that from slot ${from} on, ${who}; earlier slots still need the votes of the old members`;
   return infoOnce(logTracker, text, `configuration ${number}`);
 }
 
@@ -330,18 +331,18 @@ export function blockedSentence(
     const operation = shortOperation(change);
     return info(
       labels.length === 0
-        ? `no longer delays the membership change "${operation}": a quorum of the new members is now reachable`
+        ? `can go ahead with "${operation}": a quorum of the new members now answers`
         : memberChangeBlockedText(operation, labels),
     );
   }
   if (leaving !== undefined) {
-    const done = 'completes the membership change: enough members have the whole log';
+    const done = 'completes the membership change: a quorum of the new members has the whole log';
     return info(labels.length === 0 ? done : memberChangeIncompleteText(leaving.map(label), labels));
   }
-  if (labels.length === 0) return debug('no longer waits for other nodes to form the cluster');
+  if (labels.length === 0) return debug('has the answers that it needed to start or join the cluster');
   const names = formatNodes(nodes, label);
   const isSeed = logTracker.settings.members[0] === record.node;
-  const text = `cannot ${isSeed ? 'form' : 'join'} the cluster without ${names}`;
+  const text = `cannot ${isSeed ? 'start' : 'join'} the cluster yet: it waits for an answer from ${names}`;
   return infoOnce(logTracker, text, `${record.node} waits`, names);
 }
 
@@ -349,7 +350,7 @@ type SnapshotEffect = Extract<Effect, { type: 'snapshot' | 'compacted' }>;
 
 export function snapshotSentence(effect: SnapshotEffect, { record, logTracker }: LogSentenceContext): Sentence {
   if (effect.type === 'compacted') {
-    const text = `deletes all slots below ${effect.decree} from its log to save space; snapshots hold their results`;
+    const text = `deletes all slots below ${effect.decree} from its log to save space; a snapshot replaces those slots`;
     return infoOnce(logTracker, text, `${record.node} compacts`);
   }
   return info(snapshotText({ ...effect, slot: effect.decree }));
@@ -364,8 +365,8 @@ const snapshotText = ({
   readonly history: number;
   readonly installed: boolean;
 }): string =>
-  `${installed ? 'installs' : 'takes'} a snapshot of all slots below ${slot} ` +
-  `(log checksum: ${formatDigest(history)})`;
+  `${installed ? 'loads' : 'creates'} a snapshot of all slots below ${slot} ` +
+  `(their checksum: ${formatDigest(history)})`;
 
 // Sentences for traces that record only protocol events and counters, instead of every step of a node.
 
@@ -399,7 +400,7 @@ function protocolEventSentence(
     case 'booted': {
       const held = event.promised === null ? 'no promise' : `its promise for ballot ${ballotText(event.promised)}`;
       const slots = event.applied === 0 ? 'no decisions' : `the decisions up to slot ${event.applied - 1}`;
-      return info(`starts; its disk held ${held} and ${slots}`);
+      return info(`starts with ${held} and ${slots} on its disk`);
     }
     case 'promised':
       return info(`promises ${ballotText(event.ballot)}`);
@@ -430,8 +431,8 @@ export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
   const harm =
     lost + refused === 0
       ? ''
-      : `. Injected faults dropped ${formatQuantity(lost, 'message')}, ` +
-        `and the node refused ${formatQuantity(refused, 'incoming message')} as invalid or outdated`;
+      : `. It lost ${formatQuantity(lost, 'message')} to injected faults. ` +
+        `It refused ${formatQuantity(refused, 'incoming message')} as invalid or outdated`;
   const operations = invoked === 0 ? '' : `. It got answers to ${answered} of ${formatQuantity(invoked, 'operation')}`;
   return debug(`has so far ${work}${harm}${operations}`);
 }

@@ -25,7 +25,7 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
       if (event.port === 0 && subjectIncarnation === 1) return debug('is ready');
       if (event.port === 0) return info(restartText(subjectIncarnation));
       const disk = event.canVote
-        ? `its disk has the id ${event.disk} (a new id would show that the disk was lost)`
+        ? `its disk has the id ${event.disk}`
         : `it has a new disk (id ${event.disk}), so its earlier promises and votes are lost`;
       return debug(`is ready on port ${event.port}; ${disk}`);
     }
@@ -47,7 +47,7 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
     case 'not-reporting':
       if (event.how === 'not yet')
         return info('is not connected to the dashboard yet (a running node tries to connect every second)');
-      if (event.how === 'left') return info('was stopped in its own terminal; none of its events are missing');
+      if (event.how === 'left') return info('was stopped in its own terminal');
       return warning('is no longer connected to the dashboard: it has exited, or the connection broke');
   }
 }
@@ -59,9 +59,9 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
 export function deliveryFaultSentence(record: DeliveryFaultRecord, label: (node: NodeId) => string): Sentence {
   const { fate, delayMs, message } = record;
   const from = label(message.from);
-  if (fate === 'lost') return debug(`does not receive a message from ${from}: it was lost`);
+  if (fate === 'lost') return debug(`misses one message from ${from}, which the network lost`);
   if (fate === 'delayed') return debug(`receives a message from ${from}, delayed by ${delayMs} ms`);
-  if (fate === 'held') return debug(`does not get a message from ${from} until you release the message`);
+  if (fate === 'held') return debug(`has one message from ${from} on hold until you release it`);
   return debug(`receives a message from ${from} twice`);
 }
 
@@ -126,13 +126,12 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceNa
 }
 
 function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: string): string {
-  const length =
-    leaveRatio === 0 ? 'never ends' : `lasts about ${formatQuantity(Math.round(1 / leaveRatio), 'message')}`;
-  const during = leaveRatio === 0 ? 'the messages' : 'them';
-  const loss = lossRatio === 1 ? '' : ` and loses ${formatRatio(lossRatio)} of ${during}`;
+  const affected =
+    leaveRatio === 0 ? 'all later messages' : `about ${formatQuantity(Math.round(1 / leaveRatio), 'message')} in a row`;
+  const share = lossRatio === 1 ? '' : `${formatRatio(lossRatio)} of `;
   return (
     `loses ${what.replace(/^all /, '')} in bursts ` +
-    `(${formatRatio(enterRatio)} of the messages start a burst, which ${length}${loss})`
+    `(a burst loses ${share}${affected}; each message has a ${formatRatio(enterRatio)} chance to start one)`
   );
 }
 

@@ -86,12 +86,12 @@ function bootSentence(
   const { members, joiners } = logTracker.settings;
   if (![...members, ...joiners].includes(record.node)) {
     if (isStateDump(record)) return info(wasRunning);
-    return info(incarnation === 1 ? 'starts' : `${restarts}; the replicas treat it as a new client`);
+    return info(incarnation === 1 ? 'starts' : `${restarts} as a new client`);
   }
   if (!canVote) {
     return warning(
-      `${restarts} with a different disk: it may have forgotten promises, ` +
-        'so it cannot vote until it is added as a member again',
+      `${restarts} without its original disk: it may have forgotten promises, ` +
+        'so it cannot vote. Remove it and add it again, so that it counts as a new member',
     );
   }
   if (incarnation === 1 && recovered.length === 0) return info('starts');
@@ -146,8 +146,8 @@ function preVoteSentence({ record, label, logTracker }: LogSentenceContext): Sen
   // In a one-member cluster there is nobody to ask. The node goes straight to phase 1, which is logged separately.
   if (asked.length === 0) return null;
   const text =
-    'has not heard from a leader for a while. Before it takes over, ' +
-    `it asks ${formatNodes(asked, label)} whether the leader is alive (a "pre-vote")`;
+    'has not heard from a leader for a while. Before it tries to lead, ' +
+    `it asks ${formatNodes(asked, label)} whether they hear from one (a "pre-vote")`;
   return infoOnce(logTracker, text, `${record.node} pre-vote`);
 }
 
@@ -209,6 +209,6 @@ function readServedSentence(index: Slot, { record, label, logTracker }: LogSente
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
   const why = logTracker.lacksRule
     ? ''
-    : `; the answer is up to date, because a quorum has confirmed that ${label(record.node)} is still the leader`;
+    : `; a quorum has confirmed that ${label(record.node)} still leads, so no other leader has newer data`;
   return info(`answers a read ${state}${why}`);
 }

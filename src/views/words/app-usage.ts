@@ -10,7 +10,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
     { syntax: 'put KEY VALUE', description: 'sets the value of KEY' },
     { syntax: 'get KEY', description: 'reads the value of KEY' },
     { syntax: 'delete KEY', description: 'removes KEY' },
-    { syntax: 'cas KEY OLD NEW', description: 'sets KEY to NEW if it holds OLD; for a new key, type (none) as OLD' },
+    { syntax: 'cas KEY OLD NEW', description: 'changes KEY from OLD to NEW; for a new key: cas KEY (none) NEW' },
     { syntax: 'append KEY TEXT', description: 'adds TEXT to the end of the value' },
   ],
   chat: [
@@ -28,7 +28,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
   register: [
     { syntax: 'read', description: 'reads the value' },
     { syntax: 'write VALUE', description: 'sets the value' },
-    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; (none) stands for no value' },
+    { syntax: 'cas OLD NEW', description: 'changes the value from OLD to NEW; if unset: cas (none) NEW' },
   ],
   custom: [],
 };

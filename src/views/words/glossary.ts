@@ -41,14 +41,13 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'One instance of Paxos, in which the nodes agree on one value. A cluster can run many, one after the ' +
       'other: decree 0, decree 1 and so on.',
-    screenLocation: 'the header shows the current decree, and pressing d starts the next one',
+    screenLocation: 'the header; press d to start the next decree',
   },
   {
     word: 'ballot',
     text:
-      'A numbered attempt to get a value accepted (many books say "proposal number"). Ballot 2.p1 has two parts: ' +
-      'round 2, and proposer p1, who alone may use it; ballots are ordered by round, then by node number: ' +
-      '1.p1 < 2.p0 < 2.p1.',
+      'A numbered attempt to get a value accepted (many books say "proposal number"): ballot 2.p1 is round 2 of ' +
+      'proposer p1. Ballots are ordered by round, then by proposer: 1.p1 < 2.p0 < 2.p1.',
     screenLocation: 'the "ballot" column of the node table',
     searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number, round or term',
   },
@@ -56,7 +55,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'value',
     text:
       'The data that the nodes agree on, such as a number, a film or the next command of a database. A proposal is ' +
-      'a ballot together with a value: 1.p0 = x means that ballot 1.p0 proposes the value x.',
+      'a ballot together with a value: the screens write 1.p0 = x for the value x in ballot 1.p0.',
     screenLocation: 'the "accepted" and "decided" columns of the node table',
     searchWords:
       'what is a proposal, difference between proposal number and value, ballot or value, what are they agreeing on',
@@ -81,23 +80,23 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'promise',
     text:
       "An acceptor's answer to a prepare (phase 1): the acceptor will reject every lower ballot, even after a crash. " +
-      'The promise also reports the last proposal that the acceptor accepted, which may already be chosen.',
+      'The promise also reports the last value that the acceptor accepted, in case that value is already chosen.',
     screenLocation: 'the "promised" column of the node table',
   },
   {
     word: 'accept',
     text:
       'In phase 2, a proposer asks the acceptors to accept (vote for) a value, and they do so unless they have ' +
-      'promised a higher ballot. If the promises reported accepted values, the proposer must use the one from the ' +
-      'highest ballot; otherwise any value will do.',
+      'promised a higher ballot. The proposer must use the value of the highest earlier vote that it heard of in ' +
+      'phase 1; if it heard of none, it picks its own value.',
     screenLocation: 'the "accepted" column of the node table',
   },
   {
     word: 'quorum, majority',
     text:
       'Enough acceptors to choose a value: usually a majority (more than half), such as 2 of 3 or 3 of 5. ' +
-      "Any two quorums share an acceptor, so the next proposer's quorum includes an acceptor that voted for the " +
-      'chosen value.',
+      'Any two quorums share an acceptor: once a quorum has voted for a value, every later quorum includes one of ' +
+      'those voters.',
     screenLocation: 'the page that says why a value was chosen (press y)',
     searchWords: 'how many votes are needed with five servers',
   },
@@ -144,8 +143,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'p0 a3 l7 r0 c5',
     text:
-      'Names of nodes. The letter is the role: p for proposer, a for acceptor, l for learner, r for replica, c for ' +
-      'client. The numbers run on across the roles (p0, p1, a2, a3), but an atomic broadcast starts each role at 1.',
+      'Names of nodes, made of a letter and a number. The letter is the role: p for proposer, a for acceptor, l for ' +
+      'learner, r for replica, c for client.',
     screenLocation: 'node table',
     searchWords: 'what does p0 mean, what is r0',
     runWords: 'how does Paxos work, step by step',
@@ -170,7 +169,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that counts the votes of acceptors to find out which value is chosen. It needs a quorum of votes for ' +
       'the same ballot, since votes from different ballots do not add up.',
-    screenLocation: 'the node table, with a name such as l7',
+    screenLocation: 'the node table, where the names of learners begin with the letter l',
   },
   {
     word: 'client',
@@ -192,13 +191,13 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A numbered place for one command in a replicated log; replicas execute the slots in order. Each slot has its ' +
       'own instance of Paxos, which may need several ballots to choose the command.',
-    screenLocation: 'run a replicated log, and press 4 for the list of slots',
+    screenLocation: 'start a cluster of replicas, and press 4 for the list of slots',
     searchWords: 'difference between a ballot and a slot',
   },
   {
     word: 'log',
     text: 'The list of commands that all replicas execute in the same order, one command in each slot.',
-    screenLocation: 'run a replicated log, and press 4 for the list of slots',
+    screenLocation: 'start a cluster of replicas, and press 4 for the list of slots',
   },
   {
     word: 'replica, follower',
@@ -216,14 +215,14 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'snapshot',
     text:
-      'A copy of the data after executing the log up to some slot. That part of the log can then be deleted. ' +
+      'A copy of the data that a replica has at some slot, so that the log before that slot can be deleted. ' +
       'A replica that was down for a long time catches up from a snapshot.',
     screenLocation: 'event log of a cluster of replicas',
   },
   {
     word: 'heartbeat',
     text: 'A message that the leader sends regularly, so that the other nodes know that the leader is still running.',
-    screenLocation: 'run a replicated log, type ":level debug", and look at the list of messages',
+    screenLocation: 'start a cluster of replicas, type ":level debug", and look at the list of messages',
   },
   {
     word: 'pre-vote',

@@ -48,9 +48,9 @@ export const resultWords = (result: string): string =>
 export const slotValueWords = (slot: Slot, { ballot, value }: Proposal, ballotText: BallotFormatter): string =>
   `${ballotText(ballot)} = ${batchWords(value)} in slot ${slot}`;
 
-/** Returns "slot 3", "slots 3-7" or "no slots (starting at 3)". */
+/** Returns "slot 3", "slots 3-7" or "none for slot 3". */
 export function slotWords(first: Slot, count: number): string {
-  if (count === 0) return `no slots (starting at ${first})`;
+  if (count === 0) return `none for slot ${first}`;
   return count === 1 ? `slot ${first}` : `slots ${first}-${first + count - 1}`;
 }
 
@@ -62,14 +62,14 @@ function blockedReasonWords(
   if (change !== undefined) {
     const operation = shortOperation(change);
     if (nodes.length === 0) return `no longer delays "${operation}"`;
-    return `delays "${operation}", because it gets no answer from ${names}`;
+    return `delays "${operation}", because the new members would have no quorum (no answer from ${names})`;
   }
   if (leaving === undefined) return `waits for ${names}`;
   if (nodes.length === 0) return 'completes the membership change';
-  if (leaving.length === 0)
-    return `waits for ${names} to catch up: a membership change is done only when enough members have the whole log`;
+  const waits = `cannot complete the membership change yet: too few members have the whole log (behind: ${names})`;
+  if (leaving.length === 0) return waits;
   const removed = leaving.map(label).join(', ');
-  return `waits for ${names} to catch up with the log; until then, ${removed} must keep running despite being removed`;
+  return `${waits}. Keep ${removed} running: the log may have to be copied from a removed member`;
 }
 
 export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): string {
@@ -104,7 +104,7 @@ export function firedTimerText(timer: Timer['type'], effects: readonly Effect[])
 }
 
 const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
-  'token-resend': 'got no answer from the next node and resends its election message',
+  'token-resend': 'got no answer to its election message and sends it again',
   'election-silence': 'has received no election message for a while and restarts the election',
   'announce-resend': 'resends the election result to the nodes that have not confirmed the result',
   'start-query': 'has not received the election result yet and asks for it',
@@ -118,13 +118,13 @@ const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   'commander-resend': 'has too few votes so far and resends its accept message',
   heartbeat: 'sends its next heartbeat',
   'election-timeout': 'has received nothing from a leader for a while',
-  'pre-vote-timeout': 'stops waiting for the other replicas to say whether they have a leader',
+  'pre-vote-timeout': 'had asked whether a leader is alive; the time for answers is up',
   'catch-up': 'asks whether it has missed a decision',
   'snapshot-resend': 'got no answer and asks for the snapshot again',
   'join-resend': 'got no answer and asks again to join the cluster',
   'operation-retry': 'got no answer and sends its request again',
   'lane-due': 'sends its next request',
-  'submit-due': 'stops waiting for more input and submits the values that it has so far',
+  'submit-due': 'sends the values that it has collected so far',
   'submit-resend': 'got no answer and sends its values again',
   'acceptor-probe': 'asks which acceptors are running',
   lead: 'sends its next heartbeat, and resends unanswered messages',
@@ -177,13 +177,13 @@ export function logEffectWords(
     case 'applied':
       return `applies slot ${effect.decree}, history ${formatDigest(effect.history)}`;
     case 'snapshot':
-      return `${effect.installed ? 'installs' : 'takes'} a snapshot of the slots below ${effect.decree}`;
+      return `${effect.installed ? 'loads' : 'creates'} a snapshot of the slots below ${effect.decree}`;
     case 'compacted':
       return `deletes the slots below ${effect.decree} from its log`;
     case 'configured': {
       const { number, from, members } = effect.configuration;
       const names = members.map(({ node }) => label(node)).join(', ');
-      return `knows that from slot ${from} on, the members are ${names} (configuration ${number})`;
+      return `knows that configuration ${number} starts at slot ${from} and has the members ${names}`;
     }
     case 'blocked':
       return blockedReasonWords(effect, label);
@@ -194,7 +194,7 @@ export function logEffectWords(
     case 'respond':
       return `gets ${effect.result.startsWith('not done: ') ? plainResult(effect.result) : resultWords(effect.result)}`;
     case 'read-served':
-      return `answers a read, using the state after executing the slots below ${effect.index}`;
+      return `answers a read; the answer reflects all commands before slot ${effect.index}`;
     default:
       return unreachable(effect);
   }

@@ -173,8 +173,10 @@ function slotMessageValue(message: SlotMessage, ballotText: BallotFormatter): st
       const { part, parts, pvalues, from, compactedBelow } = message;
       const forgotten = compactedBelow > from ? `, forgot below ${compactedBelow}` : '';
       const cut = parts === 1 ? '' : `, part ${part + 1} of ${parts}`;
-      const reported = pvalues.length === 0 ? 'nothing' : formatSlots(pvalues.map(({ slot }) => slot));
-      return `from slot ${from} on${forgotten}: had accepted ${reported}${cut}`;
+      const votes = pvalues.length === 1 ? 'a vote' : 'votes';
+      const reported =
+        pvalues.length === 0 ? 'no votes' : `${votes} in ${formatSlots(pvalues.map(({ slot }) => slot))}`;
+      return `from slot ${from} on${forgotten}: reports ${reported}${cut}`;
     }
     case 'slot-accept': {
       const { first, values } = message;
@@ -257,10 +259,10 @@ const datagramRefusalTexts: { readonly [Reason in Exclude<DatagramRefusalReason,
   'other cluster': 'the sender belongs to another cluster',
   'other configuration': 'the sender and this node were started with different cluster settings',
   'unknown sender': 'the sender is not a known node of this cluster',
-  'not for this disk': 'the message is meant for another node, or this node lost its disk and counts as a new node',
+  'not for this disk': 'the message names another receiver (a node that loses its disk gets a new identity)',
   'not the disk of that seat': 'the sender lost its disk and may have forgotten promises, so its votes do not count',
   'other key': "the message is not signed with this cluster's key",
-  'earlier start': 'this node has restarted, and the message is meant for its old process',
+  'earlier start': 'the message is outdated: its sender did not know that this node had restarted',
   repeated: 'the message is a copy of an earlier one',
 };
 

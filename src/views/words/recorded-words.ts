@@ -24,7 +24,8 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^node (\d+) is a member with another disk; remove it in the same command$/,
-    'node $1 has a new disk, so it must be removed and added again: use "members remove $1 add $1"',
+    'node $1 has a new disk and may have forgotten its promises. ' +
+      'To make it a new member, use "members remove $1 add $1"',
   ],
   [
     /^quorums (\d+)\+(\d+) are more than (\d+) members can form$/,
@@ -37,12 +38,12 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^expected "members add NODE remove NODE quorums 2\+2", or some of these parts$/,
-    'expected a command such as "members add 3" or "members add 3 remove 1". ' +
-      'To set the quorum sizes, write "members quorums 3+2" (3 for phase 1, 2 for phase 2)',
+    'expected node numbers, as in "members add 3" or "members add 3 remove 1", ' +
+      'or quorum sizes, as in "members quorums 3+2" (3 for phase 1, 2 for phase 2)',
   ],
   [
     /^(".*") is no node to add: expected a number below (\d+), or with its disk, as (\S+)$/,
-    'cannot add $1: expected a node number below $2, such as 3, or a node number and a disk id, such as $3',
+    'cannot add $1: expected a node number below $2, such as 3, or that number with the id of its disk, such as $3',
   ],
   [
     /^(".*") is no node to remove: expected a number below (\d+)$/,
@@ -61,8 +62,8 @@ const appResults: readonly Rewording[] = [
   [/^not understood: ((?:open ACCOUNT|put KEY VALUE|read), .*) or (.*)$/, 'not understood; expected one of: $1, $2'],
   [
     /^not understood: an operation is one line; words with spaces go in "double quotes"$/,
-    'not understood; the operation has a line break, or a misplaced quote or "(". ' +
-      'Write it on one line, and put "double quotes" around whole arguments only',
+    'not understood; the operation has a line break, or a misplaced quote or parenthesis. ' +
+      'Write it on one line, and quote an argument like this: "two words"',
   ],
   [
     /^no: an amount is a whole number from 1 on, of at most ten digits$/,
@@ -83,7 +84,7 @@ export const plainResult = (result: string): string =>
 
 // Reasons for ignoring a message.
 
-const stopped = 'so this replica stops. Its log may be wrong: restart the replica only with an empty disk';
+const stopped = 'so this replica stops. Its log may be wrong, so erase its disk before you restart it';
 
 /**
  * Take care when you edit the displayed texts below: users' scenario files contain them as expected output. Those
@@ -93,7 +94,7 @@ const stopped = 'so this replica stops. Its log may be wrong: restart the replic
 const ignoredReasons: readonly Rewording[] = [
   [
     /^an? (prepare|accept) from a node that does not own its ballot$/,
-    'only the proposer that owns a ballot may send $1 messages for that ballot',
+    'this $1 message uses a ballot that does not belong to its sender',
   ],
   [
     /^(prepare|accept) (\S+) from a node that does not own this ballot$/,
@@ -116,10 +117,13 @@ const ignoredReasons: readonly Rewording[] = [
     'ballot $1 may have only one value, but an earlier vote in that ballot was for a different value',
   ],
   [/^a (promise|accepted|rejected) from a node that is not an acceptor$/, 'only acceptors may send $1 messages'],
-  [/^a decision from a node that is neither learner nor proposer$/, 'only learners and proposers may send a decision'],
+  [
+    /^a decision from a node that is neither learner nor proposer$/,
+    'only learners and proposers may announce the decided value',
+  ],
   [
     /^a decision that contradicts the known one: (.*)$/,
-    'this node knows that the decision is $1, but the message names another value',
+    'this node has already decided $1, but the sender announces a different decision',
   ],
   [
     /^asked to vote, but this node has lost the disk with its promises$/,
@@ -139,18 +143,18 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^this cluster hosts no programs$/,
-    'the message is meant for a cluster started with "paxos-tui host", but this cluster runs basic Paxos',
+    'the message is meant for a program of your own (see "paxos-tui host"), but this cluster runs the built-in Paxos',
   ],
   [
     /^(\S+): this cluster has no log$/,
-    '$1 messages belong to a replicated log or an atomic broadcast, but this cluster runs basic Paxos',
+    'the message type $1 belongs to a replicated log or an atomic broadcast, but this cluster runs basic Paxos',
   ],
   [/^(\S+): this cluster replicates a log$/, 'a replicated log does not use messages of the type "$1"'],
   [/^(\S+): clients have no log$/, '$1 messages are not meant for clients'],
   [/^(\S+): not a valid batch of (\w+)$/, 'the list of $2 in this $1 message is not valid'],
   [
     /^the log of another run of this cluster$/,
-    'the sender and this replica have different logs; one log is left over from an earlier run of the cluster',
+    'the sender and this replica belong to different runs of the cluster, so their logs must not be mixed',
   ],
   [
     /^the snapshot of the slots below (\d+) does not match its digest$/,
@@ -166,28 +170,29 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^a snapshot that cannot be read: saved session (\S+) has not mark and results$/,
-    'the received snapshot cannot be read: its data about client session $1 is incomplete',
+    'the received snapshot cannot be read: its data about a client (session $1) is incomplete',
   ],
   [
     /^a snapshot that cannot be read: a saved state ends after (\d+) pairs' first half$/,
-    'the received snapshot cannot be read: after $1 fields, it has a key without a value',
+    'the received snapshot cannot be read: a list in it breaks off in the middle of an entry (at position $1)',
   ],
   [/^read (\d+): (".*") is not a read$/, 'request $1 is marked as read-only, but its command $2 is not a read'],
   [/^a snapshot that cannot be read: (.*)$/, 'the received snapshot cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'only a member can let this replica join, and replica $1 is not a member. Start one of the members. ' +
+    'this replica cannot join through replica $1, which is not a member of the cluster. ' +
+      'Make sure that a member is running. ' +
       'If all members have lost their disks, stop every replica and start again with a new log',
   ],
   [
     /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,
     'this replica stops, because its log differs from that of other replicas (node ids $1) somewhere before slot $2. ' +
-      'Restart this replica only with an empty disk',
+      'Erase the disk of this replica before you restart it',
   ],
   [/^this replica stops, and its disk must not be used again: (.*)$/, `$1, ${stopped}`],
   [
     /^this session has ended; restart the client$/,
-    'this client has ended its session with the cluster, so it sends no more operations; restart the client',
+    'this client has signed off from the cluster, so it sends no more operations; restart the client',
   ],
   [
     /^there is no replica (\d+) in this cluster$/,

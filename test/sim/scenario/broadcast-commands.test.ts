@@ -67,11 +67,11 @@ describe('lead', () => {
 
   test('is refused without a quorum, for a node that is not a proposer, and if an acceptor hears a leader', () => {
     expect(failure(cluster, 'lead p1 with a1')).toBe(
-      'p1 could not reach a quorum of acceptors, so it could not start phase 1',
+      'p1 did not start phase 1: it first asks which acceptors are available, and too few are',
     );
     expect(failure(cluster, 'lead a1')).toBe('a1 is not a proposer');
     expect(failure(cluster, 'lead p1', 'pause a3', 'lead p2 with a2,a3')).toBe(
-      'a3 will not help to elect a new leader, because it still hears from the current one',
+      'a3 sees no need for a new leader: it believes that the current leader is alive',
     );
   });
 });
@@ -79,9 +79,9 @@ describe('lead', () => {
 describe('a value', () => {
   test('is submitted, decided, printed and acknowledged; its bytes are shown as text', () => {
     const said = lastSaid('start l1', 'lead p1', 'submit c1 value=grün ja', 'quietly deliver everything');
-    expect(said).toContain('p1 counts a quorum of votes for 1.p1 = grün ja in slot 0');
+    expect(said).toContain('p1 has votes from a quorum in ballot 1.p1, so slot 0 is decided: grün ja');
     expect(said).toContain('l1 prints grün ja');
-    expect(said).toContain('c1 is told that its value with sequence number 1 is decided');
+    expect(said).toContain('c1 is told that its submission 1 has been decided');
     expect(lastSaid('lead p1', 'submit c1 value=grün', 'deliver c1->p1 submit grün')[0]).toMatch(/^p1 receives/);
   });
 
@@ -122,8 +122,7 @@ describe('a proposer that is started twice', () => {
 
   test('must belong to a broadcast: a replica or an acceptor cannot run twice', () => {
     const noSecondProcess = new RegExp(
-      'cannot start a second process with the id of \\w+\\. ' +
-        'Scenarios support this only for the proposers of an atomic broadcast$',
+      'cannot run two copies of \\w+; "start NODE again" works only for a proposer in "cluster broadcast"$',
     );
     expect(failure('cluster replicas=3', 'start r0 again')).toMatch(noSecondProcess);
     expect(failure(cluster, 'start a1 again')).toMatch(noSecondProcess);
@@ -144,10 +143,10 @@ describe('nodes that start late', () => {
   test('let a replicated log bootstrap once they have started', () => {
     const { blocks } = replayed(['cluster replicas=3 late=r2', 'start r2', 'quietly deliver everything']);
     expect(blocks[0]?.actualLines).toEqual([
-      'r0, r1, c3 are running, but the cluster cannot form until all its members have started',
+      'r0, r1, c3 are running, but the cluster cannot begin work until all its members have started',
     ]);
     expect(blocks.at(-1)?.actualLines).toContain(
-      'r0 knows that from slot 0 on, the members are r0, r1, r2 (configuration 0)',
+      'r0 knows that configuration 0 starts at slot 0 and has the members r0, r1, r2',
     );
   });
 
@@ -174,7 +173,7 @@ test('inject sends messages of a broadcast, and refuses invalid ones', () => {
     expect(failure(cluster, `inject a1->l1 present ${table} in force`)).toContain('is not a valid message');
   }
   expect(failure(cluster, 'inject a1->p1 p2b 1.p1 slot 0')).toContain(
-    'is not a valid message; expected a message such as "accept 1.p1 slot 0: no-op"',
+    'is not a valid message; expected a message such as "rejected 1.p1 promised 2.p1"',
   );
 });
 
@@ -195,7 +194,7 @@ describe('wait', () => {
     expect(said.filter((line) => line.startsWith('l1 prints'))).toEqual(['l1 prints x']);
     expect(lastSaid('crash a1', 'crash a2', 'wait 2s')).toEqual(['(nothing)']);
     expect(replayed(['cluster proposers=1', 'propose c5 value=x', 'wait 1s']).blocks.at(-1)?.actualLines).toContain(
-      'l4 counts a quorum of votes: 1.p0 = x is decided',
+      'l4 has votes from a quorum in ballot 1.p0, so the value x is decided',
     );
   });
 
@@ -210,11 +209,11 @@ test('the command "found" activates a configuration without electing a leader', 
   ]);
   expect(lastSaid('found p1 with a1,a2', 'in-flight')).toEqual(['(nothing)']);
   expect(failure(cluster, 'found p1 with a1')).toBe(
-    'p1 could not set up the cluster. Before phase 1, a quorum of acceptors must ' +
-      'store the list of all acceptors, but too few did',
+    'p1 could not set up the cluster. It must first tell a quorum of acceptors ' +
+      'which nodes may vote, but too few acceptors confirmed that list',
   );
   expect(failure('cluster replicas=3', 'found r0')).toBe(
-    'this command works only in an atomic broadcast, not in a replicated log',
+    'this command works only in a scenario that begins with "cluster broadcast"',
   );
 });
 

@@ -207,7 +207,7 @@ describe('commands for processes and disks', () => {
       '  a2 -> p0 promise 1.p0',
     ]);
     expect(failure(...held, 'crash a2', 'sync a2').reason).toBe(
-      'a2 is not waiting for its disk, so there is nothing to sync',
+      'a2 has no disk write to finish; "sync" finishes a write that "hold-disk" has held',
     );
   });
 
@@ -297,9 +297,9 @@ describe('an invalid command fails with its line number', () => {
     [
       'cluster observers=5',
       '"observers=5" is not valid; expected proposers=N, ' +
-        'acceptors=N, learners=N, clients=N, friends=NAMES, quorum=N, storage=memory|disk, ' +
-        'late=NODE, quirk=NAME or crash=PLAN. For a replicated log, write "cluster replicas=3". ' +
-        'For an atomic broadcast, write "cluster broadcast"',
+        'acceptors=N, learners=N or clients=N. For a replicated log, write "cluster replicas=3". ' +
+        'For an atomic broadcast, write "cluster broadcast". ' +
+        'docs/scenarios.md explains the other options: friends=, quorum=, storage=, late=, quirk= and crash=',
     ],
     [
       'cluster friends=5',

@@ -45,7 +45,7 @@ describe('lead', () => {
 
   test('fails if the replica cannot be elected, or the command is malformed', () => {
     expect(failure('lead r0', 'pause r2', 'lead r1 with r2')).toBe(
-      'r2 will not help to elect a new leader, because it still hears from the current one',
+      'r2 sees no need for a new leader: it believes that the current leader is alive',
     );
     expect(failure('crash r1', 'lead r0 with r1')).toBe(
       'r0 could not start phase 1. It first asked the other replicas whether the leader is gone (a pre-vote), ' +
@@ -82,7 +82,7 @@ test('quietly runs the whole command, but prints only its main events', () => {
   const asked = ['drop all', 'lead r0', 'propose c4 value=put a 1'];
   expect(lastSaid(...asked, 'quietly deliver everything')).toEqual([
     'r0 proposes 1.r0 = put a 1 in slot 0, its own value',
-    'r0 counts a quorum of votes for 1.r0 = put a 1 in slot 0',
+    'r0 has votes from a quorum in ballot 1.r0, so slot 0 is decided: put a 1',
     'r0 applies slot 0, history 3e00d7ba',
     'c4 gets ok',
   ]);

@@ -181,7 +181,34 @@ test('the configuration of a broadcast may be called a table', () => {
 
 test('a promise for slots may be selected and quoted in its released wording', () => {
   const file = readFileSync('scenarios/log/a-promise-in-parts-counts-when-it-is-complete.txt', 'utf8');
-  const released = file.replace(/from slot (\d+) on: had accepted/g, 'from $1 on: had');
+  const released = file
+    .replace(/from slot (\d+) on: (?:reports|had accepted)/g, 'from $1 on: had')
+    .replace(/had (?:a vote|votes) in/g, 'had')
+    .replaceAll('had no votes', 'had nothing');
   expect(released).not.toBe(file);
   expect(differences(...released.split('\n'))).toEqual([]);
+});
+
+test.each([
+  ['r0 -> r1 decisions no slot from 3 on', 'r0 -> r1 decisions none for slot 3'],
+  ['r0 -> r1 decisions no slots (starting at 3)', 'r0 -> r1 decisions none for slot 3'],
+  ['promise 1.0 from slot 3 on: had accepted slots 3-4', 'promise 1.0 from slot 3 on: reports votes in slots 3-4'],
+  ['promise 1.0 from slot 3 on: had accepted', 'promise 1.0 from slot 3 on: reports'],
+  [
+    'r0 delays "members add 3", because it gets no answer from r1, r3',
+    'r0 delays "members add 3", because the new members would have no quorum (no answer from r1, r3)',
+  ],
+  [
+    'r0 waits for r2 to catch up with the log; the change removes r1, which must run until then',
+    'r0 cannot complete the membership change yet: too few members have the whole log (behind: r2). ' +
+      'Keep r1 running: the log may have to be copied from a removed member',
+  ],
+  [
+    'a2 refuses p0: only the proposer that owns a ballot may send prepare messages for that ballot',
+    'a2 refuses p0: this prepare message uses a ballot that does not belong to its sender',
+  ],
+])('a released line is compared by its current wording: %s', (released, current) => {
+  const cluster = { protocol: 'log', nodesByName: new Map() } as const;
+  expect(comparableAnswerLine(released, 'deliver', cluster)).toBe(current);
+  expect(comparableAnswerLine(current, 'deliver', cluster)).toBe(current);
 });

@@ -75,7 +75,8 @@ test('a duel is logged in the terms of the Paxos paper', () => {
     'p1 prepares ballot 2.p1: asks a2, a3, a4 for promises',
     'a3 promises 2.p1 to p1; had accepted x in ballot 1.p0',
     'a3 rejects prepare 1.p0 from p0: it has promised the higher ballot 2.p1',
-    'p0 sees that its ballot 1.p0 is pre-empted by 2.p1; it will wait, then try a higher ballot',
+    'p0 sees that its ballot 1.p0 is pre-empted by 2.p1, a higher ballot; ' +
+      'it will wait, then try again with a new ballot',
     'a4 promises 2.p1 to p1; had accepted nothing',
     'p1 has a quorum of promises for 2.p1 (a3, a4): must propose x, because a3 accepted it in ballot 1.p0',
   ]);
@@ -98,17 +99,17 @@ describe('the election', () => {
       send([p0], { type: 'role', election: 1, leader: l5, roles }),
     );
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
-      'l5 sends p0 a message (a "token") that nominates l5 as the node that assigns the roles',
+      'l5 nominates itself to assign the roles, and sends the nomination (a "token") to p0',
       'p0 sends token-ack 5 of election 1 to l5',
-      'p0 sends p1 the token that nominates l5; the node with the highest id will win the election',
-      'p0 sends p1 a message (a "token") that nominates p0 as the node that assigns the roles',
-      'p1 does not forward the token that nominates p0, since p1 has a higher id and the highest id wins',
+      'p0 passes the nomination of l5 on to p1; the nominee with the highest id wins',
+      'p0 nominates itself to assign the roles, and sends the nomination (a "token") to p1',
+      'p1 does not pass on the nomination of p0, since p1 has a higher id and the highest id wins',
       'p1 sends token-ack 0 of election 1 to p0',
       'p1 wins election 1: it has the highest id of all reachable nodes',
       'p1 gives p0 their roles',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
-      'p0 sends p1 the token that nominates l5; the node with the highest id will win the election',
+      'p0 passes the nomination of l5 on to p1; the nominee with the highest id wins',
       'p1 wins election 1: it has the highest id of all reachable nodes',
       'p1 gives p0 their roles',
     ]);
@@ -128,7 +129,7 @@ describe('the election', () => {
   test('a skipped neighbour and a restarted election are logged', () => {
     const script = new TraceScript();
     script.acts(p0, { type: 'suspect', node: p1 });
-    expect(lastOf(script, 'warning')).toBe('p0 gets no answer from p1, so it skips that node in the election');
+    expect(lastOf(script, 'warning')).toBe('p0 gets no answer from p1, so the election goes on without that node');
     const timer = { type: 'election-silence', election: 1, heard: 0 } as const;
     script.step(p0, { type: 'timer', timer }, [setTimer(timer, singleDecreeTimerWaits.electionSilence, 0)], null);
     expect(logOf(script.records).length).toBe(2);
@@ -143,7 +144,7 @@ describe('resends and routine messages are logged only at level debug', () => {
     ['repeats accept 1.p0 = x to a2', accept('1.0', 'x')],
     ['tells a2 that x is decided', decision('1.0', 'x')],
     ['asks a2 what was decided', { type: 'query', decree }],
-    ['waits for the signal to start Paxos, and asks a2 whether the election is over', { type: 'start-query' }],
+    ['has not been told to start Paxos yet, so it asks a2 whether it may start', { type: 'start-query' }],
   ] as const)('%s', (text, message) => {
     const script = new TraceScript();
     script.acts(p0, send([a2], message));
@@ -245,7 +246,8 @@ describe('users, faults and refusals', () => {
     ],
     [
       'the network delivers 10 % of all messages out of order; ' +
-        'loses accept messages in bursts (5 % of the messages start a burst, which lasts about 4 messages); ' +
+        'loses accept messages in bursts (a burst loses about 4 messages in a row; ' +
+        'each message has a 5 % chance to start one); ' +
         'holds back all prepare messages to a3 until you release them',
       [
         { ...noFault, reorderRatio: 0.1 },
@@ -268,8 +270,8 @@ describe('users, faults and refusals', () => {
     script.records.push({ ...envelope, ...newer, datagrams: 1 });
     expect(logOf(script.records, 'warning')).toEqual([
       'a2 refuses a message (12 bytes) from 127.0.0.1:5000: the message is not in a valid format',
-      'a2 refuses a message from 127.0.0.1:5000: the message is not in a valid format ' +
-        '(899 earlier messages had the same problem)',
+      'a2 refuses 900 messages for the same reason, the last one from 127.0.0.1:5000: ' +
+        'the message is not in a valid format',
       'a2 refuses a message (12 bytes) from 127.0.0.1:5000: the sender runs another version of paxos-tui ' +
         '(unknown message type 41); start all nodes with the same version',
     ]);
@@ -286,8 +288,8 @@ describe('users, faults and refusals', () => {
     expect(logOf(script.records).slice(1)).toEqual([
       'c6 is asked to propose 7 through proposer p1',
       'c6 gets no answer from p0, so it asks p1 instead',
-      'c6 ignores a message from l5: this node knows that the decision is x, but the message names another value',
-      'decree 1 begins: a new instance of Paxos, to agree on one more value',
+      'c6 ignores a message from l5: this node has already decided x, but the sender announces a different decision',
+      'decree 1 begins: the nodes run Paxos to agree on one more value',
       'the pace is slow',
       'look here',
       'the run is over: stopped by the user',

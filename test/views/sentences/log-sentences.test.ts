@@ -86,8 +86,8 @@ describe('a read', () => {
     });
     expect(lines).toEqual([
       "r0 delays c4's read (get x) until a quorum confirms that r0 still leads",
-      'r0 answers a read with the data as of slot 2; the answer is up to date, ' +
-        'because a quorum has confirmed that r0 is still the leader',
+      'r0 answers a read with the data as of slot 2; a quorum has confirmed that r0 still leads, ' +
+        'so no other leader has newer data',
     ]);
   });
 
@@ -125,8 +125,8 @@ describe('a replica that restarts', () => {
   test('with a different disk is logged as unable to vote', () => {
     const lines = added((script) => script.restarts(r1, [], false), ['warning']);
     expect(lines).toEqual([
-      'r1 restarts (its 2nd start) with a different disk: it may have forgotten promises, ' +
-        'so it cannot vote until it is added as a member again',
+      'r1 restarts (its 2nd start) without its original disk: it may have forgotten promises, ' +
+        'so it cannot vote. Remove it and add it again, so that it counts as a new member',
     ]);
   });
 });
@@ -139,7 +139,7 @@ test('a join reply is worded differently for a joining node and for initial memb
   });
   expect(lines).toEqual([
     'r0 tells r1, r2 which replicas are members of the cluster',
-    'r0 lets r3 copy the log; r3 cannot vote until a "members add" command makes it a member',
+    'r0 lets r3 copy the log, but r3 cannot vote until you add it with "members add"',
   ]);
 });
 
@@ -159,7 +159,7 @@ test('at trace level decisions a new leader is logged at info, and applied slots
   };
   const records = [...script.records, facts];
   expect(linesOf(records).at(-1)).toBe(
-    'r1 leads with ballot 2.r1: r1 and r2 promised it for slot 4 and all later slots',
+    'r1 leads with ballot 2.r1: r1 and r2 promised that ballot for slot 4 and all later slots',
   );
   expect(linesOf(records, ['debug']).at(-1)).toBe('r1 executes slots 4-5');
 });
