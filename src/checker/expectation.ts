@@ -72,7 +72,7 @@ export function createExpectation(): ExpectationFold {
 }
 
 /** The explanation of a failed expectation when nothing is known to block the cluster. */
-export const noReasonFoundText = 'no reason was found; the cluster may just need more time';
+export const noReasonFoundText = 'nothing is known to block the cluster; it may just need more time';
 
 /**
  * Explains why the cluster did not finish its work. Returns null if the cluster did finish, or if there is nothing to
@@ -115,7 +115,7 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
     };
   }
   const share = `${decidedNodesCount} of the ${decisionReceiversCount}`;
-  const known = `${share} running learners and clients have learned the decision`;
+  const known = `${share} running nodes that need the decision have learned it`;
   if (elapsedMs < withinMs) return { state: 'open', text: known };
   return { state: 'failed', text: `after ${secondsText(withinMs)}, ${known}` };
 }
@@ -167,8 +167,8 @@ function unproposedValueText({ learnedValues }: ClusterView): string | null {
   const count = learnedValues?.unproposedValues.count ?? 0;
   if (count === 0) return null;
   return (
-    `${formatQuantity(count, 'value')} ${count === 1 ? 'was' : 'were'} learned, but no client has reported ` +
-    `submitting ${count === 1 ? 'it' : 'them'}`
+    `${formatQuantity(count, 'value')} ${count === 1 ? 'was' : 'were'} learned, but the checker has not yet ` +
+    `seen a client submit ${count === 1 ? 'it' : 'them'}`
   );
 }
 
@@ -179,7 +179,7 @@ function allLearnedText(view: ClusterView): string {
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;
   if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
-  const excuse = 'The other values need not be learned, because their clients exited before getting an answer';
+  const excuse = 'The other values may be lost: their clients exited without an answer and cannot resend them';
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 
@@ -285,8 +285,7 @@ class LogAnswerTracker {
     const behind = live.filter(({ node }) => (this.#applied.get(node) ?? 0) < top);
     if (behind.length === 0) return null;
     const who = formatList(behind.map((node) => node.label));
-    const have = behind.length === 1 ? 'has' : 'have';
-    return `every operation is answered, but ${who} ${have} not yet applied the log up to slot ${top - 1}`;
+    return `every operation is answered; waiting for ${who} to apply the log up to slot ${top - 1}`;
   }
 
   /**

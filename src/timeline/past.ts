@@ -185,7 +185,7 @@ export class PastVerdicts {
     const change = this.#changes.findLast((each) => each.event <= event);
     const [pending, sinceMs] = [this.#pending[index], this.#sinceMs[index]];
     if (change === undefined || pending === undefined || sinceMs === undefined) {
-      throw new Error(`no verdict is known at event ${event}`);
+      throw new Error(`the checker's verdict at event ${event} is not stored`);
     }
     return { ...change.verdict, pending, pendingSinceMs: Number.isNaN(sinceMs) ? null : sinceMs };
   }

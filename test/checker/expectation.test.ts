@@ -27,7 +27,7 @@ describe('a decision is expected', () => {
     const script = decides(expecting('decided'), l5);
     expect(stateOf(script, 10)).toEqual({
       state: 'open',
-      text: '1 of the 2 running learners and clients have learned the decision',
+      text: '1 of the 2 running nodes that need the decision have learned it',
     });
     expect(stateOf(decides(script, c6), 2000).state).toBe('held');
   });
@@ -35,7 +35,7 @@ describe('a decision is expected', () => {
   test('it fails when the time is over', () => {
     expect(stateOf(decides(expecting('decided'), l5), 1000)).toEqual({
       state: 'failed',
-      text: 'after 1 s, 1 of the 2 running learners and clients have learned the decision',
+      text: 'after 1 s, 1 of the 2 running nodes that need the decision have learned it',
     });
   });
 

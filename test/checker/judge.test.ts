@@ -174,7 +174,7 @@ describe('rules for proposers', () => {
       property: 'safe-at',
       text:
         'p1 proposes y in ballot 2.p1, but a promise reported a vote for a different value. ' +
-        'p1 must adopt the value with the highest ballot among all reported votes',
+        'p1 must propose the value of the reported vote with the highest ballot',
       evidence: [
         {
           text:
@@ -225,7 +225,7 @@ describe('rules for proposers', () => {
     const prepared = script.prepares('1.0', 'x');
     script.proposes(script.promises(a2, prepared, '1.0', null), '1.0', 'x', null);
     expect(broken(script)).toEqual(['safe-at']);
-    expect(verdictOf(script.records).violations[0]?.text).toContain('but has too few promises');
+    expect(verdictOf(script.records).violations[0]?.text).toContain('but has not received enough promises');
   });
 
   test('safe-at: a proposer counts a duplicated promise twice', () => {

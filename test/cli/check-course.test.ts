@@ -32,7 +32,7 @@ test('the files of a correct run pass, and the report lists each check', async (
     stderr: '',
     stdout: `\
 check 1  same-order     OK         the learners' files learn1 and learn2 hold the same 3 lines in the same order
-check 2  only-proposed  OK         every learned value was proposed (6 lines checked)
+check 2  only-proposed  OK         every learned value was proposed (6 values checked)
 check 3  all-learned    OK         learn1 and learn2 hold each of 2 distinct proposed values
 
 extra checks, which the course does not require:

@@ -125,12 +125,12 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- leaps',
-      /committed-offsets: n\d says that the clients' saved reading position in log "\d" is \d+/,
+      /committed-offsets: n\d says that the committed position in log "\d" \(how far clients have read\) is \d+/,
     ],
     [
       'transactions.mjs',
       '-w txn-rw-register --node-count 2 -- aborts',
-      /read-committed: transaction T1 wrote .* aborted, but transaction T2 still read .* an aborted read; see G1a /,
+      /read-committed: transaction T1 wrote .* aborted, but transaction T2 still read .* an aborted read; .* G1a/,
     ],
     [
       'transactions.mjs',

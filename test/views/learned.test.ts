@@ -120,7 +120,7 @@ describe('the three checks', () => {
     const run = new Run().submits('7', '7', '9');
     expect(run.checks).toEqual([
       'same order: OK (no value was learned yet)',
-      'only proposed: OK (learners may print only proposed values; no output yet)',
+      'only proposed: OK (no learner has printed a value yet)',
       'all learned: open (l1 has 0 of 3 values, l2 has 0)',
     ]);
     run.prints(l1, 0, '7', '9').prints(l2, 0, '7').prints(l1, 2, '7');
@@ -181,8 +181,8 @@ describe('the three checks', () => {
     expect(learnedExpectationState(run.view, 1, 1000)).toEqual({
       state: 'held',
       text:
-        'l1 and l2 learned 2 of 3 submitted values, in the same order. The other values need not be learned, ' +
-        'because their clients exited before getting an answer',
+        'l1 and l2 learned 2 of 3 submitted values, in the same order. The other values may be lost: ' +
+        'their clients exited without an answer and cannot resend them',
     });
   });
 });

@@ -43,11 +43,11 @@ export function silentNodesText(nodes: readonly NodeStatus[]): string {
     .join(', ');
 }
 
-/** Example: "p1 and p2 keep interrupting each other with higher ballots, 7 ballots so far". */
+/** Example: "p1 and p2 keep interrupting each other with higher ballots (7 ballots so far)". */
 export function duelText(view: ClusterView, rivals: ReadonlySet<NodeId>, ballots: number): string {
   const labels = [...rivals].sort((a, b) => a - b).map((node) => labelInView(view, node));
   const count = formatQuantity(ballots, 'ballot');
-  return `${formatList(labels)} keep interrupting each other with higher ballots, ${count} so far`;
+  return `${formatList(labels)} keep interrupting each other with higher ballots (${count} so far)`;
 }
 
 /** Returns a node's label. A node that is not in the view yet is "r3" in a replicated log, and "n3" otherwise. */
@@ -95,8 +95,8 @@ export function partitionedSentence(settings: FaultSettings, able: AvailableNode
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
   return (
-    `because of ${cause}, only ${labelsText(capable)} can reach a quorum, but no client can reach ` +
-    `${labelsText(capable)}`
+    `because of ${cause}, only ${labelsText(capable)} can reach a quorum, but the clients are cut off from ` +
+    (capable.length === 1 ? 'that proposer' : 'those proposers')
   );
 }
 

@@ -97,7 +97,7 @@ export class ConfigurationChecker {
         ? 'but a new configuration must have a higher number than the old one'
         : `which leaves out ${this.#names(left)}`;
     const text =
-      `${label} replaces its list of acceptors (configuration ${before.configuration.number}) ` +
+      `${label} replaces configuration ${before.configuration.number} (its list of acceptors) ` +
       `with configuration ${configuration.number}, ${why}`;
     const first = configurationEvidence(this.violations, before.origin, `${label} had stored`, before.configuration);
     this.violations.addViolation(
@@ -120,10 +120,10 @@ export class ConfigurationChecker {
   ): void {
     const told = evidence(
       origin,
-      `${this.violations.label(node)} has started to use configuration ${configuration.number}`,
+      `${this.violations.label(node)} has started to use the acceptors listed in configuration ${configuration.number}`,
     );
     const charge = (flaw: string): void => {
-      const what = `the list of acceptors (configuration ${configuration.number}) is invalid: ${flaw}`;
+      const what = `configuration ${configuration.number} (a list of acceptors) is invalid: ${flaw}`;
       this.violations.addViolation(
         'membership',
         what,
@@ -153,9 +153,9 @@ export class ConfigurationChecker {
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
     const newer = Math.max(other.number, configuration.number);
-    const rule = `Configuration ${newer} removes ${this.#names(left)}, but an atomic broadcast may only add acceptors`;
+    const rule = `Configuration ${newer} removes ${this.#names(left)}, but this protocol may only add acceptors`;
     const disks = 'An acceptor with a new disk is a different acceptor, so it cannot take the place of the old one';
-    charge(`it conflicts with configuration ${other.number}. ${rule}. ${disks}`);
+    charge(`configuration ${other.number} is also in use. ${rule}. ${disks}`);
   }
 
   #flawOf(configuration: MemberConfiguration): string | null {
@@ -174,10 +174,7 @@ export class ConfigurationChecker {
       return `${sizes}. ${rule}, so that any two quorums overlap`;
     }
     if (from !== 0)
-      return (
-        `it applies only from slot ${from} on, but in an atomic broadcast, a list of acceptors must ` +
-        `apply to all slots`
-      );
+      return `its acceptors vote only from slot ${from} on, but in this protocol they must vote on every slot`;
     return null;
   }
 
@@ -189,8 +186,8 @@ export class ConfigurationChecker {
       return !writers.has(acceptor) && !acceptor.mayHaveLostReports;
     });
     if (members.length - missing.length >= quorums.phase1) return;
-    const who = `${this.#names(missing)} had not stored the list`;
-    const text = `a node uses a list of acceptors (configuration ${number}) before a quorum has stored it: ${who}`;
+    const who = `${this.#names(missing)} had not stored that configuration`;
+    const text = `configuration ${number} (a list of acceptors) is used before a quorum has stored it. ${who}`;
     this.violations.addMissingEvent(
       'membership',
       text,

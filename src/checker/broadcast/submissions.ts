@@ -95,7 +95,7 @@ export class SubmittedValues {
       const text = `${found}, which no client submitted`;
       const first = evidence(
         origin,
-        `the value is marked as request ${sequence} of client session ${session}, but no client sent that request`,
+        `the value carries a request id (client session ${session}, request ${sequence}) that no client has used`,
       );
       this.violations.addMissingEvent('validity', text, first, told);
       return;

@@ -82,7 +82,7 @@ export function progressSentence(progress: DecreeProgress | null, configuration:
   const isChosen = votes >= quorum.phase2;
   const unknown = isChosen ? '. That is a quorum, so the value is chosen, but no node knows this yet' : '';
   const value = wordingByProtocol[protocolOf(configuration)].value(proposal.value);
-  return `${highest}, and ${votes} ${of} accepted ${value} in that ballot${unknown}`;
+  return `${highest}. Its value, ${value}, was accepted by ${votes} ${of}${unknown}`;
 }
 
 function chosenSentence(certificate: Certificate, certificateNames: CertificateNames): string {
@@ -136,8 +136,8 @@ function earlierPromiseText(
 ): string {
   if (heardBy !== null)
     return (
-      `${certificateNames.nodeLabel(heardBy)} received this vote, ` +
-      `but the recording does not show what ${certificateNames.nodeLabel(acceptor)} had promised`
+      `${certificateNames.nodeLabel(heardBy)} received this vote. ` +
+      `The recording does not show whether the promises of ${certificateNames.nodeLabel(acceptor)} allowed the vote`
     );
   const who = certificateNames.nodeLabel(acceptor);
   if (promised === null) return `${who} had made no promise before, and so was free to accept`;
@@ -204,7 +204,7 @@ function submissionSentence(
   const time =
     submission === null ? 'at a time that the recording does not show' : `at ${secondsText(submission.atMs)}`;
   const submitted = `${nodeLabel(client)} submitted ${value} ${time}.`;
-  if (request === null) return `${submitted} The recording does not show this request reaching the proposer.`;
+  if (request === null) return `${submitted} Its arrival at the proposer was not recorded.`;
   if (request.proposer === client) return submitted;
   const whose = request.client === client ? 'This request' : `The request of ${nodeLabel(request.client)}`;
   return `${submitted} ${whose} reached ${nodeLabel(request.proposer)} at ${secondsText(request.atMs)}.`;
@@ -242,7 +242,7 @@ function proposalSentence(
   const forced = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) === 0);
   if (forced.length === 0) {
     const source = `an acceptor reported accepting this value in ballot ${certificateNames.ballotText(adoptedFrom)}`;
-    return `${opening} ${who} because ${source}. The recording does not show who sent that report.`;
+    return `${opening} ${who} because ${source}. The recording does not show which acceptor.`;
   }
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
   const because = `because ${reports(forced)}`;

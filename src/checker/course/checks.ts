@@ -320,7 +320,7 @@ function checkOnlyProposed({ learned, proposed }: CheckedFiles): CourseCheck {
   for (const { file } of learned) findUnproposedLines(file, proposed, findings);
   const size = learned.reduce((sum, { file }) => sum + file.values.length, 0);
   const good =
-    size === 0 ? 'nothing was learned' : `every learned value was proposed (${formatQuantity(size, 'line')} checked)`;
+    size === 0 ? 'nothing was learned' : `every learned value was proposed (${formatQuantity(size, 'value')} checked)`;
   return createCheck(
     'only-proposed',
     2,

@@ -49,9 +49,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
   finish(): void {
     if (!this.#hasFinalRead) {
       if (this.#hasAcknowledged)
-        this.violations.addUnknownReason(
-          'the run was stopped before the clients could check the final data of each node',
-        );
+        this.violations.addUnknownReason('the run was stopped early, so the nodes were not asked for their final data');
       return;
     }
     const label = (node: NodeId): string => this.violations.label(node);
@@ -97,8 +95,8 @@ abstract class FinalReadChecker implements WorkloadChecker {
         {
           read,
           text:
-            `the checker cannot confirm that ${this.violations.label(node)} kept its data, ` +
-            `because the read at the end of the run got no result${why}`,
+            `the checker cannot confirm that ${this.violations.label(node)} kept its data. ` +
+            `The node was asked for its data at the end of the run, but returned no result${why}`,
           acknowledgedOperation: null,
         },
       ];
@@ -166,12 +164,12 @@ export class ElementSetChecker extends FinalReadChecker {
       if (first === undefined) return [];
       const [element, other] = first;
       const who = `${this.violations.label(other.node)}${other.node === read.node ? ' itself' : ''}`;
-      const share = `${lost.length} of ${formatQuantity(this.#acknowledged.size, 'value')} that clients had added`;
+      const share = `${lost.length} of ${formatQuantity(this.#acknowledged.size, 'value')} that clients had stored`;
       const reader = this.violations.label(read.node);
       const example = `${lost.length === 1 ? 'The' : 'One'} missing value is ${shortenedText(element)}`;
       const text =
         `at the end of the run, ${reader} is missing ${share}. ` +
-        `${example}, although ${who} had confirmed storing it`;
+        `${example}; ${who} had confirmed that this value was stored`;
       return [{ read, acknowledgedOperation: other, text }];
     });
     return [...lacking, ...this.missingFinalReads()];
@@ -244,10 +242,10 @@ export class CounterChecker extends FinalReadChecker {
       const open =
         this.#open.size === 0
           ? ''
-          : `. The counter is wrong whether or not the ${formatQuantity(this.#open.size, 'unconfirmed add request')} ` +
-            'took effect';
+          : `. Clients also sent ${formatQuantity(this.#open.size, 'addition')} without getting a confirmation, ` +
+            'which cannot explain the difference';
       const who = this.violations.label(read.node);
-      const sum = `the sum of all confirmed add requests is ${this.#acknowledged}`;
+      const sum = `the confirmed additions sum to ${this.#acknowledged}`;
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;
       return [{ read, text, acknowledgedOperation: this.#last }];
     });

@@ -80,7 +80,7 @@ export class RegisterChecker implements WorkloadChecker {
     const finding = withOlder === 'fits' ? first : withOlder;
     if (finding === 'unknown') {
       this.violations.addUnknownReason(
-        `key ${shortenedText(name)} had so many operations at the same time that their order could not be checked`,
+        `too many operations used key ${shortenedText(name)} at the same time, so their order could not be checked`,
       );
       return;
     }
@@ -141,8 +141,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     );
     const old = valueText(culprit.observedValue);
     return (
-      `two operations both found the same old value ${old} at key ${key} and replaced it: ${one}, and ${other}. ` +
-      'One of them should have failed, unless a write in between restored the old value'
+      `two operations both replaced the old value ${old} at key ${key}: ${one}, and ${other}. ` +
+      'A value can be replaced only once each time it is written'
     );
   }
   const seen = valueSeenBy(culprit);
@@ -163,11 +163,11 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
   if (refused !== undefined && seen !== null) {
     const cas = `${label(refused.operation.client)}'s compare-and-set`;
-    const later = `Later ${label(culprit.operation.client)} saw that the key did hold ${shortenedText(seen)}`;
+    const later = `Later ${label(culprit.operation.client)} found ${shortenedText(seen)} at that key`;
     const noWrite = 'but no write in between explains the change';
     return `${cas} reported that key ${key} did not hold the value ${shortenedText(seen)}. ${later}, ${noWrite}`;
   }
-  const noOrder = 'No order of the operations on that key gives all the results that the clients got';
+  const noOrder = 'If the operations had run one at a time, in any possible order, some result would differ';
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);
   return isWritten || seen === null ? `${what}. ${noOrder}` : `${what}, but nobody had written that value in this run`;
 }
@@ -180,7 +180,7 @@ function describeAccess(access: Access, label: NodeLabel): string {
   if (outcomeOf(operation) === 'open') return `${who} ${describeAttempt(access)}, and never gets an answer ${since}`;
   if (writtenValue !== null) return `${who} ${describeAttempt(access)}, and succeeds ${since}`;
   if (failedCasExpected !== null)
-    return `${who}'s compare-and-set fails, saying that the value is not ${valueText(failedCasExpected)} ${since}`;
+    return `${who}'s compare-and-set expects the value ${valueText(failedCasExpected)}, and fails ${since}`;
   return `${who} reads ${valueText(observedValue)} ${since}`;
 }
 

@@ -183,7 +183,7 @@ export class TransactionChecker implements WorkloadChecker {
         known.add(key);
       }
     }
-    const what = `for ${unordered} of ${formatQuantity(all, 'write')}, the order could not be checked`;
+    const what = `for ${unordered} of ${formatQuantity(all, 'write')}, the previous write to that key is unknown`;
     const why =
       'If a transaction writes a key without reading it first, the checker cannot tell which value was overwritten';
     return unordered === 0 ? [] : [`${what}. ${why}`];
@@ -217,7 +217,7 @@ export class TransactionChecker implements WorkloadChecker {
       if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each))) {
         const contradiction = this.hasLists
           ? 'but the list contains an element that T1 appends only after this read'
-          : 'but T1 itself writes that value only after this read, or has already overwritten it';
+          : "which is one of T1's own writes, but not its latest write before this read";
         return { ...step, contradiction };
       }
       if (isExpected) return step;
@@ -487,7 +487,7 @@ export class TransactionChecker implements WorkloadChecker {
         if (writer.outcome === 'failed') report('read-committed', key, abortedReadText(shown, key), writer, reader);
         const last = writer.steps.findLast((step) => step.isWrite && step.key === key);
         const what =
-          `transaction T1 wrote ${shown} and later ${last?.value} to key ${key.name}, ` +
+          `transaction T1 wrote to key ${key.name} first ${shown} and later ${last?.value}, ` +
           `but transaction T2 saw only the first of these writes ` +
           anomalyReference('an intermediate read', 'G1b');
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
@@ -581,7 +581,7 @@ type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Depen
 
 /** Names an anomaly, also by its code in Adya's classification. */
 const anomalyReference = (name: string, code: string): string =>
-  `(this error is called ${name}; see ${code} in docs/hosting.md)`;
+  `(this error is called ${name}; docs/hosting.md lists it as ${code})`;
 
 /** Names the cycle's anomaly in parentheses, such as "(this error is called write skew; ...)". */
 function anomalyName(cycle: readonly Dependency[]): string {

@@ -91,7 +91,10 @@ export class AppliedSlots {
     if (replica !== undefined && (installed ? slot < next : slot !== next)) {
       const label = this.violations.label(node);
       const applied = `${next < slot ? 'only' : 'already'} applied the slots below ${next}`;
-      const text = `${label} ${verb} a snapshot of the slots below ${slot}, although ${label} has ${applied}`;
+      const rule = installed
+        ? 'Installing an older snapshot undoes applied commands'
+        : 'A snapshot must contain exactly the applied slots';
+      const text = `${label} ${verb} a snapshot of the slots below ${slot}, although ${label} has ${applied}. ${rule}`;
       const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
       const second = evidence(origin, `the snapshot covers the slots below ${slot}`);
       this.violations.addMissingEvent(installed ? 'total-order' : 'snapshot-keeps-slots', text, first, second);
@@ -177,7 +180,7 @@ export class AppliedSlots {
     };
     const [first, second] = [evidence(known.origin, words(known)), evidence(told.origin, words(told))];
     const hint = determinismHint(this.app);
-    const text = `two snapshots differ, although both cover exactly the slots below ${slot}${hint}`;
+    const text = `two snapshots differ, although both were taken after applying the slots below ${slot}${hint}`;
     this.violations.addViolation('snapshot-keeps-slots', text, first, second);
   }
 
@@ -229,8 +232,7 @@ export class AppliedSlots {
       if (below === null || extendHistoryHash(below, digest) === history) return;
       const who = this.violations.label(node);
       const text =
-        `${who} reports a wrong checksum for its log up to slot ${slot}. ` +
-        'The values in those slots give a different checksum';
+        `${who} reports a checksum for its log up to slot ${slot} ` + `that does not match the values in those slots`;
       const before = this.slots.findHistory(slot - 1);
       const first = evidence(
         before?.historyOrigin ?? origin,
@@ -254,7 +256,7 @@ export class AppliedSlots {
       const text = `nodes applied two different values for slot ${slot}: ${known} and ${other}`;
       const first = evidence(
         origin,
-        `other nodes had applied ${known} (for a slot this old, the checker keeps only a checksum)`,
+        `other nodes had applied ${known} (the checker no longer has the value itself, because the slot is old)`,
       );
       const second = evidence(origin, `${this.violations.label(node)} applied ${other}`, { slot });
       this.violations.addViolation('agreement', text, first, second);

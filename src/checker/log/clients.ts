@@ -43,8 +43,7 @@ const answersWithoutSlotMax = 100_000;
 
 const unknownPositionText = 'the recording does not show where in the log the operation took effect';
 
-const requestText = (session: number, sequence: number): string =>
-  `request ${sequence} of the client with session id ${session}`;
+const requestText = (session: number, sequence: number): string => `request ${sequence} of client session ${session}`;
 
 export class ClientChecker {
   readonly #realTime: RealTimeOrder;
@@ -187,15 +186,15 @@ export class ClientChecker {
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
     const text =
-      `one client request appears twice in the log with different commands: ` +
-      `first as "${then}", and then in slot ${slot} as "${now}"`;
+      `two different commands in the log have the same request id: ` +
+      `first "${then}", and then "${now}" in slot ${slot}`;
     const request = requestText(session, sequence);
     const first = evidence(origin, `${request} was "${then}"`);
     this.violations.addViolation(
       'validity',
       text,
       first,
-      evidence(origin, `${request} appears again in slot ${slot}, but now as "${now}"`, { slot }),
+      evidence(origin, `slot ${slot} has a different command, "${now}", under the same request id`, { slot }),
     );
   }
 
@@ -362,7 +361,7 @@ export class ClientChecker {
     }
     const text = `slot ${slot} contains "${command.operation}", which no client sent`;
     const request = requestText(command.session, command.sequence);
-    const first = evidence(executed.origin, `the command is marked as ${request}, but no client sent that request`);
+    const first = evidence(executed.origin, `the command carries a request id (${request}) that no client has used`);
     this.violations.addMissingEvent('validity', text, first, this.#appliedEvidence(executed));
   }
 
@@ -531,11 +530,11 @@ export class ReadsOfKilledReplicas {
     const label = this.violations.label(client);
     const text =
       `${label} got the answer "${answer.result}" to "${operation}", ` +
-      `but that answer was not correct at any moment while ${label} was waiting`;
+      `but that answer was not correct: no state of the data between request and answer gives it`;
     const first = evidence(
       origin,
       `${label} sent the request "${operation}". ` +
-        `By then, the commands in the slots below ${from} had taken effect, so the answer must reflect them`,
+        `The answer must reflect every command before slot ${from}, because those commands had already taken effect`,
     );
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);

@@ -95,8 +95,8 @@ export class LogProperties {
       const label = this.violations.label(node);
       const known = `Its last snapshot before the restart covered only the slots below ${before.snapshotBelow}`;
       const text =
-        `${label} restarts with a snapshot that it never took or received, ` +
-        `covering the slots below ${held.snapshotBelow}. ${known}`;
+        `${label} restarts with a snapshot of the slots below ${held.snapshotBelow}, ` +
+        `but never took or received that snapshot. ${known}`;
       const first = evidence(
         origin,
         `the recording never shows ${label} taking or receiving a snapshot of the slots below ${held.snapshotBelow}`,
@@ -282,12 +282,12 @@ export class LogProperties {
   #reportVoteOfNonMember(acceptor: Acceptor, slot: Slot, words: string, origin: EvidenceRecord): void {
     const label = this.violations.label(acceptor.node);
     const text =
-      `${label} accepts ${words}, but is not a member of the cluster, so it must not vote. ` +
-      `Either ${label} was never added, or it lost its disk and was not added again`;
+      `${label} accepts ${words}, but is not a member of the cluster. ` +
+      `Only members may vote, and a node that loses its disk is no longer a member`;
     const first = evidence(
       origin,
-      `${label} was never added to the cluster after it got its current disk (disk ${acceptor.disk}). ` +
-        'A new disk lacks all earlier promises, so the node must be added before it votes',
+      `${label} was never added to the cluster with its current disk (disk id ${acceptor.disk}). ` +
+        'A node with a new disk has forgotten its promises, so it may vote only as a new member',
       { slot, nodes: [acceptor.node] },
     );
     this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${words}`));
@@ -315,7 +315,7 @@ export class LogProperties {
     const text = `${label} accepts ${what}, but ${label} is not among the members that may vote on this slot`;
     const first = evidence(
       origin,
-      `slot ${history.slot} uses configuration ${configuration.number}, which does not include ${label}`,
+      `the member list for slot ${history.slot} (configuration ${configuration.number}) does not include ${label}`,
       { slot: history.slot, nodes: [acceptor.node] },
     );
     this.violations.addViolation('membership', text, first, evidence(origin, `${label} accepted ${what}`));

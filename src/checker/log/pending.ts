@@ -213,7 +213,7 @@ export class PendingQuorums {
     if (this.#pending.has(history.slot)) return;
     if (this.#pending.size >= pendingQuorumsMax) {
       this.violations.addUnknownReason(
-        'some slots were not checked: the checker was still waiting to see the votes of too many other slots',
+        'some slots were not checked: their votes were not reported yet, and the checker had no room to wait for more',
       );
       return;
     }
@@ -248,7 +248,7 @@ export class PendingQuorums {
     if (!this.#pending.has(slot)) return;
     const configuration = this.configurations.configurationAt(slot);
     if (configuration === null) {
-      if (isTold) this.#doubt(claim, 'it is not known which nodes may vote on this slot');
+      if (isTold) this.#doubt(claim, 'the recording does not show which nodes may vote on this slot');
       return;
     }
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
@@ -314,11 +314,11 @@ export class PendingQuorums {
     }
     const strangers = outside.voters.filter((voter) => !isMemberOf(configuration, voter));
     const who = formatList(strangers.map((voter) => this.violations.label(voter.node)));
-    const notMembers = strangers.length === 1 ? 'is not a member' : 'are not members';
-    const seats = `${who} voted, but ${notMembers} in that slot (configuration ${configuration.number})`;
+    const notMembers = strangers.length === 1 ? 'is not' : 'are not';
+    const seats = `${who} voted, but ${notMembers} on that slot's member list (configuration ${configuration.number})`;
     this.violations.addNeverReportedEvent(
       'membership',
-      `slot ${slot} was applied, although too few members had voted for its value. ${seats}`,
+      `slot ${slot} was applied, although too few members of the cluster had voted for its value. ${seats}`,
       first,
       second,
     );

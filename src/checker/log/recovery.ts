@@ -156,7 +156,7 @@ function judgeDurableState(
   if (held.configurations.has(JSON.stringify(configurations))) return;
   const text = `${label} restarts, and the latest member list is missing from its disk`;
   const first = evidence(origin, `${label} had stored a member list (configuration ${configurations.at(-1)?.number})`);
-  const second = evidence(origin, 'at the restart, the disk did not contain this member list');
+  const second = evidence(origin, 'at the restart, that configuration was missing from the disk');
   violations.addViolation('membership', text, first, second);
 }
 
@@ -175,21 +175,18 @@ export function judgeCheckpoint(
   if (promised !== null && (held.promised === null || compareBallots(held.promised, promised.value) < 0)) {
     const label = logProperties.violations.label(node);
     const ballot = logProperties.violations.ballotText(promised.value);
-    const text = `${label} compacts its data on disk and wrongly forgets that it promised ballot ${ballot}`;
+    const text = `${label} rewrites its data on disk and wrongly forgets that it promised ballot ${ballot}`;
     const first = evidence(promised.origin, `${label} promised ballot ${ballot}`);
     logProperties.violations.addViolation(
       'promise-monotone',
       text,
       first,
-      evidence(
-        origin,
-        `${label} compacted its data on disk; the result contains no promise for ballot ${ballot} or higher`,
-      ),
+      evidence(origin, `${label} rewrote its data on disk; the new data has no promise for ballot ${ballot} or higher`),
     );
   }
   acceptor.durableState = held.durableState;
   acceptor.snapshotBelow = Math.max(acceptor.snapshotBelow, held.snapshotBelow);
-  judgeVotesOnDisk(logProperties, acceptor, held, 'compacts its data on disk and wrongly forgets', origin);
+  judgeVotesOnDisk(logProperties, acceptor, held, 'rewrites its data on disk and wrongly forgets', origin);
 }
 
 /** Whether `value` has this digest. To save hashing, we first compare `value` with the text stored in `history`. */

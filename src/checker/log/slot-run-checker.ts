@@ -215,7 +215,7 @@ export class SlotRunChecker {
     if (incarnation === 1) return;
     const label = this.violations.label(node);
     const text =
-      `the dashboard connected only after ${label} had restarted (incarnation ${incarnation}), ` +
+      `${label} began reporting to the dashboard only after a restart (start number ${incarnation}), ` +
       'so the steps before that restart were not recorded';
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }

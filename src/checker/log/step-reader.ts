@@ -212,8 +212,8 @@ function judgePromiseReport(
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
       `${label} promised ballot ${violations.ballotText(ballot)} but did not report its votes for the slots below ` +
-      `${compactedBelow}. An acceptor may leave out only the slots that its snapshot covers, and this ` +
-      `snapshot covers fewer`;
+      `${compactedBelow}. An acceptor may leave out a slot only if it has a snapshot that includes the slot. ` +
+      `For some of these slots, ${label} has no such snapshot`;
     const first = evidence(record, `${label}'s snapshot covers only the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }

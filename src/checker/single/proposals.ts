@@ -234,7 +234,7 @@ export function judgeReceivedDecision(
   const { firstDecision } = history;
   if (firstDecision?.value === value) return;
   for (const decision of history.decisions.values()) if (decision.value === value) return;
-  const what = `${value} was decided in decree ${history.decree}`;
+  const what = `${value} was decided in Paxos instance ${history.decree}`;
   const text = `${violations.label(node)} is told that ${what}, but no node had decided this value`;
   const known = firstDecision === null ? 'no node had decided anything' : `${firstDecision.value} was decided`;
   const second = evidence(origin, `${violations.label(node)} learned ${value}`, { slot: history.decree });
@@ -312,7 +312,7 @@ export function judgePromiseReport(
     `an acceptor misreports its last vote. It had ${held}, ` +
     `but its ${promise} says that it ${reportText(violations, report)}`;
   const first = evidence(accepted?.origin ?? origin, `the acceptor had ${held}`);
-  const second = evidence(origin, `in its ${promise}, the acceptor claims that it ${reportText(violations, report)}`);
+  const second = evidence(origin, `the acceptor's ${promise} says that it ${reportText(violations, report)}`);
   if (order < 0) violations.addViolation('safe-at', text, first, second);
   else violations.addMissingEvent('safe-at', text, first, second);
 }

@@ -183,7 +183,7 @@ export class DecreeStepReader {
       if (decided !== null) judgeRetiredDecree(this.violations, { decree, decided }, node, proposal.value, record);
       else
         this.violations.addUnknownReason(
-          `a late decision for decree ${decree} cannot be checked: the checker no longer has the votes of that decree`,
+          `a decision in Paxos instance ${decree} cannot be checked: the checker had already discarded the votes`,
         );
       return;
     }

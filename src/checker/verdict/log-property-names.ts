@@ -64,7 +64,7 @@ const properties = {
     needsOnlyDecisions: true,
   },
   'votes-kept': {
-    sentence: 'each acceptor kept its vote for a slot until a snapshot covered that slot',
+    sentence: 'each acceptor kept its vote for a slot until that slot was saved in a snapshot',
     paperLabel: 'A3',
     needsOnlyDecisions: false,
     broadcastSentence: 'no acceptor forgot a value that it had accepted, even after a restart',
@@ -88,7 +88,7 @@ const properties = {
     broadcastSentence: 'every learned value was chosen',
   },
   'snapshot-keeps-slots': {
-    sentence: 'each snapshot matched the decided log, and replicas deleted only slots that their snapshots covered',
+    sentence: 'replicas deleted a slot only after saving its effect in a snapshot, and every snapshot was correct',
     paperLabel: null,
     needsOnlyDecisions: true,
     broadcastSentence: null,

@@ -212,8 +212,8 @@ export const slotProposalText = (value: string, slot: number, ballot: string): s
 export const forbiddenProposalText = (who: string, what: string, hasQuorum: boolean): string =>
   hasQuorum
     ? `${who} proposes ${what}, but a promise reported a vote for a different value. ` +
-      `${who} must adopt the value with the highest ballot among all reported votes`
-    : `${who} proposes ${what}, but has too few promises for this proposal`;
+      `${who} must propose the value of the reported vote with the highest ballot`
+    : `${who} proposes ${what}, but has not received enough promises for that ballot`;
 
 /** Example: "2 promises and 3 votes". */
 export const quorumAnswersText = ({ phase1, phase2 }: QuorumSizes): string =>

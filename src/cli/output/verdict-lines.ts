@@ -36,7 +36,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     ...evidence.map(({ atMs, text: shown }) => `  ${(atMs / 1000).toFixed(3)} s: ${shown}`),
   ]);
   const unchecked = notChecked.length === 0 ? [] : [`not checked: ${notChecked.join(', ')} (${notCheckedReason})`];
-  // Leaves out "no reason was found" if we print a violation, which may well be the reason.
+  // Leaves out `noReasonFoundText` if we print a violation, which may well be the reason.
   const hasNoReason = result.stuck === null || (verdict.state === 'violated' && result.stuck === noReasonFoundText);
   const reason = hasNoReason ? [] : [`why: ${result.stuck}`];
   printLines(

@@ -120,7 +120,7 @@ describe('why nothing is decided', () => {
 
   test('two proposers pre-empt each other', () => {
     expect(stuck(preempts(busy(), 14))).toBe(
-      'p0 and p1 keep interrupting each other with higher ballots, 14 ballots so far',
+      'p0 and p1 keep interrupting each other with higher ballots (14 ballots so far)',
     );
   });
 
@@ -201,7 +201,7 @@ describe('partitions and cut links', () => {
     [
       'the clients are cut off',
       { groups: [[p0, p1, a2, a3, a4, l5], [c6]] },
-      'because of the partition, only p0 and p1 can reach a quorum, but no client can reach p0 and p1',
+      'because of the partition, only p0 and p1 can reach a quorum, but the clients are cut off from those proposers',
     ],
     ['one link cut one way', { rules: [cut(p0, a2)] }, null],
     [

@@ -95,7 +95,7 @@ describe('why a log makes no progress', () => {
           script.acts(round % 2 === 0 ? r0 : r2, { type: 'preempted', decree: slot(1), ballot, by });
         }
       },
-      'slot 1: r0 and r2 keep interrupting each other with higher ballots, 4 ballots so far',
+      'slot 1: r0 and r2 keep interrupting each other with higher ballots (4 ballots so far)',
     ],
   ];
   test.each(cases)('%s', (_, hinders, sentence) => {
@@ -224,7 +224,7 @@ test('the expectation "answered" needs all answers, and all live replicas to hav
   };
   expect(stateOf(0)).toEqual({
     state: 'open',
-    text: 'every operation is answered, but r1 and r2 have not yet applied the log up to slot 0',
+    text: 'every operation is answered; waiting for r1 and r2 to apply the log up to slot 0',
   });
   for (const node of [r1, r2]) script.acts(node, script.applied(0, command(1, 'put a 1')));
   expect(stateOf(0)).toEqual({
@@ -256,6 +256,6 @@ test('the expectation "answered" waits until the replica that answered has repor
     'every operation is answered; waiting for a status report from r0',
   );
   expect(stateOf(script.records)).toBe(
-    'every operation is answered, but r1 and r2 have not yet applied the log up to slot 1',
+    'every operation is answered; waiting for r1 and r2 to apply the log up to slot 1',
   );
 });

@@ -96,7 +96,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'all-learned',
     rule: 'a lagging learner never catches up, although there are no faults',
     levels: steps,
-    text: 'l2 printed only 2 of the 3 decided values, although there were no faults for 30 s',
+    text: 'l2 printed only 2 of the 3 decided values, although it had 30 s without faults to catch up',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, [l1]);

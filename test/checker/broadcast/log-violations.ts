@@ -86,8 +86,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a wiped acceptor votes, although its new disk is not a member',
     levels: both,
     text:
-      ' for slot 2 in ballot 1.p1, but is not a member of the cluster, so it must not vote. ' +
-      'Either a2 was never added, or it lost its disk and was not added again',
+      ' for slot 2 in ballot 1.p1, but is not a member of the cluster. ' +
+      'Only members may vote, and a node that loses its disk is no longer a member',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.exits(a2);
@@ -114,8 +114,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a configuration is used before a quorum of its members has persisted it',
     levels: steps,
     text:
-      'a node uses a list of acceptors (configuration 1) before a quorum has stored it: a1, ' +
-      'a2 and a3 had not stored the list',
+      'configuration 1 (a list of acceptors) is used before a quorum has stored it. a1, ' +
+      'a2 and a3 had not stored that configuration',
     breaks: (script) => script.acts(p1, { type: 'configured', configuration: { ...founded, number: 1 } }),
   },
   {
@@ -123,8 +123,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration drops a member',
     levels: both,
     text:
-      'the list of acceptors (configuration 1) is invalid: it conflicts with configuration 0. ' +
-      'Configuration 1 removes a3, but an atomic broadcast may only add acceptors. ' +
+      'configuration 1 (a list of acceptors) is invalid: configuration 0 is also in use. ' +
+      'Configuration 1 removes a3, but this protocol may only add acceptors. ' +
       'An acceptor with a new disk is a different acceptor, so it cannot take the place of the old one',
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
@@ -133,8 +133,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration lists a member with a different disk',
     levels: both,
     text:
-      'the list of acceptors (configuration 1) is invalid: it conflicts with configuration 0. ' +
-      'Configuration 1 removes a3, but an atomic broadcast may only add acceptors. ' +
+      'configuration 1 (a list of acceptors) is invalid: configuration 0 is also in use. ' +
+      'Configuration 1 removes a3, but this protocol may only add acceptors. ' +
       'An acceptor with a new disk is a different acceptor, so it cannot take the place of the old one',
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
@@ -154,7 +154,7 @@ export const logViolations: readonly Case[] = [
     property: 'membership',
     rule: 'an acceptor persists a configuration that lacks earlier members',
     levels: steps,
-    text: 'a1 replaces its list of acceptors (configuration 0) with configuration 1, which leaves out a2 and a3',
+    text: 'a1 replaces configuration 0 (its list of acceptors) with configuration 1, which leaves out a2 and a3',
     breaks: (script) => {
       const other = tableOf([a1], { number: 1 });
       script.acts(a1, persist({ type: 'log-members', configurations: [other] }));
@@ -227,7 +227,7 @@ export const logViolations: readonly Case[] = [
     levels: steps,
     text:
       'p2 proposes "x" for slot 0 in ballot 2.p2, but a promise reported a vote for a different value. ' +
-      'p2 must adopt the value with the highest ballot among all reported votes',
+      'p2 must propose the value of the reported vote with the highest ballot',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.leads('2.22', [

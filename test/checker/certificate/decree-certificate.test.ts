@@ -215,7 +215,7 @@ describe('certificates of broken or incomplete runs', () => {
     const chain = [{ ballot: b('2.1'), atMs: 6, promises: [], adoptedFrom: b('1.0') }];
     expect(certificateParts({ ...certificate, chain }, small).flatMap(({ sentences }) => sentences)).toContain(
       'Ballot 2.p1: p1 proposed x at 0.006 s because an acceptor reported accepting this value in ballot 1.p0. ' +
-        'The recording does not show who sent that report.',
+        'The recording does not show which acceptor.',
     );
   });
 
@@ -253,7 +253,7 @@ describe('certificates of broken or incomplete runs', () => {
     expect(certifier.certificatesOf(decreeNumber(7))).toEqual([]);
     expect(certifier.lastDecided()).toBeNull();
     expect(progressSentence(certifier.progressOf(decree), small)).toBe(
-      'the highest ballot is 1.p0, and 1 of 3 acceptors accepted x in that ballot',
+      'the highest ballot is 1.p0. Its value, x, was accepted by 1 of 3 acceptors',
     );
     expect(progressSentence(certify(new TraceScript().records).progressOf(decree), small)).toBe(
       'no proposer has started a ballot',
@@ -263,7 +263,7 @@ describe('certificates of broken or incomplete runs', () => {
   test('a value that a quorum accepted is described as chosen before any node knows it', () => {
     const { script } = interrupted(a2, a3);
     expect(progressSentence(certify(script.records).progressOf(decree), small)).toBe(
-      'the highest ballot is 1.p0, and 2 of 3 acceptors accepted x in that ballot. That is a quorum, ' +
+      'the highest ballot is 1.p0. Its value, x, was accepted by 2 of 3 acceptors. That is a quorum, ' +
         'so the value is chosen, but no node knows this yet',
     );
   });

@@ -81,8 +81,13 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
 });
 
 test.each([
-  [1, 'failed', 'too few requests succeeded: all requests must succeed, even during faults; 2 of 3 requests succeeded'],
-  [0.7, 'failed', '70 % of the requests must succeed'],
+  [
+    1,
+    'failed',
+    'too few requests succeeded: the availability setting requires all requests to succeed, ' +
+      'even during faults; 2 of 3 requests succeeded',
+  ],
+  [0.7, 'failed', '70 % of the requests to succeed'],
   [0.6, 'held', '2 of 3 requests succeeded'],
 ])('with a required availability of %d, the expectation has %s', (availability, state, text) => {
   const exchanges: readonly Exchange[] = [

@@ -96,7 +96,7 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a read contradicts a failed compare-and-set, after many earlier writes',
       '1w1@1-2 1w2@3-4 1w3@5-6 1w4@7-8 2w5@9- 3x4>6@10-11 3r4@12-13',
-      "c3's compare-and-set reported that key k did not hold the value 4. Later c3 saw that the key did hold 4, " +
+      "c3's compare-and-set reported that key k did not hold the value 4. Later c3 found 4 at that key, " +
         'but no write in between explains the change',
       4,
     ],

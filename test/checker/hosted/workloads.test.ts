@@ -101,8 +101,8 @@ describe('wrong answers', () => {
     [
       'broadcast',
       [[{ type: 'broadcast', message: 5 }, ok('broadcast')], ...final({ messages: [] })],
-      'nothing-lost: at the end of the run, n2 is missing 1 of 1 value that clients had added. ' +
-        'The missing value is 5, although n1 had confirmed storing it',
+      'nothing-lost: at the end of the run, n2 is missing 1 of 1 value that clients had stored. ' +
+        'The missing value is 5; n1 had confirmed that this value was stored',
     ],
     [
       'broadcast',
@@ -114,13 +114,13 @@ describe('wrong answers', () => {
           { type: 'error', code: 1, text: 'the program does not run' },
         ],
       ],
-      'nothing-lost: the checker cannot confirm that n1 kept its data, ' +
-        'because the read at the end of the run got no result: the program does not run',
+      'nothing-lost: the checker cannot confirm that n1 kept its data. ' +
+        'The node was asked for its data at the end of the run, but returned no result: the program does not run',
     ],
     [
       'g-counter',
       [[{ type: 'add', delta: 5 }, ok('add')], ...final({ value: 4 })],
-      'right-sum: at the end of the run, the counter at n2 is 4, but the sum of all confirmed add requests is 5',
+      'right-sum: at the end of the run, the counter at n2 is 4, but the confirmed additions sum to 5',
     ],
     [
       'g-counter',
@@ -216,7 +216,7 @@ test('the verdict is unknown if a node does not answer its final read', () => {
   ]);
   expect(state).toBe('unknown');
   expect(unknown[0]).toMatch(
-    /confirm that n\d kept its data, because the read at the end of the run got no result: "?no answer within 5 s/,
+    /confirm that n\d kept its data\. The node was asked .* but returned no result: "?no answer within 5 s/,
   );
 });
 
@@ -224,7 +224,7 @@ test('the verdict is unknown if the run has no final reads', () => {
   const { state, unknown } = verdictOf('broadcast', [[{ type: 'broadcast', message: 5 }, ok('broadcast')]]);
   expect({ state, unknown }).toEqual({
     state: 'unknown',
-    unknown: ['the run was stopped before the clients could check the final data of each node'],
+    unknown: ['the run was stopped early, so the nodes were not asked for their final data'],
   });
 });
 

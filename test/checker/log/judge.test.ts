@@ -286,7 +286,7 @@ const cases: readonly Case[] = [
     rule: 'a replica restarts from a snapshot that it never had',
     levels: both,
     text:
-      'r2 restarts with a snapshot that it never took or received, covering the slots below 9. ' +
+      'r2 restarts with a snapshot of the slots below 9, but never took or received that snapshot. ' +
       'Its last snapshot before the restart covered only the slots below 0',
     breaks: (script) => {
       script.exits(r2, { code: 0 });
@@ -314,8 +314,8 @@ const cases: readonly Case[] = [
     levels: both,
     settings: { joiners: [r4] },
     text:
-      'slot 1 was applied, although too few members had voted for its value. r4 voted, ' +
-      'but is not a member in that slot (configuration 0)',
+      'slot 1 was applied, although too few members of the cluster had voted for its value. r4 voted, ' +
+      "but is not on that slot's member list (configuration 0)",
     breaks: (script) => {
       const members = [...founded.members, { node: r4, seat: r4, disk: diskOf(r4) }];
       const configuration = { number: 1, from: slot(9), members, quorums: { phase1: 3, phase2: 3 } };
@@ -338,7 +338,8 @@ const cases: readonly Case[] = [
     property: 'membership',
     rule: 'all replicas report a configuration that no command in the log created',
     levels: ['steps'],
-    text: 'the members change at slot 8 (configuration 1), but no command in the log made this change',
+    text:
+      'the cluster gets a new member list (configuration 1) at slot 8, ' + 'but no command in the log made this change',
     breaks: (script) => {
       const configuration = { ...founded, number: 1, from: slot(8) };
       for (const node of [r0, r1, r2]) script.acts(node, { type: 'configured', configuration });
@@ -349,7 +350,7 @@ const cases: readonly Case[] = [
     property: 'votes-kept',
     rule: 'a checkpoint changes an accepted value',
     levels: ['steps'],
-    text: 'r1 compacts its data on disk and wrongly forgets that it accepted "put a 1" for slot 0 in ballot 1.r0',
+    text: 'r1 rewrites its data on disk and wrongly forgets that it accepted "put a 1" for slot 0 in ballot 1.r0',
     breaks: (script) => {
       const accepted = { type: 'log-accepted', ballot: b('1.0'), first: slot(0), values: [x] } as const;
       script.acts(r1, persist({ type: 'checkpoint', records: [accepted] }));
@@ -376,7 +377,8 @@ const cases: readonly Case[] = [
     levels: ['steps'],
     text:
       'r1 promised ballot 2.r1 but did not report its votes for the slots below 1. ' +
-      'An acceptor may leave out only the slots that its snapshot covers, and this snapshot covers fewer',
+      'An acceptor may leave out a slot only if it has a snapshot that includes the slot. ' +
+      'For some of these slots, r1 has no such snapshot',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });
@@ -417,7 +419,7 @@ const cases: readonly Case[] = [
     rule: 'the first snapshot of a slot differs from the state that the log produces',
     levels: ['steps'],
     settings: { snapshotEvery: 1 },
-    text: 'two snapshots differ, although both cover exactly the slots below 1',
+    text: 'two snapshots differ, although both were taken after applying the slots below 1',
     breaks: (script) => {
       const { history } = script.applied(0, first);
       script.acts(r0, { type: 'snapshot', decree: slot(1), history, digest: 1, installed: false });
@@ -445,8 +447,8 @@ const cases: readonly Case[] = [
     rule: 'a request number is reused for a different operation',
     levels: ['steps'],
     text:
-      'one client request appears twice in the log with different commands: first as "put a 1", ' +
-      'and then in slot 1 as "put a 7"',
+      'two different commands in the log have the same request id: first "put a 1", ' +
+      'and then "put a 7" in slot 1',
     breaks: (script) => script.decides('1.0', 1, command(1, 'put a 7')),
   },
 ];
