@@ -62,7 +62,7 @@ export async function openConnection(
   if (config === undefined)
     return attachToOnly(
       running,
-      'you have no running cluster. Start one first: for example, "paxos-tui run2" starts the preset named run2',
+      'you have no running cluster. To start an example cluster, run "paxos-tui run2" in another terminal',
       listener,
     );
   const described = describeCluster(config, presetsFolder);
@@ -119,9 +119,8 @@ async function attachToOnly(
   const { preset } = only;
   if (preset.trace !== undefined && preset.trace !== 'steps')
     throw new PaxosError(
-      `the cluster ${preset.name} was started with the setting "trace: ${preset.trace}", so its trace leaves ` +
-        'out the answers to requests. This library reads the answers from the trace. Start the cluster again with ' +
-        '"--set trace=steps"',
+      `this library cannot get answers from the cluster ${preset.name}, because the cluster runs with the setting ` +
+        `"trace: ${preset.trace}". Start the cluster again with "--set trace=steps"`,
       false,
     );
   const attached = await attachSession(only.url);
@@ -156,9 +155,7 @@ async function attachToOnly(
 
 const noDecrees = async (): Promise<SessionAnswer> => ({
   ok: false,
-  reason:
-    'you cannot start the next instance of Paxos yourself: a replicated log starts one automatically for each ' +
-    'command',
+  reason: 'this cluster starts each new instance of Paxos by itself, so it refuses a request to start one',
 });
 
 async function openLogClient(

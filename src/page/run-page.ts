@@ -92,10 +92,10 @@ export class RunPage {
         'show which safety property was violated, and the events that prove the violation',
         () => this.#goToViolation(),
       ],
-      ['X', 'branch the run at this event, and kill the selected node', () => this.#change('kill')],
-      ['r', 'branch the run at this event, and restart the selected node', () => this.#change('restart')],
-      ['l', 'branch the run at this event, and disconnect or reconnect the selected node', () => this.#cutOffOrHeal()],
-      ['V', 'switch between the recorded run and your branch', () => this.#switchBranch()],
+      ['X', 'try what happens if the selected node is killed at this event', () => this.#change('kill')],
+      ['r', 'try what happens if the selected node restarts at this event', () => this.#change('restart')],
+      ['l', 'try what happens if the selected node is disconnected (or reconnected) here', () => this.#cutOffOrHeal()],
+      ['V', 'switch between the recorded run and your branch (the run with your change)', () => this.#switchBranch()],
     ];
   }
 

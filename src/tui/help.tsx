@@ -84,8 +84,8 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '● ►',
     text:
-      'in the diagram, the dot marks the node that acts. The arrow is a message that arrived; "3►" means that ' +
-      'three messages arrived',
+      'in the diagram, the dot marks the node that sends or acts. An arrow ends at the node that received the ' +
+      'message ("3►" stands for three messages)',
     hint: 'arrows',
   },
   {
@@ -98,8 +98,8 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '○',
     text:
-      'in the last line of the diagram, the circle marks a node that waits for a timer. The time beside the circle ' +
-      'is the longest that the node will wait',
+      'in the last line of the diagram, the circle marks a node that waits for a timer. The timer fires within ' +
+      'the time shown beside the circle',
   },
   {
     keys: '░ ┊',
@@ -112,13 +112,16 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'L', text: 'marks the leader: the node that proposes the values in a replicated log or an atomic broadcast' },
   {
     keys: 'E',
+    hint: 'ring election',
     text:
-      'marks the winner of the election at startup (a "ring election"). The winner tells the others whether they ' +
-      'are proposers, acceptors or learners. The winner is not a Paxos leader',
+      'marks the node that was elected at startup to give each node its role: proposer, acceptor or learner. This ' +
+      'job does not make the node a Paxos leader',
   },
   {
     keys: 'START',
-    text: 'the message that tells all nodes to begin Paxos. The node marked "E" sends it after assigning the roles',
+    text:
+      'the message that tells all nodes to begin Paxos. It is sent at startup, once the nodes know who is a ' +
+      'proposer, an acceptor or a learner',
   },
   { keys: 'pid', text: "the process id: the operating system's number for the node's process" },
   {
@@ -132,7 +135,10 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'z', text: 'the node is paused: it does nothing until it is resumed' },
   { keys: '-', text: 'the node has not started yet; it is set to start later in the run' },
   { keys: '?', text: 'the dashboard has not heard from this node yet' },
-  { keys: 'acceptor?', text: 'the node will be an acceptor, but has not been told its role yet' },
+  {
+    keys: 'acceptor?',
+    text: 'at startup, this node waits for the elected node (marked "E") to make it an acceptor',
+  },
   { keys: 'in, out', text: 'how many messages the node has received (in) and sent (out)' },
   {
     keys: 'side 1 of 2',
@@ -140,15 +146,15 @@ const symbolHelp: readonly HelpLine[] = [
   },
   {
     keys: 'in 6 s',
-    text: 'the node will send its next request within 6 s',
+    text: "a countdown: the node's next request is due in at most this time (here 6 seconds)",
   },
   { keys: 'retry 6s', text: 'the node got no answer, and will send its message again within 6 s' },
   { keys: 'wait 6s', text: 'the node waits for a timer that fires within 6 s, for example to start an election' },
   {
     keys: 'sent token 10',
     text:
-      "at startup, the nodes elect one node to assign the roles, by passing candidates' ids around a ring. This " +
-      'node has passed on the id 10',
+      "at startup, the nodes hold an election by sending candidates' ids from neighbour to neighbour. This node " +
+      'has sent the id 10 to its neighbour',
   },
   { keys: 'asks 55', text: 'the client wants the value 55 to be chosen' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
@@ -164,8 +170,8 @@ const logWordHelp: readonly HelpLine[] = [
   {
     keys: 'decided, executed',
     text:
-      'these columns show the last slot that the replica knows to be decided, and the last slot that it has ' +
-      'executed. Slots are numbered from 0, so 3 means the fourth slot',
+      '"decided" is the number of the last slot that the replica knows to be decided. "executed" is the number of ' +
+      'the last slot whose commands the replica has run',
   },
   {
     keys: 'history',
@@ -181,7 +187,9 @@ const logWordHelp: readonly HelpLine[] = [
   { keys: 'pending', text: 'operations that a client has sent, and that have no answer yet' },
   {
     keys: 'throughput',
-    text: 'how many operations are answered per second. With the unit "slots/s": how many slots are decided per second',
+    text:
+      'how many operations are answered per second. If the unit is "slots/s", the number counts decided slots ' +
+      'instead',
   },
   {
     keys: 'latency',
@@ -204,8 +212,8 @@ const logWordHelp: readonly HelpLine[] = [
   {
     keys: 'bootstrap-empty',
     text:
-      'a replica was asked whether a cluster exists already, and replies "my disk is empty, and I know of no ' +
-      'cluster"',
+      'before replicas form a new cluster, they check that they have not formed one before. This reply means "my ' +
+      'disk is empty, and I know of no cluster"',
   },
   { keys: 'catch-up', text: 'a message that asks other nodes for decisions that the sender may have missed' },
   { keys: 'catching up', text: 'the node is behind, and is fetching the decisions that it missed' },
@@ -228,38 +236,40 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'acked',
     text:
-      'short for "acknowledged". In an atomic broadcast, the leader tells a client when one of the client\'s values ' +
-      'is decided. This column counts those values',
+      'short for "acknowledged". This column counts how many of the client\'s values the leader has confirmed as ' +
+      'decided',
   },
   {
     keys: 'known',
     text:
-      'in an atomic broadcast, "40" in this column means that the acceptor knows the decisions of the first 40 ' +
-      'slots. The column is updated only now and then, and the leader may know of many more decisions',
+      'this column shows how many slots the acceptor knows to be decided, counting from slot 0 without a gap. The ' +
+      'number is updated only now and then',
   },
   {
     keys: 'top',
-    text: 'in an atomic broadcast, "42" in this column means that the acceptor has no vote in slot 42 or later',
+    text:
+      'this column shows where the acceptor\'s unused slots begin. For example, "42" means that all of the ' +
+      "acceptor's votes are in slots below 42",
   },
   {
     keys: '1 check pending',
     text:
-      "one check of the learners' output has no result yet, for example because a learner is still printing " +
-      'values. The three checks are "same order", "only proposed" and "all learned"',
+      'paxos-tui checks what the learners print, and one of its checks has no result yet. For example, a learner ' +
+      'may still be printing values',
   },
   {
     keys: 'same order',
-    text: 'a check of an atomic broadcast: all learners must print the same values in the same order',
+    text: 'paxos-tui checks that all learners print the same values in the same order',
   },
   {
     keys: 'only proposed',
     text:
-      'a check of an atomic broadcast: a learner may print only values that clients proposed. A value that was ' +
-      'proposed once may be printed only once',
+      'paxos-tui checks that each learner prints only values that clients submitted, and prints no value more ' +
+      'often than it was submitted',
   },
   {
     keys: 'all learned',
-    text: 'a check of an atomic broadcast: every running learner must print every proposed value',
+    text: 'paxos-tui checks that every running learner prints every value that a client submitted',
   },
 ];
 
@@ -275,9 +285,9 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'burst',
     text:
-      'a burst is a period in which a link loses messages.\n"burst 5%": a burst starts with a 5% chance per ' +
-      'message.\n"leave 25%": the burst ends with a 25% chance per message.\n"lose 80%": the burst loses 80% of ' +
-      'the messages (default: all)',
+      'a burst is a short outage of a link. With "burst 5% leave 25% lose 80%", at each message a working link ' +
+      'has a 5% chance to fail, and a failed link has a 25% chance to recover; a failed link loses 80% of the ' +
+      'messages (default: all)',
   },
   {
     keys: 'load 100 64b 20%',
@@ -296,12 +306,14 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'crash, spare',
     text:
-      '"crash" plans a crash for a moment that you name, such as "before-send". The command "spare a3" cancels ' +
-      'the crash that is planned for node a3',
+      '"crash a3 before-send promise" makes a3 crash just before it sends its next promise. "spare a3" cancels ' +
+      'that plan',
   },
   {
     keys: 'lie, honest',
-    text: 'the command "lie" makes a disk report writes as saved, but lose them in a crash. "honest" undoes that',
+    text:
+      'after the command "lie", a node\'s disk only pretends to save data, so a crash erases that data. "honest" ' +
+      'makes the disk work again',
   },
   {
     keys: 'before-persist',

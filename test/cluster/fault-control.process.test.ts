@@ -28,7 +28,7 @@ describe('faults of a running cluster', () => {
     const { cluster, seen } = await startReady('obedient', { storage: 'memory' });
     expect(await cluster.request({ type: 'disk-lies', node: at(1), lies: true })).toEqual({
       ok: false,
-      reason: 'a1 has no disk that could lose writes: this run keeps its data in memory',
+      reason: 'a1 has no disk: this run keeps its data in memory',
     });
     await cluster.request({ type: 'kill', node: at(1) });
     await seen.until(processEvent(1, 'exited'));

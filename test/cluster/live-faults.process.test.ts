@@ -134,7 +134,10 @@ test('messages held for a process are lost when it exits', async () => {
   await seen.until(processEvent(1, 'exited'));
   expect(heldAt(seen, 1)).toEqual([]);
   const gone = await cluster.request({ type: 'held', node: at(1), message: held.message, how: 'deliver' });
-  expect(gone).toEqual({ ok: false, reason: 'a1 is not running, so the held messages addressed to it are lost' });
+  expect(gone).toEqual({
+    ok: false,
+    reason: 'a1 is not running, so it cannot receive the messages that were held back for it',
+  });
 });
 
 test('a torn write is cut off at the restart, and the acceptor promises again', async () => {

@@ -118,7 +118,7 @@ test('propose() returns the decided value, which may be an earlier one', async (
   await cluster.close();
   expect(await undecided).toMatchObject({ mayHaveHappened: true });
   expect((await errorOf(connect())).message).toBe(
-    'you have no running cluster. Start one first: for example, "paxos-tui run2" starts the preset named run2',
+    'you have no running cluster. To start an example cluster, run "paxos-tui run2" in another terminal',
   );
 });
 

@@ -73,7 +73,7 @@ describe('refusals', () => {
     ['no crash is planned for a1', { ...plan, crash: null }, [plan, { ...plan, crash: null }]],
     ['no crash is planned for a1', { ...plan, crash: null }, [plan, { type: 'restart', node: at(1), wipe: false }]],
     [
-      'a1 is not running, so the held messages addressed to it are lost',
+      'a1 is not running, so it cannot receive the messages that were held back for it',
       { type: 'held', node: at(1), message: key, how: 'deliver' },
       [kill],
     ],
@@ -94,7 +94,7 @@ describe('refusals', () => {
     const { ask } = start({ storage: 'memory' });
     expect(ask(lie)).toEqual({
       ok: false,
-      reason: 'a1 has no disk that could lose writes: this run keeps its data in memory',
+      reason: 'a1 has no disk: this run keeps its data in memory',
     });
   });
 });

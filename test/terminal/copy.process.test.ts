@@ -16,7 +16,7 @@ test('c copies the page to the tmux buffer when the dashboard runs inside tmux',
   onTestFinished(() => terminal.close());
   await terminal.until(/duel {2}simulation/);
   terminal.press('ic');
-  await terminal.until(/Copied this page to the tmux buffer/);
+  await terminal.until(/Copied this page to tmux/);
   expect(readFileSync(path.join(folder, 'buffer'), 'utf8')).toContain('seed');
   expect(terminal.written()).not.toContain('\u001b]52;');
 });

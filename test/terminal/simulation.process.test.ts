@@ -57,7 +57,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('.');
     await terminal.until(/event 58 of/);
     terminal.press('X');
-    await terminal.until(/You are viewing the past \(event 58\), which cannot be changed\. Press A to start/);
+    await terminal.until(/You are viewing the past \(event 58\), which cannot be changed\. Press A to rerun/);
     terminal.press('E');
     await terminal.until(/event (\d+) of \1, \S+ s: press s to resume/);
     await terminal.until(/decided \d+, known to 13 of 13/);

@@ -99,15 +99,13 @@ function pageText(selected: typeof c1, feed = whole): string {
 
 describe('the page of a node', () => {
   test('shows the details of its role', () => {
-    expect(pageText(c1)).toMatch(
-      /submitted +100 values\nacknowledged +100 values \(reported to this client as decided\)/,
-    );
+    expect(pageText(c1)).toMatch(/submitted +100 values\nacknowledged +100 values confirmed as decided/);
     expect(pageText(p1)).toMatch(
       /leader +(yes|no; this node believes that another proposer is the leader)\nballot +\d+\.p\d/,
     );
     expect(pageText(a1)).toMatch(
       new RegExp(
-        'voting +yes: this acceptor is on the list of members, so its votes count\n' +
+        'voting +yes: this acceptor is a member of the cluster, so its votes count\n' +
           'members +a1 a2 a3; any 2 of these acceptors are a quorum',
       ),
     );
@@ -132,7 +130,7 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
   test('appears if only two of three acceptors started, and a wipe asks first', async () => {
     const two = await feedAt('multicast-2-acceptors', 60_000, [kill]);
     expect(textOf(stateAt(80, 24), two)).toContain("don't erase acceptor disks");
-    expect(pageText(a1, two)).toMatch(/warning +if one more acceptor loses its data/);
+    expect(pageText(a1, two)).toMatch(/warning +do not erase another acceptor/);
     const now = factsOf(two);
     expect(asked('r', now)).toBe('1 commands');
     expect(asked('R', now)).toMatch(/^Restart a2 with its disk wiped\? .* could decide a different value/);
@@ -141,7 +139,7 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
 
   test('does not appear if all three are members, until one of them is wiped', async () => {
     expect(textOf(stateAt(132, 40))).not.toContain("don't erase");
-    expect(pageText(a1)).not.toContain('if one more acceptor');
+    expect(pageText(a1)).not.toContain('do not erase another');
     const now = factsOf(await feedAt('multicast', 60_000, [kill]));
     expect(asked('R', now)).toBe(
       'Restart a2 with its disk wiped? The node will forget everything, including any promises, so it will ' +
@@ -186,9 +184,7 @@ describe('p', () => {
   test('is suggested when the user presses the key for load or for the next decree', () => {
     const said = (key: string): string => press(stateAt(100, 30), facts, key).state.notice?.text ?? '';
     expect(said('b')).toBe('Only clients of a replicated log can generate load. Here, press p to submit one value.');
-    expect(said('d')).toBe(
-      'An atomic broadcast starts new Paxos instances by itself when values arrive. Press p to submit a value.',
-    );
+    expect(said('d')).toBe('This cluster starts Paxos by itself whenever values arrive. Press p to submit a value.');
   });
 });
 

@@ -183,7 +183,7 @@ test('events that arrived too fast to draw are drawn once the run is quiet', () 
   paneOf(store);
   feed.addRecords(records.slice(50));
   feed.finish();
-  expect(paneOf(store).join('\n')).toContain('events not drawn, because too many arrived at once');
+  expect(paneOf(store).join('\n')).toContain('events skipped to keep up with the run');
   for (const nowMs of [1_000, 2_000, 3_000]) {
     store.dispatch({ type: 'tick', nowMs });
     paneOf(store);

@@ -72,7 +72,7 @@ describe('the table of keys', () => {
     ['restart with an empty disk', /^restart the selected \w+ with an empty disk/],
     ['pause', /^pause the selected/],
     ['propose', /^make the selected node propose|^propose a /],
-    ['deliver', /^release the selected message|^if you follow a scenario: .*\n.* deliver the selected message/],
+    ['deliver', /^release the selected message|^do the selected move: deliver the message/],
     ['deliver all', /^release all held|^deliver all messages that have the same type/],
     ['drop', /^drop the (?:chosen|selected) message/],
     ['duplicate', /^duplicate the (?:chosen|selected) message/],

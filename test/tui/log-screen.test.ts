@@ -53,9 +53,7 @@ describe('a screen of a log', () => {
     expect(text).toMatch(/x r0 +member +killed +1\.r0 +1\.r0 +1 +1$/m);
     expect(text).toMatch(/r3 +joiner +up +6$/m);
     expect(text).toMatch(/c4 +client +up +0 pending, 1 answered, last answer ok/);
-    expect(textOf(stateAt(160, 48))).toMatch(
-      /r1 leads with ballot 2\.r1 +6 slots decided .*new members from slot 13 on/,
-    );
+    expect(textOf(stateAt(160, 48))).toMatch(/r1 leads with ballot 2\.r1 +6 slots decided .*members change at slot 13/);
   });
 
   test('shows no applied slot for a replica that starts from an empty snapshot', () => {
@@ -307,12 +305,12 @@ describe('a load', () => {
 
   test.each([
     ['load r1', 'r1 is not a client: only clients can generate load.'],
-    ['load 0', 'A client can keep 1 to 10000 operations going at once, not 0.'],
+    ['load 0', 'The number of pending operations must be 1 to 10000, not 0.'],
     ['load 120%', 'The share of reads must be 0 to 100 %, not 120.'],
     [
       'load much',
-      '"much" is not understood. Example: "load 100 64b 20% c3" means 100 operations at once, ' +
-        '64 bytes each, 20% reads, from client c3. Every part is optional. "load off" stops the load.',
+      '"much" is not understood. Example: "load 100 64b 20% c3" makes client c3 keep 100 operations pending, ' +
+        'of 64 bytes each, with 20% reads. Every part is optional. "load off" stops the load.',
     ],
   ])('%s is refused', (text, reason) => {
     expect(commanded(text)).toBe(reason);
@@ -327,6 +325,6 @@ test(':slot goes to a slot, and d is refused', () => {
     [{ type: 'scroll', pane: 'slots', scroll: { by: 'id', id: 3 } }],
   ]);
   expect(commanded('slot 99')).toBe('Slot 99 cannot be shown: the list has only slots 0 to 5.');
-  expect(press(stateAt(80, 24), facts, 'd').state.notice?.text).toContain('starts the next Paxos instance');
+  expect(press(stateAt(80, 24), facts, 'd').state.notice?.text).toContain('starts Paxos by itself');
   expect(press(stateAt(80, 24, { selected: r1 }), facts, 'enter').state.overlay).toEqual({ type: 'node' });
 });

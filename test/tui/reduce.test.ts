@@ -167,7 +167,7 @@ describe('the input line', () => {
     expect(requests(['p', '9', '9', 'space', 'p', '7', 'enter'])).toEqual([]);
     expect(requests(['p', 'enter'])).toEqual([]);
     expect(press(run, facts, 'p', 'p', '0', 'enter').state.overlay).toMatchObject({
-      problem: 'p0 is a proposer, not a value. To let p0 propose the value 99, type "99 p0".',
+      problem: 'Type a value before the proposer\'s name. For example, "99 p0" lets p0 propose 99.',
     });
   });
 
@@ -176,7 +176,7 @@ describe('the input line', () => {
     const winner = facts.cluster.chosenProposal?.value;
     expect(noticeIn(facts)).toMatchObject({
       doneText:
-        `Proposed 99 too late: the value ${winner} is already chosen. ` +
+        `Proposed 99, but the value ${winner} is already chosen. ` +
         'Press d to start a new instance of Paxos, then propose again.',
     });
     const undecided = { ...facts, cluster: { ...facts.cluster, chosenProposal: null } };

@@ -150,7 +150,7 @@ describe('pages', () => {
     const text = page === null ? '' : pageRows(page, 80, 23).join('\n');
     expect(text).toContain('l6 decided 55');
     expect(text).toContain('l7 decided 56');
-    expect(text).toContain('reported by l6 at 1.500 s (record 9)');
+    expect(text).toContain('reported by l6 at 1.500 s (its report number 9)');
   });
 
   test('the help fits and scrolls at 40x10', () => {
@@ -204,7 +204,7 @@ test('a ballot that lost is not called chosen, and the page of a node has only t
 test('the diagram describes the first messages of a replicated log in sentences', async () => {
   const feed = await feedAt('replicas', 3_000);
   const text = screenOf(press(stateAt(160, 60), factsOf(feed), '5').state, feed).join('\n');
-  expect(text).toContain('r0 asks if the log was started yet');
+  expect(text).toContain('r0 asks if a cluster was formed before');
   expect(text).toContain('r1 replies that its disk is empty');
   expect(text).toContain('r1 replies that it has no leader');
 });

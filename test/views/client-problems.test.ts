@@ -62,7 +62,7 @@ test('a load is allowed only for clients of a log, with at least one pending ope
     'the clients would send nothing: set "outstanding" (parallel operations per client) to 1 or more',
   );
   expect(problem(ofDecrees, null, load)).toBe(
-    'a stream of requests needs a replicated log, but this cluster runs basic Paxos',
+    'only clients of a replicated log can generate load, and this cluster has no log',
   );
 });
 

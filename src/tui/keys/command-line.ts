@@ -205,8 +205,8 @@ const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 export const commandNotes: ReadonlyMap<string, string> = new Map([
   [
     membersUsage,
-    'changes which replicas vote, as in "members add r3". It can also change the quorum sizes: "members quorums 2+2" ' +
-      'requires 2 promises in phase 1 and 2 votes in phase 2',
+    'changes which replicas vote, as in "members add r3". To require 3 promises in phase 1 and 2 votes in phase ' +
+      '2, type "members quorums 3+2"',
   ],
 ]);
 

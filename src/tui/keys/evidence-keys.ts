@@ -37,7 +37,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'space',
         hint: 'next step',
-        label: 'go to the next step of the lecture, answer or scenario that is being shown',
+        label: 'go to the next step of the explanation on the screen, such as a lecture',
         effect: (state) => stepGuide(state, 1),
       },
       {
@@ -98,7 +98,7 @@ const mayExplainDecision: Permission = (state, facts) => {
   if (violation !== undefined) {
     const unit = protocolScreenOf(facts).decisionUnit;
     return decreeOfViolation(violation, facts) === null
-      ? `This key explains how one ${unit} was decided, but this violation is not about a single ${unit}.`
+      ? `This violation is not about a single ${unit}, so there is no decision to explain.`
       : null;
   }
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
@@ -179,9 +179,9 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
   const node = nodeOf(facts, screen.selected);
   if (node === null) return 'Select a slot first: press 4 to list the slots, select one, and press y.';
   if (node.replica === null)
-    return `${node.label} stores no decisions. To see how a slot was decided, press 4, select the slot, and press y.`;
+    return `${node.label} keeps no log, so select a slot instead: press 4, select the slot, and press y.`;
   if (!protocolScreenOf(facts).slotPane.isExecutor(node)) return `No slot is decided ${yetText(facts)}.`;
-  return `${node.label} has executed no slot ${yetText(facts)}.`;
+  return `${node.label} has executed no command ${yetText(facts)}.`;
 }
 
 const yetText = ({ viewedEvent }: RunFacts): string =>

@@ -47,7 +47,7 @@ const showFaultsKey: KeyRow = {
 };
 const showHeldMessagesKey: KeyRow = {
   keys: 'h',
-  label: 'list the messages that a "hold" fault keeps from being delivered',
+  label: 'list the messages that are held back by a "hold" fault',
   effect: openList('held'),
 };
 
@@ -102,7 +102,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' The key to duplicate a message is now "2", not "d".'),
+        effect: releaseChosenMessage('duplicate', ' Next time, press "2" to duplicate; "d" is the old key.'),
         whyUnavailable: mayReleaseMessages,
       },
       {
@@ -167,7 +167,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = 'There is nothing to undo, so "u" shows the details of the run instead.';
+  const text = 'There is nothing to undo. This page shows the details of the run.';
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 

@@ -253,7 +253,9 @@ const withoutEqualItems = <Item>(items: readonly Item[], others: readonly Item[]
 
 export const mayUndoChange: Permission = (state, facts) =>
   mayControl(state, facts) ??
-  (state.undoableChanges.length === 0 ? 'There is nothing to undo: you have set no fault from this dashboard.' : null);
+  (state.undoableChanges.length === 0
+    ? 'There is nothing to undo: you have not changed any fault in this dashboard.'
+    : null);
 
 /**
  * Undoes the last change. If another user has changed the same fault in the meantime, nothing is undone, and the footer
@@ -301,7 +303,7 @@ export function parseFaultCommand(
     case 'release':
       if (words.join(' ') !== 'all')
         return requestRejected(
-          'To release all held messages, type "release all". To release only one, leave this line (Esc) and press h.',
+          'To release all held messages, type "release all". To release only one, press Esc and then h.',
         );
       return facts.heldMessages.length === 0
         ? requestRejected('Nothing is held.')

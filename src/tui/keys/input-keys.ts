@@ -228,7 +228,7 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   },
   'home-filter': {
     prompt: () => 'Search:',
-    hint: () => 'Up and Down select a match, Enter opens it. Tab ends typing. Esc cancels.',
+    hint: () => 'Up/Down select, Enter opens. Tab moves to the matches. Esc cancels.',
     parse(text, { home }) {
       if (text.trim() === '') return parsedCommands();
       return chosenEntry(home) === undefined

@@ -44,7 +44,9 @@ export const diagramKeys: KeySection = {
     {
       keys: 'O',
       hint: 'columns',
-      label: 'in the diagram, give each client and learner its own column; press again to let them share columns',
+      label:
+        'in the diagram, give each client and learner its own column; press again to group them by role if they do ' +
+        'not fit',
       effect: (state) =>
         transitionTo({ ...state, diagram: { ...state.diagram, showsAllColumns: !state.diagram.showsAllColumns } }),
       whyUnavailable: (state) => (state.diagram.isShown ? null : 'This key works only in the diagram: press 5 first.'),
@@ -124,8 +126,8 @@ export const filterKeys: readonly KeySection[] = [
         keys: 'f',
         hint: 'filter',
         label:
-          'show only the lines that contain a text. In the diagram, you can also type a node ("a4"), a ballot ' +
-          '("1.p2") or a slot ("slot 3")',
+          'show only the lines that contain the words you type. The diagram can also be filtered by node ("a4"), ' +
+          'ballot ("1.p2") or slot ("slot 3")',
         effect: ask('filter'),
       },
       {

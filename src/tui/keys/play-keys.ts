@@ -43,7 +43,7 @@ const mayProposePlayValue = playPermission((at) => {
   if (friend.processState !== 'up') return `${friend.name} is down. Press r to restart ${friend.name}.`;
   return friend.canRequestValue
     ? null
-    : `${friend.name} is not a client, so it cannot request a value. Press Tab and select a client.`;
+    : `${friend.name} is not a client, and only clients submit values. Press Tab and select a client.`;
 });
 
 const mayContinuePlay = playPermission(({ playView, playState }, state, facts) => {
@@ -152,9 +152,8 @@ export const playKeys: readonly KeySection[] = [
         hint: 'continue',
         currentHint: enterKeyHint,
         label:
-          'if you follow a scenario: play its next move.\nIf you choose the moves yourself: deliver the selected ' +
-          'message, fire the selected timer, or let the selected node propose.\nIn the diagram: undo all moves after ' +
-          'the selected row',
+          'do the selected move: deliver the message, let the timer expire, or let the node propose.\nIn a ' +
+          'scenario: play its next move.\nIn the diagram: undo all moves after the selected row',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },
@@ -365,7 +364,7 @@ export const playKeys: readonly KeySection[] = [
       },
       {
         keys: 'page-down ctrl-d',
-        label: 'scroll the Story pane forward to later moves',
+        label: 'scroll down in the list of past moves',
         effect: movePlayCursor('page', 1),
       },
     ],
@@ -397,7 +396,7 @@ export const playKeys: readonly KeySection[] = [
       },
       {
         keys: 'esc',
-        label: 'close the open page, or scroll to the newest move. This key never quits the program',
+        label: 'close the open page; if none is open, scroll to the newest move. Esc never quits the program',
         effect: plays(followOrNameHomeKey),
       },
       { keys: 'S', label: 'start over', effect: startAgain, whyUnavailable: mayRestartRun },
@@ -432,7 +431,7 @@ function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Trans
 function withNewKeyNotice(effect: KeyEffect, action: string, newKey: string): KeyEffect {
   return (before, facts) => {
     const { state, commands } = effect(before, facts);
-    const text = `That key still works, but the new key to ${action} is ${newKey}.`;
+    const text = `Next time, press ${newKey} to ${action}. You used an older shortcut.`;
     return transitionTo(withFooterNotice(state, text, 'info'), ...commands);
   };
 }
@@ -498,9 +497,7 @@ function returnToEvent(state: State, { playView, playState }: PlayContext, event
   const commandCount = playedCommands.length - 1 - until;
   const there = followNewestEvent(state, playView);
   return commandCount === 0
-    ? transitionTo(
-        withFooterNotice(there, 'There is nothing to undo: you made no move after the selected row.', 'info'),
-      )
+    ? transitionTo(withFooterNotice(there, 'Enter rewinds to the selected row, but you are already there.', 'info'))
     : transitionTo(
         withFooterNotice(there, 'The moves after the selected row were undone. Press ctrl-r to redo them.', 'info'),
         {

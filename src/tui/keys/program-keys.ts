@@ -25,7 +25,7 @@ const maySimulateChosenEntry: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   return chosenEntry(state.home)?.target.type === 'preset'
     ? null
-    : 'Only presets (ready-made clusters) can be simulated. This entry is not a preset; press Enter to open it.';
+    : 'This entry is not a preset (a ready-made cluster), so it cannot be simulated. Press Enter instead.';
 };
 
 export const homeKeys: KeySection = {
@@ -143,7 +143,7 @@ export const programKeys: readonly KeySection[] = [
 function toggleMouse(state: State): Transition {
   const isOn = !state.isMouseEnabled;
   const text = isOn
-    ? 'The wheel scrolls, a click selects, a second click opens. To select text with the mouse, press M again.'
+    ? 'Mouse on: click a row to select it, and again to open it. To select text, turn the mouse off with M.'
     : 'You can select text with the mouse again.';
   return transitionTo({ ...withFooterNotice(state, text, 'info'), isMouseEnabled: isOn }, { type: 'mouse', isOn });
 }

@@ -120,7 +120,7 @@ const controlKeys: KeySection = {
     {
       keys: 'L',
       hint: 'loss for all',
-      label: 'set what share of all messages is lost',
+      label: 'set the message loss rate for all nodes',
       effect: ask('all-loss'),
       whyUnavailable: mayControl,
     },

@@ -58,11 +58,11 @@ const mayBranch: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   if (facts.clockState === null)
     return (
-      'Only a simulation can continue from a past event. To start a simulation, select a preset on the home ' +
-      'screen and press s.'
+      'This run is not a simulation, so you cannot rerun it from a past event. To start a simulation, select a ' +
+      'preset on the home screen and press s.'
     );
   return state.atEvent === null
-    ? 'First go back to a past event, with the Left arrow or the "{" key. Then press A to start a branch there.'
+    ? 'First go back to a past event, with the Left arrow or the "{" key. Then press A to rerun from that event.'
     : null;
 };
 
@@ -332,8 +332,8 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
     const event = findMomentOfLongRun(events, text, atEvent ?? 0, searchedEventsMax);
     if (event !== null) return parsedEffect((state, facts) => goToEvent(state, facts, event));
     return requestRejected(
-      `"${text}" was not found. This run is too long to search in full. Try a time such as "2.0s", a slot such as ` +
-        '"slot 7", or a ballot.',
+      `Only part of this long run was searched, and "${text}" is not in that part. Try a time such as "2.0s", a ` +
+        'slot such as "slot 7", or a ballot.',
     );
   }
   const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);

@@ -74,8 +74,8 @@ function parseLoadOption(word: string): Partial<LoadWorkload> | string {
   const value = Number(digits);
   if (digits === undefined) {
     return (
-      `"${word}" is not understood. Example: "load 100 64b 20% c3" means 100 operations at once, 64 bytes each, ` +
-      '20% reads, from client c3. Every part is optional. "load off" stops the load.'
+      `"${word}" is not understood. Example: "load 100 64b 20% c3" makes client c3 keep 100 operations pending, ` +
+      'of 64 bytes each, with 20% reads. Every part is optional. "load off" stops the load.'
     );
   }
   if (unit === 'b') {
@@ -86,7 +86,7 @@ function parseLoadOption(word: string): Partial<LoadWorkload> | string {
   if (unit === '%')
     return value > 100 ? `The share of reads must be 0 to 100 %, not ${value}.` : { readsPercent: value };
   if (value >= 1 && value <= outstandingRequestsMax) return { outstanding: value };
-  return `A client can keep 1 to ${outstandingRequestsMax} operations going at once, not ${value}.`;
+  return `The number of pending operations must be 1 to ${outstandingRequestsMax}, not ${value}.`;
 }
 
 /** Number of rows for the pane: title, throughput and latency. */

@@ -96,9 +96,8 @@ export const broadcastScreen: ProtocolScreen = {
   unavailableReasons: {
     whyNoSlots: null,
     whyNoLoad: 'Only clients of a replicated log can generate load. Here, press p to submit one value.',
-    whyNoNextDecree:
-      'An atomic broadcast starts new Paxos instances by itself when values arrive. Press p to submit a value.',
-    whyNoMembershipChange: 'You cannot add or remove acceptors in an atomic broadcast.',
+    whyNoNextDecree: 'This cluster starts Paxos by itself whenever values arrive. Press p to submit a value.',
+    whyNoMembershipChange: 'You cannot change the acceptors of this cluster by hand.',
     whyNoPaceChange: null,
     whyNoCertificate: null,
   },
@@ -165,7 +164,7 @@ function clientRows({
 }: NonNullable<NodeView['client']>): readonly PageRow[] {
   return [
     pageRow('submitted', formatCount(invokedOperations, 'value')),
-    pageRow('acknowledged', `${formatCount(answeredOperations, 'value')} (reported to this client as decided)`),
+    pageRow('acknowledged', `${formatCount(answeredOperations, 'value')} confirmed as decided`),
     ...(invokedOperations === 0 ? [] : [pageRow('last one', lastOperation)]),
   ];
 }
@@ -206,7 +205,7 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    'if one more acceptor loses its data, a whole quorum will have no record of earlier votes. That quorum could ' +
+    "do not erase another acceptor's disk. The acceptors with empty disks would then be a quorum, and could " +
       'choose a second value for a decided slot.',
   ),
 ];
@@ -216,19 +215,14 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
   const member = configuration?.members.find((member) => member.node === node.node);
   const membershipText =
     member === undefined
-      ? 'no: this acceptor is not on the list of members, so its votes do not count'
+      ? 'no: the cluster has not added this acceptor as a member, so its votes do not count'
       : member.disk === replica.diskId
-        ? 'yes: this acceptor is on the list of members, so its votes count'
+        ? 'yes: this acceptor is a member of the cluster, so its votes count'
         : 'no: this acceptor restarted with an empty disk and forgot its promises, so its votes do not count';
   const members = configuration?.members.map((member) => nodeLabelIn(facts, member.node)).join(' ') ?? '';
   return [
     pageRow('disk', replica.diskId ?? 'not reported yet'),
-    pageRow(
-      'voting',
-      configuration === null
-        ? 'not yet: the cluster is still agreeing on which acceptors are its members'
-        : membershipText,
-    ),
+    pageRow('voting', configuration === null ? 'not yet: the cluster is still being formed' : membershipText),
     ...(configuration === null
       ? []
       : [pageRow('members', `${members}; any ${configuration.quorums.phase2} of these acceptors are a quorum`)]),

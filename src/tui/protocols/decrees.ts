@@ -139,15 +139,13 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
         'role',
         node.hasAssignedRole
           ? node.roles.join(', ')
-          : `none yet; after the election at startup: ${node.roles.join(', ')}`,
+          : `will be ${node.roles.join(', ')} once the startup election is over`,
       ),
       pageRow(
         'election',
         node.isLeader
-          ? 'at startup, one node is elected to tell the others whether they are proposers, acceptors or ' +
-              'learners. This node won. That does not make it a Paxos leader'
-          : 'at startup, one node is elected to tell the others whether they are proposers, acceptors or ' +
-              'learners. This node was not elected',
+          ? 'at startup, this node was elected to give each node its role. This job does not make it a Paxos leader'
+          : 'at startup, one node is elected to give each node its role. This node does not have that job',
       ),
       pageRow('disk', disk),
     ],
@@ -174,7 +172,7 @@ function parseProposal(text: string, _state: State, facts: RunFacts): ParsedComm
   if (trimmed === '') return requestRejected('Type a value, such as 99. To send it to proposer p1, type "99 p1".');
   if (nodesOf(facts).some((node) => node.label === trimmed && node.roles.includes('proposer'))) {
     return requestRejected(
-      `${trimmed} is a proposer, not a value. To let ${trimmed} propose the value 99, type "99 ${trimmed}".`,
+      `Type a value before the proposer's name. For example, "99 ${trimmed}" lets ${trimmed} propose 99.`,
     );
   }
   const match = /^(.+)\s+p(\d+)$/.exec(trimmed);

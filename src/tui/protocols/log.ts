@@ -111,8 +111,8 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? 'It will forget its promises, so it must not vote. To add it back as a new member, type ' +
-        `":members remove r${node.node} add r${node.node}".`
+      ? 'It will forget its promises, so it must not vote. To let it vote again, remove it and add it as a new ' +
+        `member: ":members remove r${node.node} add r${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
   statisticsRowsWanted: trafficRowsWanted,
@@ -128,7 +128,7 @@ export const logScreen: ProtocolScreen = {
   unavailableReasons: {
     whyNoSlots: null,
     whyNoLoad: null,
-    whyNoNextDecree: 'A replicated log starts the next Paxos instance (slot) by itself. Press p to propose a command.',
+    whyNoNextDecree: 'This cluster starts Paxos by itself whenever commands arrive. Press p to propose a command.',
     whyNoMembershipChange: null,
     whyNoPaceChange: null,
     whyNoCertificate: null,

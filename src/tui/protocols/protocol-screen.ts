@@ -104,8 +104,8 @@ export function proposeValue(facts: RunFacts, value: string, proposer: NodeId | 
     doneText:
       winner === null
         ? `${proposed}.`
-        : `${proposed} too late: the value ${winner.value} is already chosen. Press d to start a new instance of ` +
-          'Paxos, then propose again.',
+        : `${proposed}, but the value ${winner.value} is already chosen. Press d to start a new instance of Paxos, ` +
+          'then propose again.',
   };
 }
 

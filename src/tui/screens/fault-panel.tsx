@@ -169,7 +169,7 @@ export const faultKinds: readonly FaultKindRow[] = [
   faultKindRow('delay', 'Messages arrive later.', ({ linkText }) => `delay 80-120ms ${linkText}`),
   faultKindRow('duplication', 'Some messages arrive twice.', ({ linkText }) => `duplicate 20% ${linkText}`),
   faultKindRow('reordering', 'Later messages overtake earlier ones.', ({ linkText }) => `reorder 30% ${linkText}`),
-  faultKindRow('one-way cut', 'A link loses all messages in one direction.', ({ linkText }) => `cut ${linkText}`),
+  faultKindRow('one-way cut', 'All messages in one direction are lost.', ({ linkText }) => `cut ${linkText}`),
   faultKindRow(
     'partition',
     'Messages between groups of nodes are lost.',

@@ -22,7 +22,7 @@ const homeIntroText = 'Learn how computers agree even if some crash. New here? O
 
 /** The hint above the search results, depending on how well they match the user's words. */
 const matchTexts: { readonly [match in NonNullable<ShownEntries['match']>]: string } = {
-  close: 'The best answer is at the top. Press Enter to watch an example run.',
+  close: 'The best match is at the top. Press Enter to watch an example run.',
   near: 'These answers match only some of your words. The closest is at the top.',
   none: 'Nothing matches your search. Does one of these questions help?',
 };

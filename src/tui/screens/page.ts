@@ -67,7 +67,7 @@ export function runPage(state: State, facts: RunFacts): Page {
           ),
         ]
       : url === null
-        ? [pageRow('address', 'this run has no address, so other terminals cannot watch it')]
+        ? [pageRow('address', 'none: other terminals cannot connect to this run')]
         : [
             pageRow('to watch', 'to watch without making changes, run this in another terminal:'),
             pageRow(null, `paxos-tui attach '${url}'`),
@@ -119,11 +119,11 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
 }
 
 function eventCountText({ events }: RunFacts): string {
-  if (events.discarded === 0) return `${formatThousands(events.total)}; you can go back to any of them`;
+  if (events.discarded === 0) return `${formatThousands(events.total)} in total; you can go back to any event`;
   const discarded = formatThousands(events.discarded);
   return (
-    `${formatThousands(events.total)} in total. You cannot go back to the first ${discarded} events, which are ` +
-    'now only in the recording'
+    `${formatThousands(events.total)} in total. The first ${discarded} events are no longer in memory, so you ` +
+    'cannot go back to them'
   );
 }
 
@@ -151,7 +151,7 @@ function violationPage(facts: RunFacts, index: number): Page {
       pageRow('see it', 'press Enter to see these events in the diagram'),
       ...(protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null &&
       decreeOfViolation(violation, facts) !== null
-        ? [pageRow('decided', 'press y to see how the value was decided, or to compare two decided values')]
+        ? [pageRow('decided', 'press y to see the promises and votes behind each decision')]
         : []),
       ...(violationCount > violations.length
         ? [pageRow('not listed', `${formatThousands(violationCount - violations.length)} more (no details were kept)`)]
@@ -164,7 +164,7 @@ function evidenceSourceText(evidence: Evidence, facts: RunFacts): string {
   const who = evidence.node === null ? 'the supervisor' : nodeLabelIn(facts, evidence.node);
   const seconds = formatSeconds(evidence.atMs);
   const restart = evidence.incarnation > 1 ? ` after ${who}'s ${formatOrdinal(evidence.incarnation - 1)} restart` : '';
-  return `reported by ${who} at ${seconds} s (record ${evidence.sequence}${restart})`;
+  return `reported by ${who} at ${seconds} s (its report number ${evidence.sequence}${restart})`;
 }
 
 /** The page as plain text, for the clipboard. */
@@ -295,14 +295,15 @@ function unknownSlotLines(slot: Slot, { slots }: RunFacts): readonly string[] {
     const where =
       slots.droppedSlots > 0
         ? 'no longer in memory; see the recording of the run'
-        : 'unknown: the slot was used before this dashboard connected';
+        : 'unknown: this dashboard connected too late to see this slot';
     return [slotPageRow('state', `${where}`)];
   }
   return [
     slotPageRow('state', 'a gap: later slots are in use, but no node has reported anything about this slot'),
     slotPageRow(
       '',
-      'later slots cannot be executed until this slot is decided, perhaps with a no-op (a command that does nothing)',
+      'replicas cannot execute later slots until this gap is filled. A leader may fill it with a no-op (a command ' +
+        'that does nothing)',
     ),
   ];
 }
@@ -334,7 +335,7 @@ function slotLines(view: SlotView, facts: RunFacts): readonly string[] {
       : [
           slotPageRow(
             'snapshot',
-            `on ${nodeLabels(nodesWithSnapshot, facts)}, a saved copy of the state includes the result of this slot`,
+            `${nodeLabels(nodesWithSnapshot, facts)} saved a snapshot that covers the log up to this slot`,
           ),
         ]),
     ...(decision === null || standing !== null ? [] : ['', slotPageRow('value', unknownValueText(decision.digest))]),
@@ -462,7 +463,12 @@ const branchMilestonesMax = 200;
 function branchesPage({ columns }: State, facts: RunFacts, offset: number): Page {
   const { branchComparison } = facts;
   if (branchComparison === null)
-    return { title: 'Comparison', rows: [], lines: ['This run has no branch to compare with.'], offset };
+    return {
+      title: 'Comparison',
+      rows: [],
+      lines: ['There is no second version (branch) of this run to compare with.'],
+      offset,
+    };
   const { event, atMs, thisBranch, otherBranch } = branchComparison;
   const blocks = [
     ['This branch', ...branchLines(thisBranch, event, facts)],

@@ -138,8 +138,8 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
       const lost = lossRatio === 1 ? what : `${percentText(lossRatio)} of ${what}`;
       return (
-        `${lost} are lost during bursts (periods of loss). Each message has a ${percentText(enterRatio)} chance ` +
-        `of starting a burst and, during a burst, a ${percentText(leaveRatio)} chance of ending it`
+        `${lost} are lost during short outages (bursts). At each message, a working link fails with a ` +
+        `${percentText(enterRatio)} chance, and a failed link recovers with a ${percentText(leaveRatio)} chance`
       );
     }
     case 'delay': {

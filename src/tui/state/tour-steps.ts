@@ -91,9 +91,8 @@ export const tourSteps: readonly TourStep[] = [
       'Phase 1: Amy asks for promises. Press Enter to deliver messages until she has promises from a majority (2 of ' +
       'the 3 friends). What do the friends promise?',
     explanation:
-      "The friends promise to reject every ballot below Amy's ballot, 1.Amy. Each promise also reports that " +
-      "friend's last vote: none so far. From these reports, a proposer finds out whether a film may already be " +
-      'chosen.',
+      "The friends promise to reject every ballot below 1.Amy (Amy's round 1). Each friend also reports any " +
+      'earlier vote: none so far. From these reports, a proposer finds out whether a film may already be chosen.',
     isDone: (seen) => proposedValue(seen, 'Amy') !== '',
     offTrackReason: noMessagesHint,
   },
@@ -119,7 +118,7 @@ export const tourSteps: readonly TourStep[] = [
       'out. How many votes does a friend need, and must they be from the same ballot?',
     explanation:
       'To learn the result, a friend must receive two votes (a majority) from the same ballot. Votes from ' +
-      "different ballots do not add up. Amy's own vote counts too, but you must deliver it like any message.",
+      "different ballots do not add up. Amy's own vote counts too, once you deliver her message to herself.",
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -128,8 +127,8 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
       'We rewind: Amy and Ben have accepted Alien, so it is chosen, but nobody knows that. Cal wants Casablanca. ' +
-      'Select Cal in the Friends table (1, then Down). Let him propose (p, then Enter). Deliver messages until he ' +
-      'has two promises. Which film must he propose?',
+      'Press 1, then Down, to select Cal. Press p, then Enter, to let him propose. Deliver messages until he has ' +
+      'two promises. Which film must he propose?',
     explanation:
       'Cal must propose Alien. Every majority includes a friend who accepted Alien, and that friend reports the ' +
       'vote to Cal. That is what phase 1 is for: a chosen film stays chosen.',
@@ -140,12 +139,12 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'A new game: nothing is chosen. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Select Cal ' +
-      'in the Friends table (1, then Down). Let him propose (p, then Enter). Deliver messages until he has the ' +
+      'A new game: nothing is chosen. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Press 1, ' +
+      'then Down, to select Cal. Press p, then Enter, to let him propose. Deliver messages until he has the ' +
       'promises of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, from the higher ballot: for all he knows, it is chosen. The lower ballot cannot ' +
-      'succeed: before Ben proposed Barbie, a majority that had not voted in the lower ballot promised to reject it.',
+      'Cal must propose Barbie, from the higher ballot: for all he knows, Barbie is chosen. Alien cannot win the ' +
+      'lower ballot: Ben and Cal did not vote in that ballot, and have promised to reject it.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -166,7 +165,7 @@ export const tourSteps: readonly TourStep[] = [
     },
     task:
       'Here the friends break a rule: they skip phase 1, so nobody asks for promises. The film Alien is already ' +
-      'chosen. Let Cal propose: press 1, select him with Down, and press p, then Enter. Deliver his accept ' +
+      'chosen. Press 1, then Down, to select Cal. Press p, then Enter, to let him propose. Deliver his accept ' +
       'messages. Is Alien still the only chosen film?',
     explanation:
       'No. Two films are chosen, so the friends may go to different cinemas. Cal never heard about Alien, since he ' +
@@ -195,12 +194,11 @@ export const tourSteps: readonly TourStep[] = [
     name: 'lost-disk',
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
-      'Amy and Ben have accepted Alien, so it is chosen. Now Ben loses his disk. Select Ben in the Friends table ' +
-      '(1, then Down). Crash him (X), and restart him with an empty disk (R, that is shift-r). May he still vote?',
+      'Amy and Ben have accepted Alien, so it is chosen. Now Ben loses his disk. Press 1, then Down, to select ' +
+      'Ben. Press X to crash him. Press R (shift-r) to restart him with an empty disk. May he still vote?',
     explanation:
-      'No. The film Alien is chosen, but Ben forgot his vote, and Cal never voted. Ben and Cal are a ' +
-      'majority, so they could choose a different film as well. That is why a node that has lost its disk must ' +
-      'not vote.',
+      'No. Ben forgot his vote for Alien, and Cal never voted. A proposer who asks only Ben and Cal would hear of ' +
+      'no vote, and could get a second film chosen. That is why a node that has lost its disk must not vote.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
@@ -222,17 +220,17 @@ export const tourSteps: readonly TourStep[] = [
       playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
     offTrackReason: (seen) =>
       findFriend(seen, 'Ben')?.acceptedProposal === `1.Amy = ${seen.film}`
-        ? "Ben voted for Amy's film, but the goal is that he rejects it. Press u to undo, and deliver " +
-          "Cal's prepare message to Ben first."
+        ? "Ben voted for Amy's film, because he had not yet promised Cal's higher ballot. Press u to undo, and " +
+          "deliver Cal's prepare message to Ben first."
         : noMessagesHint(seen),
   },
   {
     name: 'one-dies',
     setup: { type: 'preset', name: 'run3', isSimulated: false },
     task:
-      'Now the nodes are real processes, and three are acceptors. Wait until a value is decided. Select an ' +
-      'acceptor with Down, and press X to kill it. Then press d to start Paxos again for a new value (a new ' +
-      '"decree"). Can the two remaining acceptors decide it?',
+      'Now the nodes are real processes. Wait until a value is decided. Select one of the three acceptors with ' +
+      'Down, and press X to kill it. Then press d to run Paxos again (a new "decree"). Can the two remaining ' +
+      'acceptors decide a value?',
     explanation:
       'Yes. Any two of the three acceptors are a majority, so nobody waits for the dead acceptor. Its disk is ' +
       'intact: press r to restart that acceptor.',
@@ -251,8 +249,8 @@ export const tourSteps: readonly TourStep[] = [
     name: 'two-die',
     setup: { type: 'preset', name: 'run3', isSimulated: false },
     task:
-      'The cluster starts afresh. This time, kill two of the three acceptors: select each with Down, and press X. ' +
-      'Then press d to start the next decree (a new instance of Paxos). Can Paxos still decide a value?',
+      'The cluster starts afresh. Select an acceptor with Down, and press X to kill it. Kill a second acceptor in ' +
+      'the same way. Then press d to run Paxos again. Can Paxos still decide a value?',
     explanation:
       'No. One acceptor of three is not a majority, so Paxos waits rather than risk a wrong decision. ' +
       'Press r to restart a dead acceptor, and a value will be decided.',
@@ -274,8 +272,8 @@ export const tourSteps: readonly TourStep[] = [
       '0. What will the next leader put there?',
     explanation:
       'The new leader fills slot 0 with a no-op, a command that does nothing. Replicas execute slots in order, so ' +
-      'an empty slot would block all later ones. Press ] for three more tasks about logs, or P for the home ' +
-      'screen.',
+      'an empty slot would block all later ones. Press the "]" key for three more tasks about logs, or P for the ' +
+      'home screen.',
     isDone: ({ facts, selectedSlot }) => selectedSlot === 0 && facts?.slots.slotAt(0)?.decision?.value === noOp,
   },
 ];
@@ -342,9 +340,8 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   3: {
     quirk: 'accepts-below-promise',
     explanation:
-      'The answer is bug 3: a friend promises to reject lower ballots, but still votes in them. Such a vote ' +
-      'can get a film chosen. The proposer who got the promise does not know this, and can get a different film ' +
-      'chosen too.',
+      'The answer is bug 3: a friend promises to reject lower ballots, but still votes in them. So an old ballot ' +
+      'can still choose one film, while a newer ballot chooses another.',
   },
 };
 
@@ -376,9 +373,9 @@ export const challenges: readonly TourStep[] = [
       possibleBugs: Object.values(bugsByAnswer).map(({ quirk }) => quirk),
     },
     task:
-      'The friends have one of three bugs. Bug 1: they forget promises, but only in a crash. Bug 2: their ' +
-      'promises do not report earlier votes. Bug 3: they ignore their promises, even without a crash. Play until ' +
-      'you know the bug. Then type its number, as in ":answer 1".',
+      'Play to find out which bug the friends have, then type its number, as in ":answer 1". Bug 1: a crash makes ' +
+      'a friend forget a promise. Bug 2: a promise does not report earlier votes. Bug 3: a friend breaks promises ' +
+      'even without a crash.',
     explanation: Object.fromEntries(
       Object.entries(bugsByAnswer).map(([answer, { explanation }]) => [answer, explanation]),
     ),
@@ -389,9 +386,9 @@ export const challenges: readonly TourStep[] = [
     name: 'endless-duel',
     setup: { type: 'play', commands: [friendsCommand, 'propose Amy value=Alien', 'propose Cal value=Barbie'] },
     task:
-      'Even without a bug, Paxos can run for ever and choose nothing. Let Amy and Cal outbid each other until ' +
-      `both reach round ${duelRounds} with nothing chosen. To make a rejected proposer try a higher ballot, fire ` +
-      'its timer: press Tab to go to the timers, then Enter.',
+      'Even without a bug, Paxos can run for ever and choose nothing. Let Amy and Cal interrupt each other with ' +
+      `higher ballots until both reach round ${duelRounds}. A rejected proposer retries when its timer expires. ` +
+      'To make a timer expire, press Tab to go to the timers, then Enter.',
     explanation:
       'Everyone followed the rules, but still no film was chosen. Real systems end such a duel with random waits ' +
       'or a leader. Press ctrl-s to save your moves as a scenario.',
@@ -407,8 +404,8 @@ export const challenges: readonly TourStep[] = [
       if (playState.chosenValues.length > 0)
         return 'A film is chosen, but your goal is a duel in which nothing is chosen. Press u to go back.';
       return hasManualBallot(playState)
-        ? 'You started a new ballot by hand, with the key n. In this challenge, a proposer may retry only after a ' +
-            'rejection. Press u to undo that move.'
+        ? 'In this challenge, a proposer may retry only after a rejection, so the n key is not allowed. Press u ' +
+            'until the ballot that you started with n is undone.'
         : null;
     },
     fewestCommands: 40,
@@ -427,7 +424,8 @@ export const logTourSteps: readonly TourStep[] = [
       'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
     explanation:
       'Another replica leads. No chosen command is lost: in phase 1, a majority reported their votes to the new ' +
-      'leader. To try another failure, rewind with { to before the kill. Then press A to run on from there.',
+      'leader. To try another failure, press the "{" key to go back in time. Then press A to rerun from that ' +
+      'moment.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -452,13 +450,13 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-seat',
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
-      'Select replica r2 and press X to kill it. Press R to restart it with an empty disk (y confirms). r2 forgot ' +
-      'its promises, so it must not vote. To vote again, r2 must leave the cluster and join as a new member: type ' +
-      '":members remove r2 add r2" and press Enter.',
+      'A replica that loses its disk forgets its promises, and may vote again only as a new member. Select r2 and ' +
+      'press X to kill it. Press R, then y, to restart it with an empty disk. Then type ":members remove r2 add ' +
+      'r2" and press Enter.',
     explanation:
-      'Your command added r2 as a new member. The command is in the log, so all replicas agree on the first slot ' +
-      'in which the new r2 may vote. The promises that r2 forgot apply only to earlier slots, so r2 cannot ' +
-      'break them.',
+      'r2 now counts as a new member. Your command is in the log, so all replicas agree on the first slot in ' +
+      'which r2 may vote again. r2 made its forgotten promises as the old member, which has no say from that slot ' +
+      'on.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {
@@ -468,8 +466,8 @@ export const logTourSteps: readonly TourStep[] = [
       'Two clients submit a hundred lines of text each, and 10% of the messages are lost. Press p, type a line of ' +
       'your own, and press Enter. Do both learners print your line, and at the same position?',
     explanation:
-      'Yes. All learners print the same lines in the same order, which is called atomic broadcast. Paxos puts each ' +
-      'line in a slot, and learners print slot by slot. A learner that misses a slot asks the acceptors for it.',
+      'Yes. This is atomic broadcast: all learners print the same lines in the same order. Paxos puts each line ' +
+      'in a slot, and learners print slot by slot. A learner asks the acceptors for any slot that it has missed.',
     isDone: ({ facts }) => {
       const learned = facts?.cluster.learnedValues ?? null;
       if (facts === null || learned === null || learned.unsubmittedCount > 0 || learned.submittedCount <= 200)

@@ -132,8 +132,8 @@ function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly strin
   const { turningPoint, lines, messages } = row;
   if (turningPoint?.type === 'gap') {
     return [
-      `${formatQuantity(turningPoint.skippedCount, 'event')} not drawn, because too many arrived at once; press F to ` +
-        'freeze the diagram and see them',
+      `${formatQuantity(turningPoint.skippedCount, 'event')} skipped to keep up with the run; press F to stop ` +
+        'scrolling and see every event',
     ];
   }
   if (turningPoint !== null) return [turningPointWords(turningPoint, diagramNames)];
@@ -221,7 +221,7 @@ function messageAction(
     case 'slot-rejected':
       return `rejects ${ballotText(message.ballot)}: it has promised the higher ballot ${ballotText(message.promised)}`;
     case 'decisions':
-      if (message.proposals.length === 0) return `has no decision to send for slot ${message.first}`;
+      if (message.proposals.length === 0) return `cannot supply the decision for slot ${message.first}`;
       return `sends the decisions for ${slotWords(message.first, message.proposals.length)}`;
     case 'catch-up':
       return `asks for decisions, starting at slot ${message.from}`;
@@ -230,7 +230,7 @@ function messageAction(
     case 'pre-vote-reply':
       return `replies that it has ${message.hearsLeader ? 'a' : 'no'} leader`;
     case 'bootstrap-probe':
-      return 'asks if the log was started yet';
+      return 'asks if a cluster was formed before';
     case 'bootstrap-empty':
       return 'replies that its disk is empty';
     case 'json':

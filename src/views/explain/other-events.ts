@@ -74,7 +74,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
   const self = step.label(record.node);
   const others = (type: 'prepare' | 'accept' | 'decision' | 'query'): string =>
     nodeNames(step, receiversOf(step.record, type));
-  if (record.effects.length === 0) return [`${self}'s timer fires, but is no longer needed, so nothing happens.`];
+  if (record.effects.length === 0) return [`${self}'s timer fires, but ${self} has nothing left to do for it.`];
   if (isLogTimer(timer)) return []; // Replicated-log timers never occur in single-decree Paxos.
   switch (timer.type) {
     case 'back-off':
@@ -123,7 +123,7 @@ function retryText(step: StepToExplain): string {
   const tally = step.statusBefore.progressByProposer.get(step.record.node);
   if (tally === undefined || tally.phase === 'backing off') return 'tries again';
   const left = `gives up ballot ${step.ballotText(tally.ballot)}`;
-  return `${left}. Giving up is always safe. Any votes already cast in that ballot still count`;
+  return `${left}. Giving up is always safe. Acceptors keep any votes that they cast in that ballot`;
 }
 
 export function explainDecision(
@@ -186,10 +186,10 @@ export function explainRestart(step: StepToExplain): string[] {
     const left = kept.length === 0 ? 'The disk holds no promise or vote' : `The disk holds only ${formatList(kept)}`;
     return [
       `${self} restarts, and has forgotten ${formatList(gone)}. ${left}.`,
-      `The other nodes do not know this, and still rely on ${self}'s earlier messages.`,
+      `The other nodes still expect ${self} to remember every promise and vote.`,
     ];
   }
-  const why = `So the other nodes can still rely on ${self}'s earlier answers`;
+  const why = 'So the restart has erased no promise and no vote';
   const what = kept.length === 0 ? 'no promise and no vote on disk' : `${formatList(kept)} on disk. ${why}`;
   return [`${self} restarts, and finds ${what}.`, ...explainUsedRound(step, self)];
 }
@@ -264,7 +264,7 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'promise':
       return `Even so, ${from} must keep the promise and reject lower ballots`;
     case 'accepted':
-      return 'A vote counts towards a quorum, even if nobody hears of it';
+      return 'The vote itself is not lost: a value is chosen once a quorum has voted, even if nobody knows yet';
     case 'rejected':
       return `${to} does not learn of the higher ballot, and will try again later`;
     case 'decision':

@@ -40,10 +40,10 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     const late = `${sender}'s promise comes too late: ${self} already has a quorum and has proposed a value.`;
     if (accepted === null) return [`${late} ${bound}`];
     const { value } = accepted;
-    const ignored = `So ${self} ignores the vote for ${value} that this promise reports.`;
+    const ignored = `The promise reports a vote for ${value}, but ${self} ignores that vote.`;
     const safe =
-      ` That is safe, since any two quorums overlap: if a lower ballot had chosen ${value}, ` +
-      `${self} would already have found ${value} in the earlier promises.`;
+      ` This is safe. Any two quorums overlap, so if a lower ballot had chosen ${value}, ${self}'s quorum would ` +
+      `have reported ${value} too.`;
     return [`${late} ${ignored}${statusBefore.isPaxosIntact ? safe : ''}`];
   }
   if (tally.promisedBy.includes(from)) {
@@ -68,8 +68,8 @@ function explainPromiseCount(
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
     const proof =
-      `${nodeNames(step, promisedBy)} reported no vote, and any two quorums overlap. ` +
-      `So no ballot below ${step.ballotText(ballot)} has chosen a value`;
+      `${nodeNames(step, promisedBy)} had not voted, and the other acceptors are too few for a quorum. So no ` +
+      `ballot below ${step.ballotText(ballot)} has chosen a value`;
     const why = ` ${self} started this ballot only to learn whether a value is chosen. ${proof}.`;
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
@@ -99,16 +99,18 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none = `These acceptors report no vote, and now reject ballots below ${step.ballotText(ballot)}.`;
+      const none = `These acceptors had not voted, and now reject ballots below ${step.ballotText(ballot)}.`;
       const picks = own === null ? '' : `, and picks ${own}`;
-      const overlap = 'The other acceptors are too few for a quorum, so those ballots can never choose a value.';
+      const overlap = 'Without them, no lower ballot can get a quorum of votes.';
       return [quorum, `${none} ${overlap} ${self} may propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
     const wanted = own === null ? 'any value' : `the value ${own}`;
     const chosen = statusBefore.chosenProposals.length === 1 ? 'the value' : 'the values';
     const isChosenEarlier = statusBefore.chosenProposals.some((choice) => compareBallots(choice.ballot, ballot) < 0);
-    const missed = isChosenEarlier ? ' In correct Paxos, one of these promises would report a vote.' : '';
+    const missed = isChosenEarlier
+      ? ' Any two quorums overlap, so in correct Paxos one of these promises would report a vote.'
+      : '';
     return [
       `A quorum has promised: ${nodeNames(step, promisedBy)}.`,
       `No promise reports a vote, so ${self} assumes that it is safe to propose ${wanted}. ` +
@@ -264,7 +266,7 @@ export function explainPrepare(
   }
   const promise = `${self} promises ${what}: from now on ${self} must reject all lower ballots`;
   if (promised === null || promised.node === ballot.node) return [`${promise}.`, report];
-  const earlier = `including ${step.ballotText(promised)}, which ${self} had promised before`;
+  const earlier = `even ${step.label(promised.node)}'s ballot ${step.ballotText(promised)}`;
   return [`${promise}, ${earlier}${sameRoundText(step, ballot, promised)}.`, report];
 }
 
@@ -295,8 +297,8 @@ export function explainAccept(
     const why = `${self} has promised ballot ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
-      `In that higher ballot, ${rival} may propose a value other than ${proposal.value}. ` +
-        `If ${self} were to break the promise, both values could be chosen.`,
+      `In that higher ballot, ${rival} may propose a value other than ${proposal.value}. If acceptors still voted ` +
+        'in the lower ballot, each ballot could choose its own value.',
     ];
   }
   const isVote = persistsRecord(step.record, 'accepted');
@@ -328,8 +330,8 @@ export function explainAccept(
   const isPromised = promised !== null && compareBallots(promised, proposal.ballot) === 0;
   const how = isPromised
     ? `, the ballot that ${self} promised`
-    : `, a ballot that ${self} never promised. This is allowed, since ${self} has promised no higher ballot. ` +
-      `From now on, ${self} rejects lower ballots`;
+    : '. An acceptor may vote without promising first, unless it has promised a higher ballot. From now on, ' +
+      `${self} rejects lower ballots`;
   return [`${self} accepts ${proposal.value} in ballot ${ballot}${how}.`, ...explainVoteCount(step, proposal)];
 }
 
@@ -366,7 +368,7 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
     const again = `${value} was already chosen in ballot ${step.ballotText(chosen.ballot)}`;
     return [
       `A quorum (${who}) has accepted ${value} in ballot ${ballot}. This changes nothing: ` +
-        `${again}${isPaxosIntact ? ', and no other value can ever be chosen' : ''}.`,
+        `${again}.${isPaxosIntact ? ' No other value can ever be chosen.' : ''}`,
     ];
   }
   if (others.length > 0) {

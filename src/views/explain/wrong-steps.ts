@@ -52,7 +52,7 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
         `But a promise does not prove that. ${self} would need ${needed}.`,
     ];
   }
-  return [`${what}. Only ${needed} can prove this, but ${self} ${heard}.`];
+  return [`${what}. To be sure, ${self} would need ${needed}, but ${self} ${heard}.`];
 }
 
 /** Explains a wrong proposal: the node lacks a quorum of promises, or ignores the value that the promises require. */
@@ -106,7 +106,8 @@ function explainIgnoredPromise(
   const votedIn = step.ballotText(ballot);
   const reported =
     reports.length > 1
-      ? `The reported vote with the highest ballot is ${reporter}'s vote for ${value} in ballot ${votedIn}`
+      ? `Several promises report a vote. The highest ballot among them is ${votedIn}, in which ${reporter} voted ` +
+        `for ${value}`
       : `${reporter} reports a vote for ${value} in ballot ${votedIn}`;
   return [
     `${self} has a quorum of promises. ${reported}. So ${value} may already be chosen, and ${self} must propose it.`,

@@ -215,7 +215,7 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
     panelSentence: 'A crash will erase saved data. This breaks Paxos.',
     problem({ lies }, { preset: { configuration, storage }, node }) {
       const label = labelOf(configuration, node);
-      if (storage === 'memory') return `${label} has no disk that could lose writes: this run keeps its data in memory`;
+      if (storage === 'memory') return `${label} has no disk: this run keeps its data in memory`;
       return lies && configuration.clients.includes(node) ? `${label} is a client and keeps nothing on disk` : null;
     },
   }),
@@ -344,8 +344,8 @@ function parsePlannedCrash(
   const where = crashPointByWord[point];
   if (where === undefined) {
     const all =
-      'before-persist (before a disk write), torn (during the write), after-persist (after the write) ' +
-      'or before-send (before sending a message)';
+      'before-persist, torn or after-persist (before, during or after a write to disk), or before-send (before ' +
+      'sending a message)';
     if (point === '') return requestRejected(`Crash at which point? Choose from ${all}.`);
     return requestRejected(
       `"${point}" is not a crash point${didYouMean(point, crashPointWords) || `. Choose from ${all}.`}`,

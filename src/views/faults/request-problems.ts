@@ -97,7 +97,10 @@ export function problemOfGroups(configuration: ClusterLayout, groups: FaultSetti
 export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash: Crash): string | null {
   const { point, on, nth } = crash;
   if (nth < 1)
-    return `cannot crash at message number ${nth}; use 1 for the next message of this type, 2 for the one after it`;
+    return (
+      `the message count must be 1 or more, not ${nth}: 1 crashes at the next message of this type, 2 at the one ` +
+      'after it'
+    );
   const roles = rolesOf(configuration, node);
   const { from, to } = messageRolesByProtocol[protocolOf(configuration)][on] ?? { from: [], to: [] };
   const able = point === 'before-send' ? from : to;
@@ -177,7 +180,7 @@ const clientRequestRules: { readonly [Name in PaxosProtocol]: ClientRequestRules
   decrees: {
     findProblem: problemOfValue,
     toInput: unchangedText,
-    workloadProblem: 'a stream of requests needs a replicated log, but this cluster runs basic Paxos',
+    workloadProblem: 'only clients of a replicated log can generate load, and this cluster has no log',
   },
   log: { findProblem: problemOfOperation, toInput: unchangedText, workloadProblem: null },
   broadcast: {
@@ -257,7 +260,7 @@ const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life i
     killed: 'is not paused',
   },
   release: {
-    down: 'is not running, so the held messages addressed to it are lost',
+    down: 'is not running, so it cannot receive the messages that were held back for it',
     paused: 'is paused: resume it first',
   },
   'plan-crash': {

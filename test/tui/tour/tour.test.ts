@@ -90,7 +90,7 @@ const played: { readonly [name: string]: Played } = {
   duel: {
     wrong: ['deliver Cal->Amy prepare'],
     right: ['deliver Cal->Ben prepare', 'deliver Amy->Ben accept'],
-    astray: [['deliver Amy->Ben accept'], /^Ben voted for Amy's film, but the goal is that he rejects it/],
+    astray: [['deliver Amy->Ben accept'], /^Ben voted for Amy's film, because he had not yet promised/],
   },
   'break-promises': {
     wrong: ['crash Ben', 'restart Ben'],
@@ -106,7 +106,7 @@ const played: { readonly [name: string]: Played } = {
     right: duel(10).slice(duel(3).length),
     astray: [
       Array.from({ length: 18 }, (_, at) => `ballot ${at < 9 ? 'Amy' : 'Cal'}`),
-      /may retry only after a rejection\. Press u to undo that move/,
+      /may retry only after a rejection, so the n key is not allowed/,
     ],
   },
 };
