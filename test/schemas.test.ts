@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { type ConversionConfig, toJsonSchema } from '@valibot/to-json-schema';
 import { describe, expect, test } from 'vitest';
 import { presetShape } from '../src/preset/shape.js';
-import { traceRecordSchema } from '../src/schema/trace-parser.js';
+import { traceRecordSchema } from '../src/schema/parse/trace-parser.js';
 
 const fileOf = (name: string) => fileURLToPath(new URL(`../schemas/${name}.schema.json`, import.meta.url));
 
@@ -30,7 +30,7 @@ describe('a preset, for editors', () => {
 describe('a record of the trace, for those who write or read one', () => {
   test('schemas/trace.schema.json is what the parser checks', async () => {
     const schema = toJsonSchema(traceRecordSchema, options);
-    await expect(textOf(schema, 'src/schema/trace-parser.ts')).toMatchFileSnapshot(fileOf('trace'));
+    await expect(textOf(schema, 'src/schema/parse/trace-parser.ts')).toMatchFileSnapshot(fileOf('trace'));
   });
 });
 

@@ -4,7 +4,7 @@ import { withRunningApp } from './local-app.js';
 import type { StandaloneNodeOptions } from './standalone-node.js';
 import type { AppName } from '../paxos/app.js';
 import { loadStandaloneCluster, type StandaloneClusterOptions } from './cluster-file.js';
-import { errorReason } from '../schema/system-reason.js';
+import { errorReason } from '../schema/system/system-reason.js';
 
 export const keyBytes = 32;
 

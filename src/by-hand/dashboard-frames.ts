@@ -5,10 +5,10 @@
 import * as v from 'valibot';
 import { releaseActions } from '../faults/held-messages.js';
 import { paceNames } from '../faults/pace.js';
-import { faultGroups, faultRules, messageKey } from '../schema/fault-shapes.js';
-import { decree, node, text, uint32 } from '../schema/basic-shapes.js';
+import { faultGroups, faultRules, messageKey } from '../schema/parse/fault-shapes.js';
+import { decree, node, text, uint32 } from '../schema/parse/basic-shapes.js';
 import type { HubToWorker } from '../schema/control.js';
-import { workload } from '../schema/recorded-preset.js';
+import { workload } from '../schema/parse/recorded-preset.js';
 import { nodeId } from '../paxos/ballot.js';
 
 const frameShape = v.variant('type', [

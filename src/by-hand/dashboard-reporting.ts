@@ -9,7 +9,7 @@ import type { FaultRule } from '../faults/settings.js';
 import type { Input } from '../paxos/effect.js';
 import type { Machine } from '../paxos/machine-options.js';
 import { frameBytesMax, type HubToWorker, type WorkerToHub } from '../schema/control.js';
-import { elapsedSinceMs, machineClockMs } from '../schema/machine-clock.js';
+import { elapsedSinceMs, machineClockMs } from '../schema/system/machine-clock.js';
 import type { NodeRecord } from '../schema/trace.js';
 import type { RemoteDashboards } from './remote-dashboards.js';
 import type { Worker } from '../node/worker.js';

@@ -12,7 +12,7 @@ import type { Machine } from '../paxos/machine-options.js';
 import { createLogClient, stepLogClient } from '../paxos/log/client/client.js';
 import { logSettingsText, type LogSettings } from '../paxos/log-settings.js';
 import type { PeerAddress } from '../schema/control.js';
-import { decodeHeader, encodeDatagram, unknownDiskId } from '../schema/datagram.js';
+import { decodeHeader, encodeDatagram, unknownDiskId } from '../schema/wire/datagram.js';
 import { nextIncarnation } from '../schema/discovery-file.js';
 import { firstDecree } from '../schema/preset.js';
 import { openChatFile } from '../node/chat-file.js';
@@ -25,7 +25,7 @@ import { openSealedSocket, type SealedSocket } from '../hosts/sealed-socket.js';
 import { type ReceivedDatagram, openUdpSocket, type UdpSocket } from '../node/udp.js';
 import { createStandaloneWorker, type StandaloneOptions } from './standalone-worker.js';
 import type { Worker } from '../node/worker.js';
-import { errorReason } from '../schema/system-reason.js';
+import { errorReason } from '../schema/system/system-reason.js';
 import { randomBytes } from '../node/files.js';
 
 /** The UDP port of each replica, in the order of the replicas' ids. */

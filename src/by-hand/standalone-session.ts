@@ -13,7 +13,7 @@ import {
   prepareDiscoveryFolder,
   readDiscoveryFile,
 } from '../schema/discovery-file.js';
-import { machineClockName } from '../schema/machine-clock.js';
+import { machineClockName } from '../schema/system/machine-clock.js';
 import type { Preset } from '../schema/preset.js';
 import type { Session, SessionAnswer, SessionRequest } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
@@ -23,7 +23,7 @@ import { StandaloneControl, StandaloneNodes } from './standalone-control.js';
 import type { WebSocketHub } from '../cluster/hub.js';
 import { RecordedRun } from '../cluster/recorded-run.js';
 import { Teardown } from '../cluster/teardown.js';
-import { errorReason, errorReasonWithPath } from '../schema/system-reason.js';
+import { errorReason, errorReasonWithPath } from '../schema/system/system-reason.js';
 import { randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';

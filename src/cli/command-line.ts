@@ -27,7 +27,7 @@ import { exitWithUsageError } from './basics/say.js';
 import { addTourCommand } from './play/tour-command.js';
 import { paceNames } from '../faults/pace.js';
 import { type AppName, appNames } from '../paxos/app.js';
-import { loadStateMachine } from '../schema/user-module.js';
+import { loadStateMachine } from '../schema/system/user-module.js';
 import { sentenceLevels } from '../views/sentences/sentence.js';
 
 const helpText = `

@@ -31,7 +31,7 @@ import type { Effect } from '../paxos/effect.js';
 import { type GroupName, groupNames, groupOf, idInGroup } from '../paxos/groups.js';
 import type { MessageKey } from '../paxos/node-runner.js';
 import { requestRejected, type SessionAnswer } from '../schema/session.js';
-import { errorReasonWithPath } from '../schema/system-reason.js';
+import { errorReasonWithPath } from '../schema/system/system-reason.js';
 import { createClusterView } from '../views/cluster/cluster-view.js';
 import { notLearnedReason } from '../views/cluster/course-checks.js';
 import { hostedMessageParts } from '../views/words/hosted-words.js';

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { processorTicks } from '../cluster/worker-wait.js';
-import { errorReason } from '../schema/system-reason.js';
+import { errorReason } from '../schema/system/system-reason.js';
 import type { ProgramOutput } from './program-output.js';
 
 export type ProgramExit = { readonly code: number | null; readonly signal: string | null };

@@ -8,7 +8,7 @@ import { lookup } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { datagramBytesMax } from '../schema/datagram.js';
+import { datagramBytesMax } from '../schema/wire/datagram.js';
 
 export type HostPort = { readonly host: string; readonly port: number };
 

@@ -11,7 +11,7 @@
  */
 import type { Socket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
-import { datagramBytesMax } from '../schema/datagram.js';
+import { datagramBytesMax } from '../schema/wire/datagram.js';
 import type { DatagramRefusalReason } from '../schema/trace.js';
 import { createPathMtuLookup } from './host-addresses.js';
 import {
@@ -30,7 +30,7 @@ import {
   unknownIncarnationId,
   versionHeader,
 } from './message-authentication.js';
-import { errorReason } from '../schema/system-reason.js';
+import { errorReason } from '../schema/system/system-reason.js';
 import { update } from '../paxos/update.js';
 
 /** The address of a replica, as in the configuration file. */

@@ -13,8 +13,8 @@ import { applyOverrides } from '../preset/overrides.js';
 import { formatPath, type UncheckedPreset, type UncheckedPresetResult } from '../preset/problem.js';
 import { readYaml } from '../preset/yaml-file.js';
 import type { Preset, TimedEvent } from '../schema/preset.js';
-import { decodeUserText } from '../schema/user-text.js';
-import { errorReason } from '../schema/system-reason.js';
+import { decodeUserText } from '../schema/system/user-text.js';
+import { errorReason } from '../schema/system/system-reason.js';
 import { didYouMean } from '../views/words/nearest.js';
 
 /** Settings that replace those of the preset, such as `faults`. */

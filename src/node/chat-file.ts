@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../paxos/ballot.js';
 import { workerExitCodes, WorkerFailure } from './exit-codes.js';
 import { makeFolder, writeAll } from './files.js';
-import { errorReason } from '../schema/system-reason.js';
+import { errorReason } from '../schema/system/system-reason.js';
 
 export type ChatFile = {
   /** Replaces all lines from line number `from` on with `lines`. */

@@ -12,7 +12,7 @@ import type { MessageKey } from '../paxos/node-runner.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { GroupSubscription } from './group-subscription.js';
 import type { Bugs } from '../paxos/bugs.js';
-import { type DatagramHeader, decodeHeader, decodeMessage, datagramRefusalReason } from '../schema/datagram.js';
+import { type DatagramHeader, decodeHeader, decodeMessage, datagramRefusalReason } from '../schema/wire/datagram.js';
 import type { PeerAddress } from '../schema/control.js';
 import type { DatagramRefusalReason, DeliveryFaultRecord, RefusedDatagramRecord } from '../schema/trace.js';
 import type { Scheduler } from './scheduler.js';

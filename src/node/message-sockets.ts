@@ -3,7 +3,7 @@
  * unchanged inside one of the harness's JSON messages, so it goes through the same checks as on a real network. The
  * JSON message has the same `type` as the protocol message inside, so that a dashboard can show that type.
  */
-import { decodeHeader } from '../schema/datagram.js';
+import { decodeHeader } from '../schema/wire/datagram.js';
 import { createSocketDrain, type ReceivedDatagram, type UdpSocket } from './udp.js';
 
 export type TunneledSockets = {

@@ -6,7 +6,7 @@ import type { Socket } from 'node:dgram';
 import type { MulticastGroup, MulticastSettings } from '../paxos/groups.js';
 import { bindUdpSocket, createSocketDrain, raiseSocketBuffers, type ReceivedDatagram, type UdpSocket } from './udp.js';
 import { workerExitCodes, WorkerFailure } from './exit-codes.js';
-import { errorReason } from '../schema/system-reason.js';
+import { errorReason } from '../schema/system/system-reason.js';
 
 export type MulticastSocketOptions = {
   /** The multicast group that this node listens to. */

@@ -3,8 +3,8 @@ import { createSocket, type Socket, type SocketOptions } from 'node:dgram';
 import type { MulticastGroup } from '../paxos/groups.js';
 import type { DatagramRefusalReason } from '../schema/trace.js';
 import { workerExitCodes, WorkerFailure } from './exit-codes.js';
-import { errorReason } from '../schema/system-reason.js';
-import { datagramBytesMax } from '../schema/datagram.js';
+import { errorReason } from '../schema/system/system-reason.js';
+import { datagramBytesMax } from '../schema/wire/datagram.js';
 
 export type ReceivedDatagram = {
   readonly bytes: Uint8Array;

@@ -306,7 +306,7 @@ export type MessageType = Message['type'];
 export type PaxosMessageType = PaxosMessage['type'];
 
 // The roles that send and receive each type of message. The UI lists the types in this order. Their wire codes are in
-// src/schema/messages.ts.
+// src/schema/wire/messages.ts.
 
 /** The roles that send and receive a type of message. */
 export type MessageRoles = {

@@ -10,7 +10,7 @@ import { WebSocketHub } from '../../src/cluster/hub.js';
 import { Journal } from '../../src/cluster/journal.js';
 import { createTokens } from '../../src/cluster/tokens.js';
 import type { HubToViewer } from '../../src/schema/control.js';
-import { machineClockMs } from '../../src/schema/machine-clock.js';
+import { machineClockMs } from '../../src/schema/system/machine-clock.js';
 import type { SessionRequest } from '../../src/schema/session.js';
 import type { NodeRecord, TraceRecord } from '../../src/schema/trace.js';
 import { nodeId } from '../../src/paxos/ballot.js';

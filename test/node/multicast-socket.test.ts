@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { afterEach, expect, test } from 'vitest';
 import { type MulticastSocket, openMulticastSocket } from '../../src/node/multicast-socket.js';
 import type { MulticastGroup } from '../../src/paxos/groups.js';
-import { datagramBytesMax } from '../../src/schema/datagram.js';
+import { datagramBytesMax } from '../../src/schema/wire/datagram.js';
 import { freeGroup } from './fixtures/free-group.js';
 
 const open: { close(): void }[] = [];

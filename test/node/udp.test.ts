@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createSocket } from 'node:dgram';
 import { afterEach, expect, test } from 'vitest';
 import { openUdpSocket, type UdpSocket } from '../../src/node/udp.js';
-import { datagramBytesMax } from '../../src/schema/datagram.js';
+import { datagramBytesMax } from '../../src/schema/wire/datagram.js';
 
 const open: UdpSocket[] = [];
 

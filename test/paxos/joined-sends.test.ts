@@ -5,7 +5,7 @@ import { batchLengthMax, formatCommand } from '../../src/paxos/command.js';
 import { type Effect, send } from '../../src/paxos/effect.js';
 import { joinSends } from '../../src/paxos/joined-sends.js';
 import type { LogMessage } from '../../src/paxos/message.js';
-import { encodeDatagram } from '../../src/schema/datagram.js';
+import { encodeDatagram } from '../../src/schema/wire/datagram.js';
 
 const [leader, follower] = [nodeId(0), nodeId(1)];
 const ballot = { round: 3, node: leader };

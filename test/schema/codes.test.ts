@@ -7,9 +7,9 @@ import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
 import { type Message, messageTypes } from '../../src/paxos/message.js';
-import { decodeHeader, decodeMessage, encodeDatagram, messageTypeOffset } from '../../src/schema/datagram.js';
-import { decodeDiskRecord, diskRecordTable, encodeDiskRecord } from '../../src/schema/disk-records.js';
-import { messageTable } from '../../src/schema/messages.js';
+import { decodeHeader, decodeMessage, encodeDatagram, messageTypeOffset } from '../../src/schema/wire/datagram.js';
+import { decodeDiskRecord, diskRecordTable, encodeDiskRecord } from '../../src/schema/wire/disk-records.js';
+import { messageTable } from '../../src/schema/wire/messages.js';
 
 const header = {
   cluster: '0123456789abcdef',

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { nodeIdForGroup, nodeInGroup } from '../../src/paxos/groups.js';
 import { messageTypes, countsAsVote } from '../../src/paxos/message.js';
-import { type DatagramHeader, datagramRefusalReason, unknownDiskId } from '../../src/schema/datagram.js';
+import { type DatagramHeader, datagramRefusalReason, unknownDiskId } from '../../src/schema/wire/datagram.js';
 import type { PeerAddress } from '../../src/schema/control.js';
 
 const ours = 'aaaaaaaaaaaaaaaa';

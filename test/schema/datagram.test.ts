@@ -10,8 +10,8 @@ import {
   decodeHeader,
   decodeMessage,
   encodeDatagram,
-} from '../../src/schema/datagram.js';
-import { valueBytesMax } from '../../src/schema/messages.js';
+} from '../../src/schema/wire/datagram.js';
+import { valueBytesMax } from '../../src/schema/wire/messages.js';
 import { anyHeader, anyMessage, messageOf } from './arbitraries.js';
 
 const header = {

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
-import { decodeDiskRecord, encodeDiskRecord } from '../../src/schema/disk-records.js';
+import { decodeDiskRecord, encodeDiskRecord } from '../../src/schema/wire/disk-records.js';
 import { anyPersist } from './arbitraries.js';
 
 describe('persist records', () => {

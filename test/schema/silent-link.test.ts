@@ -1,6 +1,6 @@
 /** `closeWhenSilent` pings the other end of a socket, and closes the socket if nothing arrives for a while. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { closeWhenSilent } from '../../src/schema/silent-link.js';
+import { closeWhenSilent } from '../../src/schema/system/silent-link.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -8,7 +8,7 @@ import type { LogEffect } from '../../src/paxos/effect.js';
 import { loadPreset } from '../../src/preset/load.js';
 import { factsOf } from './facts-of.js';
 import type { Preset } from '../../src/schema/preset.js';
-import { parseTraceRecord } from '../../src/schema/trace-parser.js';
+import { parseTraceRecord } from '../../src/schema/parse/trace-parser.js';
 import { recordingLine } from '../../src/schema/released-names.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runSingleDecreeSchedule } from '../../src/sim/schedules/decree-schedule.js';

@@ -1,6 +1,6 @@
 /** Text files in the encodings that users' machines write. */
 import { describe, expect, test } from 'vitest';
-import { decodeUserText } from '../../src/schema/user-text.js';
+import { decodeUserText } from '../../src/schema/system/user-text.js';
 
 const text = 'value: Zoë\nnext: 日本\n';
 const wide = (bigEndian: boolean, mark: string): Buffer => {

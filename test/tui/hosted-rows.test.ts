@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { presetOfPlan } from '../../src/hosted/plan.js';
 import { textDiagramOf } from '../../src/cli/output/export-text.js';
 import { recordingLine } from '../../src/schema/released-names.js';
-import { parseTraceRecord } from '../../src/schema/trace-parser.js';
+import { parseTraceRecord } from '../../src/schema/parse/trace-parser.js';
 import type { RunStartRecord, TraceRecord } from '../../src/schema/trace.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { factsOf, feedOf, press, screenOf, stateAt } from './scene.js';

@@ -3,9 +3,9 @@
  */
 import { isatty } from 'node:tty';
 import { exitCodes } from './exit-codes.js';
-import { signalExitCodes } from '../../schema/signal-codes.js';
+import { signalExitCodes } from '../../schema/system/signal-codes.js';
 import { printNotice } from './say.js';
-import { errorReason } from '../../schema/system-reason.js';
+import { errorReason } from '../../schema/system/system-reason.js';
 
 export function exitOnFatalError(): void {
   terminalDescriptors = [0, 1, 2].filter(isatty);

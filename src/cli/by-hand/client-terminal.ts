@@ -16,7 +16,7 @@ import { formatQuantity } from '../../views/words/words.js';
 import type { AnsweredRequest, ClientListener, ClientOptions, StandaloneClient } from './standalone-client.js';
 import { commandProblem, isShutdownCommand, refusedDatagramText, replicaAddressesText } from './client-words.js';
 import { clientExitCodes } from '../basics/exit-codes.js';
-import { signalExitCodes } from '../../schema/signal-codes.js';
+import { signalExitCodes } from '../../schema/system/signal-codes.js';
 import { isColourWanted } from '../basics/output-mode.js';
 import type { Installation } from '../basics/installation.js';
 import { watchForInterruption } from '../basics/interruption.js';

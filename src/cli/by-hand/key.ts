@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { keyBytes } from '../../by-hand/cluster-key.js';
-import { writeErrorReason } from '../../schema/line-file.js';
+import { writeErrorReason } from '../../schema/system/line-file.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { exitWithUsageError } from '../basics/say.js';
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { Installation } from '../basics/installation.js';
 import { exitWithUsageError } from '../basics/say.js';
-import { errorReason } from '../../schema/system-reason.js';
+import { errorReason } from '../../schema/system/system-reason.js';
 
 /** The first words of the course kit's main file. If a folder has this file, we wrote it and may overwrite it. */
 const courseKitMarker = { file: 'paxos.cjs', opening: '// The course kit of paxos-tui' };

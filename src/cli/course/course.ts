@@ -28,14 +28,14 @@ import {
 } from '../../schema/trace.js';
 import { type CourseOptions, type CourseRole, courseHelp, parseCourseArguments } from './course-options.js';
 import { exitCodes } from '../basics/exit-codes.js';
-import { signalExitCodes } from '../../schema/signal-codes.js';
+import { signalExitCodes } from '../../schema/system/signal-codes.js';
 import {
   createLearnedValueWriter,
   createStreamOutput,
   type LearnedValuesOutput,
   openLearnedValuesFile,
 } from './learned-output.js';
-import { errorReason } from '../../schema/system-reason.js';
+import { errorReason } from '../../schema/system/system-reason.js';
 import type { Readable } from 'node:stream';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Message } from '../../paxos/message.js';

@@ -3,7 +3,7 @@ import type { Writable } from 'node:stream';
 import type { Effect } from '../../paxos/effect.js';
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import { writeAll } from '../../node/files.js';
-import { errorReason } from '../../schema/system-reason.js';
+import { errorReason } from '../../schema/system/system-reason.js';
 
 export type LearnedValuesOutput = {
   /** Writes whole lines. They may be buffered until the end of this turn of the event loop. */

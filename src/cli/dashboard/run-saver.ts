@@ -11,7 +11,7 @@ import { mermaidOf } from '../../recording/diagram/mermaid.js';
 import { shivizOf } from '../../recording/diagram/shiviz.js';
 import { svgOf } from '../../recording/diagram/svg.js';
 import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
-import { LineFile, writeWholeLines } from '../../schema/line-file.js';
+import { LineFile, writeWholeLines } from '../../schema/system/line-file.js';
 import { scenarioText } from '../../sim/shrink/script.js';
 import { withRemainingNodes } from '../../sim/shrink/smaller-cluster.js';
 import { commandsFromTrace, wholeTrace } from '../../sim/shrink/script-from-trace.js';

@@ -1,7 +1,7 @@
 /** paxos-tui grade: tests submissions one after the other, each test in a run of its own. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { writeErrorReason } from '../../schema/line-file.js';
+import { writeErrorReason } from '../../schema/system/line-file.js';
 import { printable } from '../../views/words/printable.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { reportInterruption, type Interruption, watchForInterruption } from '../basics/interruption.js';

@@ -23,7 +23,7 @@ import { parseWords, quoteWord } from '../../paxos/log/apps/words.js';
 import { createLogClient, stepLogClient } from '../../paxos/log/client/client.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
 import { defaultLogSettings } from '../../preset/log-shape.js';
-import { writeErrorReason } from '../../schema/line-file.js';
+import { writeErrorReason } from '../../schema/system/line-file.js';
 import { stringifyExactJson, parseExactJson } from '../../schema/exact-json.js';
 import type { NodeRecord } from '../../schema/trace.js';
 import { shellQuoted } from '../../views/words/words.js';

@@ -5,8 +5,8 @@ import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } fr
 import { type FailedSchedule, Hunt, type PlayedSchedule } from '../../hunt/hunt.js';
 import type { HuntFault } from '../../hunt/random-schedule.js';
 import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../paxos/hosted.js';
-import { writeErrorReason } from '../../schema/line-file.js';
-import { errorReason } from '../../schema/system-reason.js';
+import { writeErrorReason } from '../../schema/system/line-file.js';
+import { errorReason } from '../../schema/system/system-reason.js';
 import { printable } from '../../views/words/printable.js';
 import { shellQuoted, formatQuantity } from '../../views/words/words.js';
 import { exitCodes } from '../basics/exit-codes.js';

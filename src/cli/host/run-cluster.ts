@@ -8,7 +8,7 @@ import type { Verdict } from '../../checker/verdict/verdict.js';
 import type { RunCost } from '../../schema/run-cost.js';
 import { isFault, RunCostFold, runCostLines } from '../../views/trace/run-cost.js';
 import type { HostedCluster } from '../../hosted/hosted-cluster.js';
-import { writeErrorReason } from '../../schema/line-file.js';
+import { writeErrorReason } from '../../schema/system/line-file.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { Installation } from '../basics/installation.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';

@@ -21,7 +21,7 @@ import { parseBugNames, reportBugs } from '../basics/quirk-words.js';
 import { whyNotWritable } from '../output/record-file.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
-import { errorReason } from '../../schema/system-reason.js';
+import { errorReason } from '../../schema/system/system-reason.js';
 import { Worker } from 'node:worker_threads';
 import type { StartShardMessage } from './explore-core.js';
 import { createProgressLine, type ProgressOutput } from '../output/progress-line.js';

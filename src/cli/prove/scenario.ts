@@ -8,7 +8,7 @@ import { printable } from '../../views/words/printable.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { locateScenario, readScenarioText, unknownScenarioText } from '../scenarios/shipped-scenarios.js';
-import { errorReason } from '../../schema/system-reason.js';
+import { errorReason } from '../../schema/system/system-reason.js';
 
 export type ScenarioOptions = { readonly write?: true; readonly quiet?: true };
 

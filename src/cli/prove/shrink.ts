@@ -11,7 +11,7 @@ import { printable } from '../../views/words/printable.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { reportBugs } from '../basics/quirk-words.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
-import { errorReason } from '../../schema/system-reason.js';
+import { errorReason } from '../../schema/system/system-reason.js';
 
 type ShrinkOptions = {
   readonly seed: number;

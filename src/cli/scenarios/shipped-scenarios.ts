@@ -8,8 +8,8 @@ import { didYouMean } from '../../views/words/nearest.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { recordingAdvice } from '../../preset/foreign/file-kind.js';
 import { quote } from '../../preset/problem.js';
-import { decodeUserText } from '../../schema/user-text.js';
-import { errorReason } from '../../schema/system-reason.js';
+import { decodeUserText } from '../../schema/system/user-text.js';
+import { errorReason } from '../../schema/system/system-reason.js';
 
 type ShippedScenario = {
   /** Name of the folder that contains the scenario. */

@@ -8,7 +8,7 @@ import { allNodes } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import { createJudge, type Judge } from '../../checker/judge.js';
 import type { PropertyName, Violation } from '../../checker/verdict/verdict.js';
-import { unknownDiskId } from '../../schema/datagram.js';
+import { unknownDiskId } from '../../schema/wire/datagram.js';
 import { diskOf, endNode, isDown, openDecree, restartNode, submitInput } from '../world/nodes.js';
 import type { Datagram } from '../world/process.js';
 import {

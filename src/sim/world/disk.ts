@@ -5,7 +5,7 @@
  * With the wire format 'bytes', records are encoded as on a real disk. Otherwise they are stored as objects.
  */
 import { type PersistRecord, diskWriteOf } from '../../paxos/effect.js';
-import { decodeDiskRecord, encodeDiskRecord } from '../../schema/disk-records.js';
+import { decodeDiskRecord, encodeDiskRecord } from '../../schema/wire/disk-records.js';
 import { hashNumbers } from '../../faults/random.js';
 
 type StoredRecord = Uint8Array | PersistRecord;

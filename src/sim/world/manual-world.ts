@@ -12,7 +12,7 @@ import type { ReleaseAction } from '../../faults/held-messages.js';
 import { paces } from '../../faults/pace.js';
 import { isHeldByRule } from '../../faults/rules.js';
 import type { FaultSettings } from '../../faults/settings.js';
-import { encodeDatagram, unknownDiskId } from '../../schema/datagram.js';
+import { encodeDatagram, unknownDiskId } from '../../schema/wire/datagram.js';
 import {
   completeSync,
   createNodes,

@@ -17,7 +17,7 @@ import {
   encodeDatagram,
   datagramRefusalReason,
   unknownDiskId,
-} from '../../schema/datagram.js';
+} from '../../schema/wire/datagram.js';
 import type { PeerAddress } from '../../schema/control.js';
 import { firstDecree, type TraceLevel } from '../../schema/preset.js';
 import { createHeldMessages, type HeldMessages, type ReleaseAction } from '../../faults/held-messages.js';

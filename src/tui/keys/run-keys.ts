@@ -1,6 +1,6 @@
 /** Keys for the whole run: proposals, load, pace, and leaving the run. */
 import { type PaceName, paceNames } from '../../faults/pace.js';
-import { signalExitCodes } from '../../schema/signal-codes.js';
+import { signalExitCodes } from '../../schema/system/signal-codes.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { nodesOf, ownedProcessCount, type RunFacts } from '../state/facts.js';
 import { chosenEntry, type Home, type HomeEntry, type HomeTarget, targetName } from '../state/menu.js';

@@ -22,7 +22,7 @@ import { messageName } from '../words/message-words.js';
 import { formatList } from '../words/words.js';
 import { bytesOfText } from '../../paxos/broadcast/value-bytes.js';
 import { operationLengthMax } from '../../paxos/command.js';
-import { valueBytesMax } from '../../schema/messages.js';
+import { valueBytesMax } from '../../schema/wire/messages.js';
 
 export type NetworkRequest = Extract<SessionRequest, { type: 'loss' | 'partition' | 'cut' | 'faults' }>;
 

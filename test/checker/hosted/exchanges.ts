@@ -2,7 +2,7 @@
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { HostedWorkloadName } from '../../../src/paxos/hosted.js';
 import { recordingLine } from '../../../src/schema/released-names.js';
-import { parseTraceRecord } from '../../../src/schema/trace-parser.js';
+import { parseTraceRecord } from '../../../src/schema/parse/trace-parser.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 
 /** A request and its answer. `byHost` means that the program did not answer, so the host created the answer. */

@@ -447,8 +447,7 @@ const cases: readonly Case[] = [
     rule: 'a request number is reused for a different operation',
     levels: ['steps'],
     text:
-      'two different commands in the log have the same request id: first "put a 1", ' +
-      'and then "put a 7" in slot 1',
+      'two different commands in the log have the same request id: first "put a 1", ' + 'and then "put a 7" in slot 1',
     breaks: (script) => script.decides('1.0', 1, command(1, 'put a 7')),
   },
 ];

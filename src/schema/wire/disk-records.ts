@@ -2,7 +2,7 @@
  * The binary encoding of disk records, used by real and simulated nodes. One table lists the type code and the fields
  * of every record.
  */
-import type { NonCheckpointRecord, PersistRecord } from '../paxos/effect.js';
+import type { NonCheckpointRecord, PersistRecord } from '../../paxos/effect.js';
 import {
   createByteReader,
   createByteWriter,

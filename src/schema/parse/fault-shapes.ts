@@ -1,10 +1,10 @@
 /** Schemas that validate faults from files or from other processes: rules, partitions, crashes, message keys. */
 import * as v from 'valibot';
-import { nodeId } from '../paxos/ballot.js';
-import type { HostedMessageType } from '../faults/settings.js';
-import { crashPoints } from '../paxos/node-runner.js';
-import { currentMessageType, releasedMessageTypes } from './released-names.js';
-import type { NodeFault, NodeFaultName } from './node-faults.js';
+import { nodeId } from '../../paxos/ballot.js';
+import type { HostedMessageType } from '../../faults/settings.js';
+import { crashPoints } from '../../paxos/node-runner.js';
+import { currentMessageType, releasedMessageTypes } from '../released-names.js';
+import type { NodeFault, NodeFaultName } from '../node-faults.js';
 
 const listMax = 100_000;
 const nodesMax = 0x1_0000;

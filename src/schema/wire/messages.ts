@@ -2,11 +2,11 @@
  * The binary encoding of messages. The encoder and the decoder are both generated from one table of type codes and
  * fields.
  */
-import { operationLengthMax } from '../paxos/command.js';
-import type { HostedMessage } from '../paxos/hosted.js';
-import type { MemberConfiguration } from '../paxos/members.js';
-import type { Message, Pvalue, RoleLists } from '../paxos/message.js';
-import type { Proposal } from '../paxos/ballot.js';
+import { operationLengthMax } from '../../paxos/command.js';
+import type { HostedMessage } from '../../paxos/hosted.js';
+import type { MemberConfiguration } from '../../paxos/members.js';
+import type { Message, Pvalue, RoleLists } from '../../paxos/message.js';
+import type { Proposal } from '../../paxos/ballot.js';
 import { type ByteReader, type ByteWriter, readUint8, recordFault, writeUint8 } from './bytes.js';
 import { createCodec, type Encoding, type LayoutTable, objectOf } from './codec.js';
 import { encodings, utf8BytesPerCodeUnit } from './encodings.js';

@@ -1,6 +1,6 @@
 /** Validates trace records that are read from files. The files are untrusted input. */
 import * as v from 'valibot';
-import { groupNames } from '../paxos/groups.js';
+import { groupNames } from '../../paxos/groups.js';
 import {
   attempt,
   ballot,
@@ -20,16 +20,16 @@ import {
 import { faultGroups, faultRules, messageKey, nodeFaultEventShapes } from './fault-shapes.js';
 import { type FastValidator, compileValidator } from './quick-check.js';
 import { pace, port, recordedPreset as preset, workload } from './recorded-preset.js';
-import { toCurrentRecord, type ReleasedRecord, releasedNamesOf, type WithReleasedNames } from './released-names.js';
-import { runCost } from './run-cost.js';
-import type { TraceRecord } from './trace.js';
-import type { PersistRecord } from '../paxos/effect.js';
-import type { MemberConfiguration } from '../paxos/members.js';
-import type { Message } from '../paxos/message.js';
-import type { Encoding, RecordedShape } from './codec.js';
-import { diskRecordTable, logRecordTable } from './disk-records.js';
-import { encodings } from './encodings.js';
-import { messageTable } from './messages.js';
+import { toCurrentRecord, type ReleasedRecord, releasedNamesOf, type WithReleasedNames } from '../released-names.js';
+import { runCost } from '../run-cost.js';
+import type { TraceRecord } from '../trace.js';
+import type { PersistRecord } from '../../paxos/effect.js';
+import type { MemberConfiguration } from '../../paxos/members.js';
+import type { Message } from '../../paxos/message.js';
+import type { Encoding, RecordedShape } from '../wire/codec.js';
+import { diskRecordTable, logRecordTable } from '../wire/disk-records.js';
+import { encodings } from '../wire/encodings.js';
+import { messageTable } from '../wire/messages.js';
 
 // Shapes of messages and disk records in recordings. These shapes are created from the same tables as the binary
 // encodings.

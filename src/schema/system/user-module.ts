@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../paxos/log/apps/custom.js';
+import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../../paxos/log/apps/custom.js';
 
 /**
  * Returns the module's default export, or all exports if it has none. Throws an Error with a one-sentence message if

@@ -6,7 +6,7 @@
  * then run Valibot. For example, a valid value gets false if it omits a field that has a default.
  */
 import type { GenericSchema } from 'valibot';
-import { nodeId } from '../paxos/ballot.js';
+import { nodeId } from '../../paxos/ballot.js';
 
 export type FastValidator = (value: unknown) => boolean;
 

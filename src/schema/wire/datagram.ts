@@ -2,8 +2,8 @@
  * Datagrams. Each has a header with sender and receiver, followed by one message. Any bytes may arrive on a socket, so
  * parsing is strict and never throws. Refused datagrams are counted and shown.
  */
-import type { NodeId } from '../paxos/ballot.js';
-import { countsAsVote, type Message, type MessageType } from '../paxos/message.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { countsAsVote, type Message, type MessageType } from '../../paxos/message.js';
 import {
   type ByteFault,
   type ByteWriter,
@@ -24,10 +24,10 @@ import {
   writeUint8,
 } from './bytes.js';
 import { messageTypeOf, readMessage, writeMessage } from './messages.js';
-import { groupOf } from '../paxos/groups.js';
-import type { Bugs } from '../paxos/bugs.js';
-import type { PeerAddress } from './control.js';
-import type { DatagramRefusalReason } from './trace.js';
+import { groupOf } from '../../paxos/groups.js';
+import type { Bugs } from '../../paxos/bugs.js';
+import type { PeerAddress } from '../control.js';
+import type { DatagramRefusalReason } from '../trace.js';
 
 /** Maximum number of bytes in a UDP datagram over IPv4. */
 export const datagramBytesMax = 65_507;
