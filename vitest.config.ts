@@ -39,6 +39,7 @@ export default defineConfig({
           name: 'pure',
           include: ['test/**/*.test.{ts,tsx}'],
           exclude: [processes, slow, alone],
+          setupFiles: ['test/seed-properties.ts'],
           ...limits,
           maxWorkers: availableParallelism(),
           isolate: false,
