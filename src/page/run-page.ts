@@ -92,9 +92,9 @@ export class RunPage {
         'show which safety property was violated, and the events that prove the violation',
         () => this.#goToViolation(),
       ],
-      ['X', 'try what happens if the selected node is killed at this event', () => this.#change('kill')],
-      ['r', 'try what happens if the selected node restarts at this event', () => this.#change('restart')],
-      ['l', 'try what happens if the selected node is disconnected (or reconnected) here', () => this.#cutOffOrHeal()],
+      ['X', 'see what happens if the selected node is killed at this event', () => this.#change('kill')],
+      ['r', 'see what happens if the selected node restarts at this event', () => this.#change('restart')],
+      ['l', 'see what happens if the selected node is disconnected (or reconnected) here', () => this.#cutOffOrHeal()],
       ['V', 'switch between the recorded run and your branch (the run with your change)', () => this.#switchBranch()],
     ];
   }

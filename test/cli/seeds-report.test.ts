@@ -138,8 +138,8 @@ describe('the summary', () => {
     summaryLines(keptOf(1, seeds + 1, { last: seeds, events: 2_000 * seeds, sightings }));
 
   test('names the goals that no seed reached, and says what that means after many seeds', () => {
-    const missing =
-      '25 of 26 known corner cases of Paxos occurred in these runs. ' + `Never seen: ${describeCoverageGoal('a duel')}`;
+    const duel = describeCoverageGoal('a duel');
+    const missing = `25 of 26 known corner cases of Paxos occurred in these runs. Never seen: ${duel}`;
     expect(linesOf(1_000, duelless).slice(2)).toEqual([missing]);
     expect(linesOf(1_001, duelless).slice(2)).toEqual([
       missing,

@@ -85,7 +85,7 @@ describe('one seed', () => {
     const stuck = await runHere('sim', 'run3', '--set', 'loss=100%', '--shrink');
     expect(stuck).toMatchObject({ code: 3, stderr: '' });
     expect(stuck.stdout).toMatch(
-      /^seed 1: this run was safe, but did not have the outcome that its preset expects\. --shrink shortens only .*\n/,
+      /^seed 1: this run was safe, but did not end as expected\. --shrink shortens only .*\n/,
     );
   });
 

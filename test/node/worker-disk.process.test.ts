@@ -102,8 +102,8 @@ describe('a worker with a disk', () => {
     expect(exit.lastWords).toBe(
       `${file}: offset 32: saved data is damaged or missing (write #0). This is not just a write that a crash ` +
         'interrupted: the file continues after this write. The node may have forgotten promises that it made, so it ' +
-        'refuses to start. To restart it with an empty disk, as a node whose votes no longer count, type ":wipe a1" ' +
-        'in the dashboard\n',
+        'refuses to start. To restart it with an empty disk (an acceptor or replica then no longer votes), ' +
+        'type ":wipe a1" in the dashboard\n',
     );
   });
 

@@ -182,7 +182,7 @@ describe('an operation', () => {
     ['say hello', /^"say" is not an operation of this application \(kv\)/],
     ['members add 9', /^There is no replica r9 in this cluster. The replicas are r0, r1, r2, r3\.$/],
     ['members remove 0', /^Node 0 cannot be removed, because it is not a member. The members are r1, r2, r3\.$/],
-    ['members grow', /^Expected a command such as "members add 3" or/],
+    ['members grow', /^Expected node numbers, as in "members add 3"/],
   ])('%s is refused before it is sent', (text, reason) => {
     expect(proposed(text)).toMatch(reason);
   });

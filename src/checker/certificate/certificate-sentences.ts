@@ -82,7 +82,7 @@ export function progressSentence(progress: DecreeProgress | null, configuration:
   const isChosen = votes >= quorum.phase2;
   const unknown = isChosen ? '. That is a quorum, so the value is chosen, but no node knows this yet' : '';
   const value = wordingByProtocol[protocolOf(configuration)].value(proposal.value);
-  return `${highest}. Its value, ${value}, was accepted by ${votes} ${of}${unknown}`;
+  return `${highest}. Its value, ${value}, was accepted in that ballot by ${votes} ${of}${unknown}`;
 }
 
 function chosenSentence(certificate: Certificate, certificateNames: CertificateNames): string {

@@ -49,7 +49,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
   finish(): void {
     if (!this.#hasFinalRead) {
       if (this.#hasAcknowledged)
-        this.violations.addUnknownReason('the run was stopped early, so the nodes were not asked for their final data');
+        this.violations.addUnknownReason('the run was stopped before any node had returned its final data');
       return;
     }
     const label = (node: NodeId): string => this.violations.label(node);

@@ -167,7 +167,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     const noWrite = 'but no write in between explains the change';
     return `${cas} reported that key ${key} did not hold the value ${shortenedText(seen)}. ${later}, ${noWrite}`;
   }
-  const noOrder = 'If the operations had run one at a time, in any possible order, some result would differ';
+  const noOrder =
+    'If the operations had run one at a time, each between its request and its answer, some result would differ';
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);
   return isWritten || seen === null ? `${what}. ${noOrder}` : `${what}, but nobody had written that value in this run`;
 }

@@ -183,7 +183,7 @@ export class TransactionChecker implements WorkloadChecker {
         known.add(key);
       }
     }
-    const what = `for ${unordered} of ${formatQuantity(all, 'write')}, the previous write to that key is unknown`;
+    const what = `for ${unordered} of ${formatQuantity(all, 'write')}, the previous write to the same key is unknown`;
     const why =
       'If a transaction writes a key without reading it first, the checker cannot tell which value was overwritten';
     return unordered === 0 ? [] : [`${what}. ${why}`];

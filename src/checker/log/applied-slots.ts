@@ -180,7 +180,7 @@ export class AppliedSlots {
     };
     const [first, second] = [evidence(known.origin, words(known)), evidence(told.origin, words(told))];
     const hint = determinismHint(this.app);
-    const text = `two snapshots differ, although both were taken after applying the slots below ${slot}${hint}`;
+    const text = `two snapshots differ, but both should hold the state after the slots below ${slot}${hint}`;
     this.violations.addViolation('snapshot-keeps-slots', text, first, second);
   }
 
@@ -231,8 +231,8 @@ export class AppliedSlots {
       const below = this.slots.historyHashBelow(slot);
       if (below === null || extendHistoryHash(below, digest) === history) return;
       const who = this.violations.label(node);
-      const text =
-        `${who} reports a checksum for its log up to slot ${slot} ` + `that does not match the values in those slots`;
+      const checksum = `a checksum for its log up to slot ${slot}`;
+      const text = `${who} reports ${checksum} that does not match the values in those slots`;
       const before = this.slots.findHistory(slot - 1);
       const first = evidence(
         before?.historyOrigin ?? origin,

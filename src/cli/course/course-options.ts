@@ -80,7 +80,7 @@ const courseFlags = {
   ttl: {
     environmentVariable: 'PAXOS_TTL',
     placeholder: 'N',
-    about: 'multicast TTL: 0 for this machine, 1 for the local network (default: 1, or 0 if --interface is 127.0.0.1)',
+    about: 'multicast TTL: 0 for this machine, 1 for the local network (default: 0 on the interface 127.0.0.1, else 1)',
     expected: 'a whole number from 0 to 255',
     isValid: isWholeNumber(0, 255),
   },

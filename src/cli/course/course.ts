@@ -200,8 +200,7 @@ export async function createCourseLog(options: {
 }
 
 const refusalExplanations: { readonly [reason in DatagramRefusalReason]?: string } = {
-  'other cluster':
-    'the sender of that message was started with a different config file, or a different run name (--run)',
+  'other cluster': 'the sender was started with a different config file, or a different run name (--run)',
   'other configuration': 'the sender was started with a different value of --acceptors',
 };
 

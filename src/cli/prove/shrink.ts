@@ -77,7 +77,7 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   }
   const why = stuck === null ? '' : `\nwhy: ${printable(stuck)}`;
   process.stdout.write(
-    `seed ${seed}: this run was safe, but did not have the outcome that its preset expects. ` +
+    `seed ${seed}: this run was safe, but did not end as expected. ` +
       '--shrink shortens only runs that violate safety\n' +
       `${printable(outcome.text)}${why}\n`,
   );

@@ -253,9 +253,7 @@ const withoutEqualItems = <Item>(items: readonly Item[], others: readonly Item[]
 
 export const mayUndoChange: Permission = (state, facts) =>
   mayControl(state, facts) ??
-  (state.undoableChanges.length === 0
-    ? 'There is nothing to undo: you have not changed any fault in this dashboard.'
-    : null);
+  (state.undoableChanges.length === 0 ? 'There is nothing to undo: no change from this dashboard is left.' : null);
 
 /**
  * Undoes the last change. If another user has changed the same fault in the meantime, nothing is undone, and the footer

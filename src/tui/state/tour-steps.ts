@@ -127,7 +127,7 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
       'We rewind: Amy and Ben have accepted Alien, so it is chosen, but nobody knows that. Cal wants Casablanca. ' +
-      'Press 1, then Down, to select Cal. Press p, then Enter, to let him propose. Deliver messages until he has ' +
+      'Press 1, and select Cal with Down. Press p, then Enter, to let him propose. Deliver messages until he has ' +
       'two promises. Which film must he propose?',
     explanation:
       'Cal must propose Alien. Every majority includes a friend who accepted Alien, and that friend reports the ' +
@@ -140,7 +140,7 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: splitVoteSetup },
     task:
       'A new game: nothing is chosen. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Press 1, ' +
-      'then Down, to select Cal. Press p, then Enter, to let him propose. Deliver messages until he has the ' +
+      'and select Cal with Down. Press p, then Enter, to let him propose. Deliver messages until he has the ' +
       'promises of Amy and Ben. Which film must he propose?',
     explanation:
       'Cal must propose Barbie, from the higher ballot: for all he knows, Barbie is chosen. Alien cannot win the ' +
@@ -165,7 +165,7 @@ export const tourSteps: readonly TourStep[] = [
     },
     task:
       'Here the friends break a rule: they skip phase 1, so nobody asks for promises. The film Alien is already ' +
-      'chosen. Press 1, then Down, to select Cal. Press p, then Enter, to let him propose. Deliver his accept ' +
+      'chosen. Press 1, and select Cal with Down. Press p, then Enter, to let him propose. Deliver his accept ' +
       'messages. Is Alien still the only chosen film?',
     explanation:
       'No. Two films are chosen, so the friends may go to different cinemas. Cal never heard about Alien, since he ' +

@@ -131,7 +131,7 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
   const share = lossRatio === 1 ? '' : `${formatRatio(lossRatio)} of `;
   return (
     `loses ${what.replace(/^all /, '')} in bursts ` +
-    `(a burst loses ${share}${affected}; each message has a ${formatRatio(enterRatio)} chance to start one)`
+    `(a burst loses ${share}${affected}; each message has a chance of ${formatRatio(enterRatio)} to start one)`
   );
 }
 

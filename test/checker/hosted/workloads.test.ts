@@ -224,7 +224,7 @@ test('the verdict is unknown if the run has no final reads', () => {
   const { state, unknown } = verdictOf('broadcast', [[{ type: 'broadcast', message: 5 }, ok('broadcast')]]);
   expect({ state, unknown }).toEqual({
     state: 'unknown',
-    unknown: ['the run was stopped early, so the nodes were not asked for their final data'],
+    unknown: ['the run was stopped before any node had returned its final data'],
   });
 });
 

@@ -419,7 +419,7 @@ const cases: readonly Case[] = [
     rule: 'the first snapshot of a slot differs from the state that the log produces',
     levels: ['steps'],
     settings: { snapshotEvery: 1 },
-    text: 'two snapshots differ, although both were taken after applying the slots below 1',
+    text: 'two snapshots differ, but both should hold the state after the slots below 1',
     breaks: (script) => {
       const { history } = script.applied(0, first);
       script.acts(r0, { type: 'snapshot', decree: slot(1), history, digest: 1, installed: false });

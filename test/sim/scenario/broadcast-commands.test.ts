@@ -121,9 +121,8 @@ describe('a proposer that is started twice', () => {
   });
 
   test('must belong to a broadcast: a replica or an acceptor cannot run twice', () => {
-    const noSecondProcess = new RegExp(
-      'cannot run two copies of \\w+; "start NODE again" works only for a proposer in "cluster broadcast"$',
-    );
+    const noSecondProcess =
+      /cannot run two copies of \w+; "start NODE again" works only for a proposer in "cluster broadcast"$/;
     expect(failure('cluster replicas=3', 'start r0 again')).toMatch(noSecondProcess);
     expect(failure(cluster, 'start a1 again')).toMatch(noSecondProcess);
     expect(failure(cluster, 'start p1 twice')).toBe('expected "start p1" or "start p1 again"');

@@ -33,10 +33,7 @@ test('the log shows the steps of the leader election in order', () => {
     /^p\d sets up the cluster: asks a1, a2, a3 to record that they are its acceptors$/,
     /^p\d prepares ballot \d+\.p\d \(phase 1\): asks for promises that cover slot 0 and all later slots$/,
     /^a\d promises \d+\.p\d to p\d; had accepted no value in slot 0 or later$/,
-    new RegExp(
-      /^p\d leads with ballot \d+\.p\d: a\d(, a\d)? and a\d promised that ballot for slot 0 and all later slots; /
-        .source + 'from now on each value needs only phase 2$',
-    ),
+    /^p\d leads with ballot \d+\.p\d: a\d(, a\d)? and a\d promised that ballot for slot 0 and all later slots; from now on each value needs only phase 2$/,
   ];
   const places = steps.map((step) => told.findIndex((line) => step.test(line)));
   expect(places).not.toContain(-1);

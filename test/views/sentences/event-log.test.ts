@@ -247,7 +247,7 @@ describe('users, faults and refusals', () => {
     [
       'the network delivers 10 % of all messages out of order; ' +
         'loses accept messages in bursts (a burst loses about 4 messages in a row; ' +
-        'each message has a 5 % chance to start one); ' +
+        'each message has a chance of 5 % to start one); ' +
         'holds back all prepare messages to a3 until you release them',
       [
         { ...noFault, reorderRatio: 0.1 },
