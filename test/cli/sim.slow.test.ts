@@ -102,7 +102,7 @@ describe('one seed', () => {
 
   test('shows its progress, and ctrl-c interrupts it', async () => {
     const file = operationsOf(5_000);
-    const terminal = openInShell(`trap : INT; PAXOS_TUI sim ${file}; echo code $?`, { columns: 90, rows: 10 });
+    const terminal = openInShell(`trap : INT; PAXOS_TUI sim ${file}; echo code $?; read _`, { columns: 90, rows: 10 });
     await terminal.until(/[\d,]+ records, at [\d.]+ s of simulated time/);
     terminal.press('\u0003');
     await terminal.until(/code 130/);

@@ -25,7 +25,7 @@ describe('the terminal is restored', () => {
   test('with the same modes after a run as before', async () => {
     const script =
       'before=$(stty -g); PAXOS_TUI run --pace full; echo code $?; [ "$(stty -g)" = "$before" ] && echo as before';
-    const terminal = kept(openInShell(script, size));
+    const terminal = kept(openInShell(`${script}; read _`, size));
     await terminal.until(/decided 210/);
     terminal.press('q');
     await terminal.until(/End 4 processes and quit/);
@@ -55,7 +55,7 @@ describe('the terminal is restored', () => {
   test('during a suspend, and fg brings back keys, bracketed paste and the screen', async () => {
     const script =
       'set -m; PAXOS_TUI run2 --sim; before=$(stty -a | grep -c " icanon"); echo stopped $before; fg; echo code $?';
-    const terminal = kept(openInShell(script, size));
+    const terminal = kept(openInShell(`${script}; read _`, size));
     await terminal.until(/run2 .*safe|safe .*run2/s);
     terminal.press('\u001a');
     // The shell's output may vanish from the screen at once, because fg resumes the program.
@@ -76,7 +76,7 @@ describe('the terminal is restored', () => {
       sh -c 'echo pid=$$; exec PAXOS_TUI'
       until [ "$(stty -g)" = "$before" ]; do sleep 0.05; done
       echo given back`;
-    const terminal = kept(openInShell(script, size));
+    const terminal = kept(openInShell(`${script}; read _`, size));
     await terminal.until(/\d+ clusters/);
     process.kill(Number(/pid=(\d+)/.exec(terminal.written())?.[1]), 'SIGKILL');
     // If raw mode was not on yet, the shell has no reason to wait for the guard process to restore the terminal. It
@@ -92,7 +92,7 @@ describe('the terminal is restored', () => {
       sh -c 'echo pid=$$; exec PAXOS_TUI run'
       until [ "$(stty -g)" = "$before" ]; do sleep 0.05; done
       echo given back`;
-    const terminal = kept(openInShell(script, { ...size, columns: 140 }));
+    const terminal = kept(openInShell(`${script}; read _`, { ...size, columns: 140 }));
     await terminal.until(/4\/4 up/);
     const workers = [
       ...terminal

@@ -38,7 +38,10 @@ type Size = { readonly columns: number; readonly rows: number };
 export const openProgram = (args: readonly string[], size: Size, env: { readonly [name: string]: string } = {}) =>
   openTerminal(process.execPath, [mainPath, ...args], size, env);
 
-/** Wraps the program in a shell script, which can query the terminal's modes before and after the program runs. */
+/**
+ * Wraps the program in a shell script, which can query the terminal's modes before and after the program runs. If a
+ * test waits for the script's last output, end the script with `read _`: node-pty can lose output when a process exits.
+ */
 export const openInShell = (script: string, size: Size) =>
   openTerminal('/bin/sh', ['-c', script.replaceAll('PAXOS_TUI', `${process.execPath} ${mainPath}`)], size, {});
 
