@@ -121,7 +121,12 @@ test.each([
   const terminal = openInShell(script, size);
   await terminal.until(isThere);
   terminal.hangUp();
-  process.kill(Number(read('pid')), 'SIGHUP');
+  try {
+    process.kill(Number(read('pid')), 'SIGHUP');
+  } catch (error) {
+    // The program may have noticed the closed terminal, and exited before the signal.
+    expect(error).toMatchObject({ code: 'ESRCH' });
+  }
   await until(() => existsSync(path.join(folder, 'code')) && read('code') !== '');
   expect(read('code')).toBe('129\n');
   expect(read('said')).not.toMatch(/fault|Assertion/);
