@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { createJudge, type Judge } from '../src/checker/judge.js';
 import { type OwnedClusterSession, startCluster } from '../src/cluster/live-session.js';
 import { type NodeId, nodeId } from '../src/paxos/ballot.js';
-import type { LogSettings } from '../src/paxos/log-settings.js';
+import type { LogSettings } from '../src/paxos/settings/log-settings.js';
 import { loadPreset } from '../src/preset/load.js';
 import type { Preset } from '../src/schema/preset.js';
 import type { ActivityCountsRecord, TraceRecord } from '../src/schema/trace.js';

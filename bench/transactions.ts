@@ -1,7 +1,7 @@
 /** Measures the checker's time and memory for transactions, with a correct store and with one that has stale reads. */
 import { createJudge } from '../src/checker/judge.js';
 import { seededRandom } from '../src/faults/random.js';
-import { createWorkload } from '../src/hosted/workloads.js';
+import { createWorkload } from '../src/hosted/clients/workloads.js';
 import { presetOfPlan } from '../src/hosted/plan.js';
 import type { TraceRecord } from '../src/schema/trace.js';
 import { print } from './figures.js';

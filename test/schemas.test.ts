@@ -5,7 +5,7 @@
 import { fileURLToPath } from 'node:url';
 import { type ConversionConfig, toJsonSchema } from '@valibot/to-json-schema';
 import { describe, expect, test } from 'vitest';
-import { presetShape } from '../src/preset/shape.js';
+import { presetShape } from '../src/preset/shapes/shape.js';
 import { traceRecordSchema } from '../src/schema/parse/trace-parser.js';
 
 const fileOf = (name: string) => fileURLToPath(new URL(`../schemas/${name}.schema.json`, import.meta.url));
@@ -18,7 +18,7 @@ describe('a preset, for editors', () => {
   const schema = toJsonSchema(presetShape, options);
 
   test('schemas/preset.schema.json is what the shape says', async () => {
-    await expect(textOf(schema, 'src/preset/shape.ts')).toMatchFileSnapshot(fileOf('preset'));
+    await expect(textOf(schema, 'src/preset/shapes/shape.ts')).toMatchFileSnapshot(fileOf('preset'));
   });
 
   test('every option has a description', () => {

@@ -3,15 +3,15 @@
  * the node.
  */
 import { nodeId, type NodeId, type Slot } from '../paxos/ballot.js';
-import type { AppName } from '../paxos/app.js';
-import type { LogSettings } from '../paxos/log-settings.js';
+import type { AppName } from '../paxos/settings/app.js';
+import type { LogSettings } from '../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../paxos/quorum.js';
 import type { Preset } from '../schema/preset.js';
 import { formatQuantity } from '../views/words/words.js';
 import { parseReplicasConfig } from '../preset/foreign/config-file.js';
 import { wrongFileKindReason } from '../preset/foreign/file-kind.js';
-import { defaultLogSettings } from '../preset/log-shape.js';
-import { formatMistakes } from '../preset/problem.js';
+import { defaultLogSettings } from '../preset/shapes/log-shape.js';
+import { formatMistakes } from '../preset/shapes/problem.js';
 import { readSmallFile } from '../preset/foreign/user-text.js';
 import { standalonePreset } from './started-by-people.js';
 

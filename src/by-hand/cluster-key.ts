@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { withRunningApp } from './local-app.js';
 import type { StandaloneNodeOptions } from './standalone-node.js';
-import type { AppName } from '../paxos/app.js';
+import type { AppName } from '../paxos/settings/app.js';
 import { loadStandaloneCluster, type StandaloneClusterOptions } from './cluster-file.js';
 import { errorReason } from '../schema/system/system-reason.js';
 

@@ -6,8 +6,8 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LogSettings } from '../paxos/log-settings.js';
-import { type AppName, allAppNames } from '../paxos/app.js';
+import type { LogSettings } from '../paxos/settings/log-settings.js';
+import { type AppName, allAppNames } from '../paxos/settings/app.js';
 import { isProcessAlive, discoveryFolders, prepareDiscoveryFolder } from '../schema/discovery-file.js';
 
 type ReplicaAddresses = {

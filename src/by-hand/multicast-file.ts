@@ -2,16 +2,16 @@
  * Loads the paxos.conf of an atomic broadcast whose nodes are started by hand, and combines it with the options of the
  * node.
  */
-import { type GroupName, type MulticastSettings, nodeInGroup } from '../paxos/groups.js';
+import { type GroupName, type MulticastSettings, nodeInGroup } from '../paxos/settings/groups.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { ClusterLayout } from '../paxos/configuration.js';
-import type { LogSettings } from '../paxos/log-settings.js';
+import type { LogSettings } from '../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../paxos/quorum.js';
 import type { Preset } from '../schema/preset.js';
 import { formatQuantity } from '../views/words/words.js';
 import { wrongFileKindReason } from '../preset/foreign/file-kind.js';
 import { readPaxosConf } from '../preset/foreign/paxos-conf.js';
-import { fileAndLine, formatMistakes } from '../preset/problem.js';
+import { fileAndLine, formatMistakes } from '../preset/shapes/problem.js';
 import { readSmallFile } from '../preset/foreign/user-text.js';
 import { standalonePreset } from './started-by-people.js';
 

@@ -14,7 +14,7 @@ import {
 } from '../schema/dashboard-notice.js';
 import { openSealedSocket, type SealedSocket } from '../hosts/sealed-socket.js';
 import type { DiscoveryRecord } from '../schema/discovery-file.js';
-import type { ReceivedDatagram } from '../node/udp.js';
+import type { ReceivedDatagram } from '../node/network/udp.js';
 
 type ReplicaHosts = {
   /** The addresses of the replicas, as in the file. */

@@ -3,12 +3,12 @@
  * nothing on disk. So after a restart it gets a new disk id and counts as a new node.
  */
 import { createHash } from 'node:crypto';
-import { groupNames, groupOf, type MulticastSettings } from '../paxos/groups.js';
+import { groupNames, groupOf, type MulticastSettings } from '../paxos/settings/groups.js';
 import type { ClusterLayout } from '../paxos/configuration.js';
 import { nextIncarnation } from '../schema/discovery-file.js';
 import { firstDecree } from '../schema/preset.js';
-import { openMulticastSocket } from '../node/multicast-socket.js';
-import { createMemoryStorage } from '../node/storage.js';
+import { openMulticastSocket } from '../node/network/multicast-socket.js';
+import { createMemoryStorage } from '../node/storage/storage.js';
 import { createStandaloneWorker, type StandaloneOptions } from './standalone-worker.js';
 import type { Worker } from '../node/worker.js';
 

@@ -19,13 +19,13 @@ import { requestAccepted, requestRejected, type SessionAnswer, type SessionReque
 import { type RequestReceivers, SharedRequests } from '../cluster/shared-requests.js';
 import { unknownNodeText } from '../views/faults/request-problems.js';
 import type { HeldMessageView } from '../views/trace/message-index.js';
-import type { RuntimeSettings } from '../cluster/conditions.js';
-import { type GroupName, groupOf } from '../paxos/groups.js';
-import { replicasOf } from '../paxos/log-settings.js';
+import type { RuntimeSettings } from '../cluster/workers/conditions.js';
+import { type GroupName, groupOf } from '../paxos/settings/groups.js';
+import { replicasOf } from '../paxos/settings/log-settings.js';
 import type { HubToWorker } from '../schema/control.js';
 import type { ProcessEvent } from '../schema/trace.js';
-import type { HelloFrame, WorkerLink } from '../cluster/hub.js';
-import type { Journal } from '../cluster/journal.js';
+import type { HelloFrame, WorkerLink } from '../cluster/hub/hub.js';
+import type { Journal } from '../cluster/run/journal.js';
 
 export class StandaloneControl {
   readonly #nodes: StandaloneNodes;

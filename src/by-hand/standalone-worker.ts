@@ -2,18 +2,18 @@
  * The worker of a node that was started by hand. This worker has no supervisor, and a dashboard may connect to it at
  * any time.
  */
-import { randomBytes } from '../node/files.js';
+import { randomBytes } from '../node/process/files.js';
 import type { FaultRule } from '../faults/settings.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { ClusterLayout } from '../paxos/configuration.js';
 import type { Machine } from '../paxos/machine-options.js';
 import type { WorkerOptions } from '../schema/control.js';
 import type { NodeRecord } from '../schema/trace.js';
-import type { ChatFile } from '../node/chat-file.js';
-import { createLyingDisk, type Storage } from '../node/storage.js';
-import { createRealClock } from '../node/scheduler.js';
+import type { ChatFile } from '../node/storage/chat-file.js';
+import { createLyingDisk, type Storage } from '../node/storage/storage.js';
+import { createRealClock } from '../node/process/scheduler.js';
 import type { RemoteDashboards } from './remote-dashboards.js';
-import type { UdpSocket } from '../node/udp.js';
+import type { UdpSocket } from '../node/network/udp.js';
 import { DashboardReporting } from './dashboard-reporting.js';
 import { Worker } from '../node/worker.js';
 

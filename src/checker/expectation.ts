@@ -18,7 +18,7 @@ import type { ExpectationState } from './verdict/verdict.js';
 import { formatQuantity, formatList } from '../views/words/words.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { MessageKey } from '../paxos/node-runner.js';
-import type { Workload } from '../paxos/workload.js';
+import type { Workload } from '../paxos/settings/workload.js';
 
 /** The result of an expectation. It is 'unknown' if the trace ended too early to tell. */
 export type ExpectationResult = { readonly state: ExpectationState['state'] | 'unknown'; readonly text: string };

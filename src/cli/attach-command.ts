@@ -2,7 +2,7 @@
  * The command `attach`: a second dashboard for a running cluster, or a dashboard for nodes that were started by hand.
  */
 import type { Command } from 'commander';
-import { idsPerGroup } from '../paxos/groups.js';
+import { idsPerGroup } from '../paxos/settings/groups.js';
 import type { Installation } from './basics/installation.js';
 import { wholeNumberParser } from './basics/option-parsers.js';
 import type { RunOptions } from './basics/run-options.js';

@@ -26,7 +26,7 @@ import type { RunOptions } from './basics/run-options.js';
 import { exitWithUsageError } from './basics/say.js';
 import { addTourCommand } from './play/tour-command.js';
 import { paceNames } from '../faults/pace.js';
-import { type AppName, appNames } from '../paxos/app.js';
+import { type AppName, appNames } from '../paxos/settings/app.js';
 import { loadStateMachine } from '../schema/system/user-module.js';
 import { sentenceLevels } from '../views/sentences/sentence.js';
 

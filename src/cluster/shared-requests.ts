@@ -15,7 +15,7 @@ import {
   type NetworkRequest,
 } from '../views/faults/request-problems.js';
 import type { HeldMessageView } from '../views/trace/message-index.js';
-import type { RuntimeSettings } from './conditions.js';
+import type { RuntimeSettings } from './workers/conditions.js';
 
 /** A cluster whose nodes receive the requests. */
 export type RequestReceivers = {

@@ -3,7 +3,7 @@
  * editions of the course. Most editions have one shell script per role. In the 2025 edition, programs are started with
  * `python3 src/main.py -r ROLE -p ID` and read their configuration from a fixed path.
  */
-import { type GroupName, groupNames } from '../paxos/groups.js';
+import { type GroupName, groupNames } from '../paxos/settings/groups.js';
 import type { ProgramAddress } from './frames.js';
 
 /** The configuration for a folder without a paxos.conf. */

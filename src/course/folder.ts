@@ -15,9 +15,9 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { basename, join, relative } from 'node:path';
-import type { GroupName } from '../paxos/groups.js';
+import type { GroupName } from '../paxos/settings/groups.js';
 import { formatList } from '../views/words/words.js';
-import { firstLineProblem, isExecutable, notExecutableWarning } from '../hosted/program-file.js';
+import { firstLineProblem, isExecutable, notExecutableWarning } from '../hosted/programs/program-file.js';
 import {
   defaultConf,
   fixedConfPath,

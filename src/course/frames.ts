@@ -4,7 +4,7 @@
  */
 import type { Readable } from 'node:stream';
 import type { NodeId } from '../paxos/ballot.js';
-import type { GroupName } from '../paxos/groups.js';
+import type { GroupName } from '../paxos/settings/groups.js';
 
 /**
  * The addresses in one program's configuration file. Each program gets a different multicast group and different ports.

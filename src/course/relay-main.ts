@@ -5,9 +5,9 @@
  * programs' network namespace.
  */
 import { createSocket, type Socket, type SocketOptions } from 'node:dgram';
-import { raiseSocketBuffers } from '../node/udp.js';
+import { raiseSocketBuffers } from '../node/network/udp.js';
 import type { NodeId } from '../paxos/ballot.js';
-import { type GroupName, groupNames } from '../paxos/groups.js';
+import { type GroupName, groupNames } from '../paxos/settings/groups.js';
 import {
   datagramFrame,
   directDatagramRoleIndex,

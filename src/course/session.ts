@@ -8,7 +8,7 @@
  */
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { openOrTearDown, type Teardown } from '../cluster/teardown.js';
+import { openOrTearDown, type Teardown } from '../cluster/run/teardown.js';
 import { hashNumbers, type Random, seededRandom } from '../faults/random.js';
 import { isDrawBelowRatio } from '../faults/rules.js';
 import { createHostedCluster, type HostedCluster } from '../hosted/hosted-cluster.js';
@@ -18,17 +18,17 @@ import {
   type ProgramNode,
   type StartFailure,
   summarizeFailures,
-} from '../hosted/hosted-programs.js';
-import { HostedRun, type HostedRunOptions } from '../hosted/hosted-run.js';
+} from '../hosted/programs/hosted-programs.js';
+import { HostedRun, type HostedRunOptions } from '../hosted/programs/hosted-run.js';
 import { createNemesis, runNemesis } from '../hosted/nemesis.js';
-import { HostedNetwork } from '../hosted/network.js';
-import { lastErrorText, truncateText } from '../hosted/program-output.js';
-import { exitText, type Program } from '../hosted/program.js';
+import { HostedNetwork } from '../hosted/clients/network.js';
+import { lastErrorText, truncateText } from '../hosted/programs/program-output.js';
+import { exitText, type Program } from '../hosted/programs/program.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { textOfBytes } from '../paxos/broadcast/value-bytes.js';
 import { allNodes, labelOf } from '../paxos/configuration.js';
 import type { Effect } from '../paxos/effect.js';
-import { type GroupName, groupNames, groupOf, idInGroup } from '../paxos/groups.js';
+import { type GroupName, groupNames, groupOf, idInGroup } from '../paxos/settings/groups.js';
 import type { MessageKey } from '../paxos/node-runner.js';
 import { requestRejected, type SessionAnswer } from '../schema/session.js';
 import { errorReasonWithPath } from '../schema/system/system-reason.js';

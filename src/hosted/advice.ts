@@ -3,7 +3,7 @@
  * messages.
  */
 import type { FaultSettings } from '../faults/settings.js';
-import { truncateText } from './program-output.js';
+import { truncateText } from './programs/program-output.js';
 import { formatList, formatQuantity, formatThousands } from '../views/words/words.js';
 
 /**

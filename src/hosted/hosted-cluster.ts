@@ -14,10 +14,10 @@ import {
   type SessionRequest,
 } from '../schema/session.js';
 import { applyNetworkRequest, type NetworkRequest, unknownNodeText } from '../views/faults/request-problems.js';
-import type { HostedPrograms, ProgramNode, StartFailure } from './hosted-programs.js';
-import type { HostedRun } from './hosted-run.js';
-import type { BusyTime } from './machine-load.js';
-import type { HostedNetwork } from './network.js';
+import type { HostedPrograms, ProgramNode, StartFailure } from './programs/hosted-programs.js';
+import type { HostedRun } from './programs/hosted-run.js';
+import type { BusyTime } from './programs/machine-load.js';
+import type { HostedNetwork } from './clients/network.js';
 
 export type HostedStartResult = { readonly ok: true } | ({ readonly ok: false } & StartFailure);
 

@@ -4,12 +4,12 @@
  */
 import type { FaultRule } from '../faults/settings.js';
 import type { NodeId } from '../paxos/ballot.js';
-import type { ConsistencyModel, HostedWorkloadName } from '../paxos/hosted.js';
+import type { ConsistencyModel, HostedWorkloadName } from '../paxos/settings/hosted.js';
 import type { Preset } from '../schema/preset.js';
 import { formatQuantity } from '../views/words/words.js';
 import type { NemesisName } from './nemesis.js';
-import { serviceNames } from './services.js';
-import type { WorkloadSizes } from './workloads.js';
+import { serviceNames } from './clients/services.js';
+import type { WorkloadSizes } from './clients/workloads.js';
 
 export type HostedRunPlan = {
   /** The program to run, exactly as the user typed it. Messages to the user call the program by this name. */

@@ -20,8 +20,8 @@ import {
   raiseSocketBuffers,
   type ReceivedDatagram,
   type UdpSocket,
-} from '../node/udp.js';
-import { workerExitCodes, WorkerFailure } from '../node/exit-codes.js';
+} from '../node/network/udp.js';
+import { workerExitCodes, WorkerFailure } from '../node/process/exit-codes.js';
 import {
   createMessageAuthentication,
   headerBytes,

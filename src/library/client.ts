@@ -3,7 +3,7 @@ import type { NodeId, Decree } from '../paxos/ballot.js';
 import { parseWords, quoteWord } from '../paxos/log/apps/words.js';
 import { withNodeNumbers } from '../paxos/log/membership/membership.js';
 import { type DecisionUnit, decisionUnitOf } from '../paxos/configuration.js';
-import { WorkerFailure } from '../node/exit-codes.js';
+import { WorkerFailure } from '../node/process/exit-codes.js';
 import type { TraceRecord, StepRecord } from '../schema/trace.js';
 import { datagramRefusalWords } from '../views/words/message-words.js';
 import { type Connection, openConnection } from './connection.js';

@@ -3,12 +3,12 @@
  * never changes, not even through an election.
  */
 import type { BallotFormatter, NodeId } from './ballot.js';
-import { digestOfText } from './digest.js';
-import type { HostedSettings } from './hosted.js';
-import { type GroupName, groupOf, idInGroup, type MulticastSettings } from './groups.js';
+import { digestOfText } from './encoding/digest.js';
+import type { HostedSettings } from './settings/hosted.js';
+import { type GroupName, groupOf, idInGroup, type MulticastSettings } from './settings/groups.js';
 import { formatLogBallot } from './members.js';
 import { majorityQuorums, type QuorumSizes } from './quorum.js';
-import { broadcastSettingsText, logSettingsText, type LogSettings, replicasOf } from './log-settings.js';
+import { broadcastSettingsText, logSettingsText, type LogSettings, replicasOf } from './settings/log-settings.js';
 import { getOrAdd } from './update.js';
 
 export type Role = 'proposer' | 'acceptor' | 'learner' | 'replica' | 'client' | 'guest' | 'service';

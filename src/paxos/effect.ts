@@ -3,10 +3,10 @@
  * carries them out: it sends messages, writes to disk and sets timers.
  */
 import type { Ballot, Decree, NodeId, Proposal, Slot } from './ballot.js';
-import type { GroupName } from './groups.js';
+import type { GroupName } from './settings/groups.js';
 import type { Message } from './message.js';
-import type { Workload } from './workload.js';
-import { delayRangeOf, type TimerWait } from './timing.js';
+import type { Workload } from './settings/workload.js';
+import { delayRangeOf, type TimerWait } from './settings/timing.js';
 import type { MemberConfiguration } from './members.js';
 
 /**

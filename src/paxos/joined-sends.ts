@@ -6,8 +6,8 @@
  * dashboard must show what each single step sent.
  */
 import { isSameBallot, maxSlot } from './ballot.js';
-import { batchLengthMax } from './command.js';
-import { utf8LengthBound } from './digest.js';
+import { batchLengthMax } from './encoding/command.js';
+import { utf8LengthBound } from './encoding/digest.js';
 import type { Effect } from './effect.js';
 import type { LogMessage } from './message.js';
 

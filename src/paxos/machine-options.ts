@@ -4,7 +4,7 @@
  */
 import type { NodeId } from './ballot.js';
 import type { ClusterLayout } from './configuration.js';
-import type { Workload } from './workload.js';
+import type { Workload } from './settings/workload.js';
 import type { Bugs } from './bugs.js';
 import type { Effect, Input, PersistRecord } from './effect.js';
 

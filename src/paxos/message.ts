@@ -1,7 +1,7 @@
 /** All messages between nodes. Names follow Paxos Made Simple and Chang & Roberts. src/schema encodes them. */
 import type { Ballot, Decree, NodeId, Proposal, Slot } from './ballot.js';
 import type { Protocol, Role } from './configuration.js';
-import type { HostedMessage } from './hosted.js';
+import type { HostedMessage } from './settings/hosted.js';
 import type { MemberConfiguration } from './members.js';
 
 // Messages of the replicated log. Names follow Paxos Made Moderately Complex (van Renesse & Altinbuken) and Raft.

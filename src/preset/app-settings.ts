@@ -1,5 +1,5 @@
 /** Builds the `--set` overrides that switch a replicated log's preset to another app. */
-import type { AppName } from '../paxos/app.js';
+import type { AppName } from '../paxos/settings/app.js';
 import { customApp } from '../paxos/log/apps/custom.js';
 
 /**

@@ -2,16 +2,16 @@
 import * as v from 'valibot';
 import type { Preset } from '../schema/preset.js';
 import { presetKindOf } from './kind.js';
-import { logShape } from './log-shape.js';
-import { multicastShape } from './multicast-shape.js';
-import { type DataPath, formatPath, joinSentences, type UncheckedPreset, type Problem } from './problem.js';
+import { logShape } from './shapes/log-shape.js';
+import { multicastShape } from './shapes/multicast-shape.js';
+import { type DataPath, formatPath, joinSentences, type UncheckedPreset, type Problem } from './shapes/problem.js';
 import {
   singleDecreeShape,
   type SingleDecreeShape,
   type LogShape,
   type MulticastShape,
   type PresetShape,
-} from './shape.js';
+} from './shapes/shape.js';
 import { nodeId, type NodeId } from '../paxos/ballot.js';
 import {
   allNodes,
@@ -21,7 +21,7 @@ import {
   labelsDifferFromIds,
   type PaxosProtocol,
 } from '../paxos/configuration.js';
-import { omitCrashNode, partitionGroupsOf, type PlannedFault, timedEventOf } from './preset-faults.js';
+import { omitCrashNode, partitionGroupsOf, type PlannedFault, timedEventOf } from './shapes/preset-faults.js';
 import { logClientPlansOf, logClusterLayoutOf, problemOfClients, problemOfLog } from './log-configuration.js';
 import { multicastClientPlansOf, multicastLayoutOf, problemOfMulticast } from './multicast-configuration.js';
 import { type FaultRule, noFault } from '../faults/settings.js';

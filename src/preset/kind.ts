@@ -1,6 +1,6 @@
 /** Determines the protocol of a preset from its keys: single decrees, a replicated log, or an atomic broadcast. */
 import type { PaxosProtocol } from '../paxos/configuration.js';
-import type { Problem } from './problem.js';
+import type { Problem } from './shapes/problem.js';
 
 type PresetKindResult =
   | { readonly ok: true; readonly kind: PaxosProtocol }

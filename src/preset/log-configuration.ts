@@ -4,15 +4,15 @@
  */
 import { nodeId, type NodeId, type Slot } from '../paxos/ballot.js';
 import type { ClusterLayout } from '../paxos/configuration.js';
-import type { LogSettings } from '../paxos/log-settings.js';
+import type { LogSettings } from '../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../paxos/quorum.js';
-import { nodesPerRoleMax } from './preset-faults.js';
-import type { Problem } from './problem.js';
-import type { LogShape } from './shape.js';
+import { nodesPerRoleMax } from './shapes/preset-faults.js';
+import type { Problem } from './shapes/problem.js';
+import type { LogShape } from './shapes/shape.js';
 import { endSessionCommand } from '../paxos/log/state-machine.js';
-import type { Workload } from '../paxos/workload.js';
+import type { Workload } from '../paxos/settings/workload.js';
 import type { ClientPlan } from '../schema/preset.js';
-import { operationsMax } from './log-shape.js';
+import { operationsMax } from './shapes/log-shape.js';
 
 /** Returns the nodes of a checked preset. Ids are assigned in ascending order: replicas, joining nodes, clients. */
 export function logClusterLayoutOf(shape: LogShape): ClusterLayout {

@@ -1,13 +1,13 @@
 /** Converts the preset of an atomic broadcast to its nodes, settings and client values. */
 import { nodeId, type NodeId } from '../paxos/ballot.js';
-import { type GroupName, idsPerGroup, type MulticastSettings, nodeInGroup } from '../paxos/groups.js';
+import { type GroupName, idsPerGroup, type MulticastSettings, nodeInGroup } from '../paxos/settings/groups.js';
 import type { ClusterLayout } from '../paxos/configuration.js';
 import { majorityQuorums } from '../paxos/quorum.js';
 import { hashNumbers } from '../faults/random.js';
 import type { ClientPlan } from '../schema/preset.js';
-import { defaultBroadcastSettings } from './multicast-shape.js';
-import type { Problem } from './problem.js';
-import type { MulticastShape } from './shape.js';
+import { defaultBroadcastSettings } from './shapes/multicast-shape.js';
+import type { Problem } from './shapes/problem.js';
+import type { MulticastShape } from './shapes/shape.js';
 
 /**
  * Stands in for a multicast address that the preset leaves open. The real address is chosen when the cluster starts.

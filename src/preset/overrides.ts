@@ -1,9 +1,9 @@
 /** Applies `--set key=value`, which changes a setting of a preset for one run. */
-import { type DataPath, formatPath, type UncheckedPreset, type UncheckedPresetResult } from './problem.js';
+import { type DataPath, formatPath, type UncheckedPreset, type UncheckedPresetResult } from './shapes/problem.js';
 import { parsePlainYaml } from './yaml-file.js';
 import { presetKindOf } from './kind.js';
-import { logSettingNames } from './log-shape.js';
-import { sectionsByShortName } from './multicast-shape.js';
+import { logSettingNames } from './shapes/log-shape.js';
+import { sectionsByShortName } from './shapes/multicast-shape.js';
 
 type Override = { readonly text: string; readonly path: DataPath; readonly value: unknown };
 

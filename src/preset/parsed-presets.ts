@@ -4,7 +4,7 @@
  * it again.
  */
 import { readFileSync } from 'node:fs';
-import type { UncheckedPreset, UncheckedPresetResult } from './problem.js';
+import type { UncheckedPreset, UncheckedPresetResult } from './shapes/problem.js';
 
 export type ParsedPresets = { readonly [name: string]: { readonly text: string; readonly data: unknown } };
 

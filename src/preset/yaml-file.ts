@@ -14,7 +14,7 @@ import {
   type Scalar,
   visit,
 } from 'yaml';
-import { type DataPath, type UncheckedPresetResult, quote } from './problem.js';
+import { type DataPath, type UncheckedPresetResult, quote } from './shapes/problem.js';
 
 /** Maximum nesting. The parser recurses for each level, and no preset is nested this deep. */
 const nestingMax = 40;

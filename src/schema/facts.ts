@@ -5,7 +5,7 @@
 import { type Ballot, type Slot, higherBallot } from '../paxos/ballot.js';
 import { compareBallots } from '../paxos/ballot.js';
 import type { Effect, Input, PersistRecord } from '../paxos/effect.js';
-import { digestOfText } from '../paxos/digest.js';
+import { digestOfText } from '../paxos/encoding/digest.js';
 import type { ProtocolEvent } from './trace.js';
 
 /**

@@ -13,7 +13,7 @@ import {
   startStandaloneBroadcastNode,
 } from '../../src/by-hand/standalone-broadcast-node.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
-import { groupOf, nodeInGroup } from '../../src/paxos/groups.js';
+import { groupOf, nodeInGroup } from '../../src/paxos/settings/groups.js';
 import { createBroadcastMachine } from '../../src/paxos/broadcast/machine.js';
 import { majorityQuorums } from '../../src/paxos/quorum.js';
 import { presetOfPaxosConf } from '../../src/by-hand/multicast-file.js';

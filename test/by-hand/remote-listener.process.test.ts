@@ -7,9 +7,9 @@ import { createServer as createSecureServer } from 'node:tls';
 import { afterEach, expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { openRemoteListener } from '../../src/by-hand/standalone-session.js';
-import { WebSocketHub, type WorkerLink } from '../../src/cluster/hub.js';
-import type { Journal } from '../../src/cluster/journal.js';
-import { createTokens } from '../../src/cluster/tokens.js';
+import { WebSocketHub, type WorkerLink } from '../../src/cluster/hub/hub.js';
+import type { Journal } from '../../src/cluster/run/journal.js';
+import { createTokens } from '../../src/cluster/hub/tokens.js';
 import { WebSocketClient } from '../../src/node/web-socket.js';
 import { tlsClientOptions, tlsServerOptions, decodeNotice, encodeNotice } from '../../src/schema/dashboard-notice.js';
 

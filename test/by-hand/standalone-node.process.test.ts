@@ -13,7 +13,7 @@ import {
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import { type Effect, type Input, send } from '../../src/paxos/effect.js';
 import type { Machine } from '../../src/paxos/machine-options.js';
-import type { LogSettings } from '../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../src/paxos/settings/log-settings.js';
 import type { NodeRecord } from '../../src/schema/trace.js';
 
 const open: { close(): void }[] = [];

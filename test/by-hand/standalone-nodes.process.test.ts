@@ -1,11 +1,11 @@
 /** The set of nodes that report to a dashboard, while nodes start, end and reconnect. */
 import { expect, test } from 'vitest';
-import type { RuntimeSettings } from '../../src/cluster/conditions.js';
+import type { RuntimeSettings } from '../../src/cluster/workers/conditions.js';
 import { StandaloneNodes } from '../../src/by-hand/standalone-control.js';
-import type { WorkerLink } from '../../src/cluster/hub.js';
-import type { JournalEntry, Journal } from '../../src/cluster/journal.js';
+import type { WorkerLink } from '../../src/cluster/hub/hub.js';
+import type { JournalEntry, Journal } from '../../src/cluster/run/journal.js';
 import { nodeId } from '../../src/paxos/ballot.js';
-import type { LogSettings } from '../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../src/paxos/settings/log-settings.js';
 
 const log: LogSettings = {
   ...{ members: [nodeId(0)], joiners: [], quorums: { phase1: 1, phase2: 1 }, app: 'kv', window: 8, batchMax: 4 },

@@ -9,7 +9,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { type PropertyName, decreePropertyNames } from '../../src/checker/verdict/verdict.js';
 import { broadcastPropertyNames, isChecked, logPropertyNames } from '../../src/checker/verdict/log-property-names.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
-import { nodeInGroup } from '../../src/paxos/groups.js';
+import { nodeInGroup } from '../../src/paxos/settings/groups.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import type { QuorumSizes } from '../../src/paxos/quorum.js';
 import type { Preset } from '../../src/schema/preset.js';

@@ -5,9 +5,9 @@
 import type { PropertyName } from '../../src/checker/verdict/verdict.js';
 import type { Effect } from '../../src/paxos/effect.js';
 import { compareBallots } from '../../src/paxos/ballot.js';
-import { formatCommand } from '../../src/paxos/command.js';
+import { formatCommand } from '../../src/paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../src/paxos/members.js';
-import { digestOfText } from '../../src/paxos/digest.js';
+import { digestOfText } from '../../src/paxos/encoding/digest.js';
 import type { ProtocolEventsRecord, ProtocolEvent } from '../../src/schema/trace.js';
 import { effect, type FactChange, held, sent, type StepChange, written } from './changed-facts.js';
 import { slot } from './log/log-script.js';

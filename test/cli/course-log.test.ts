@@ -1,7 +1,7 @@
 /** What a course program prints to stderr when its requests get no answer. */
 import { expect, test } from 'vitest';
 import { createCourseLog } from '../../src/cli/course/course.js';
-import { nodeInGroup } from '../../src/paxos/groups.js';
+import { nodeInGroup } from '../../src/paxos/settings/groups.js';
 import type { Effect, Input } from '../../src/paxos/effect.js';
 import type { Message } from '../../src/paxos/message.js';
 import { presetNamed } from '../sim/judged.js';

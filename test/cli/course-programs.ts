@@ -7,7 +7,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { groupNames } from '../../src/paxos/groups.js';
+import { groupNames } from '../../src/paxos/settings/groups.js';
 import { freeGroups } from '../node/fixtures/free-group.js';
 
 export const courseFolder = fileURLToPath(new URL('../../course', import.meta.url));

@@ -4,7 +4,7 @@ import { createReplicaOutput } from '../../src/cli/by-hand/replica.js';
 import { type Ballot, nodeId, type Slot } from '../../src/paxos/ballot.js';
 import type { Effect, Input } from '../../src/paxos/effect.js';
 import type { Message } from '../../src/paxos/message.js';
-import { formatCommand, noOp } from '../../src/paxos/command.js';
+import { formatCommand, noOp } from '../../src/paxos/encoding/command.js';
 
 const slot = (number: number): Slot => number as Slot;
 const ballot = (round: number, node: number): Ballot => ({ round, node: nodeId(node) });

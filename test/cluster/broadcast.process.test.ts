@@ -3,10 +3,10 @@
  * several runs at the same time.
  */
 import { expect, test } from 'vitest';
-import { groupNames, nodeInGroup } from '../../src/paxos/groups.js';
+import { groupNames, nodeInGroup } from '../../src/paxos/settings/groups.js';
 import { createExpectation } from '../../src/checker/expectation.js';
 import { createJudge } from '../../src/checker/judge.js';
-import { planPacketLoss } from '../../src/cluster/kernel-loss.js';
+import { planPacketLoss } from '../../src/cluster/run/kernel-loss.js';
 import { loadPreset } from '../../src/preset/load.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';

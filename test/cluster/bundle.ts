@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll } from 'vitest';
 
-export const guardPath = new URL('../../src/cluster/guard.sh', import.meta.url).pathname;
+export const guardPath = new URL('../../src/cluster/run/guard.sh', import.meta.url).pathname;
 
 /** Creates a bundler for one test file. Its folder is removed after the tests. `entry` is relative to test/cluster. */
 export function createBundler(): (entry: string) => Promise<string> {

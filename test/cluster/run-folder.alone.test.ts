@@ -25,7 +25,7 @@ import {
   runtimeFolderPath,
   removeStaleRunFolders,
   writeControlFile,
-} from '../../src/cluster/run-folder.js';
+} from '../../src/cluster/run/run-folder.js';
 
 /** Simulates a container whose user id has no user name. */
 vi.mock('node:os', async (original) => ({

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { createSocket } from 'node:dgram';
 import { describe, expect, test } from 'vitest';
-import { runtimeFolderPath } from '../../src/cluster/run-folder.js';
+import { runtimeFolderPath } from '../../src/cluster/run/run-folder.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { createClusters, realWorker } from './clusters.js';
 import { heardBy, hears } from './heard.js';

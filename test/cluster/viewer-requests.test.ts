@@ -1,6 +1,6 @@
 /** Requests that the hub receives from viewers. Each must have exactly the expected form; all others are refused. */
 import { expect, test } from 'vitest';
-import { parseViewerFrame } from '../../src/cluster/frames.js';
+import { parseViewerFrame } from '../../src/cluster/hub/frames.js';
 import { noFault } from '../../src/faults/settings.js';
 
 const key = { from: 0, incarnation: 1, step: 7, part: 0 };

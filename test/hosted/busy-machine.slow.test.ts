@@ -12,7 +12,7 @@ import { harnessClusterPlan } from '../../src/course/plan.js';
 import { hostCoursePrograms } from '../../src/course/session.js';
 import type { HostedCluster } from '../../src/hosted/hosted-cluster.js';
 import { hostPrograms } from '../../src/hosted/hosted-session.js';
-import type { ProcessorTimes } from '../../src/hosted/machine-load.js';
+import type { ProcessorTimes } from '../../src/hosted/programs/machine-load.js';
 
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 

@@ -9,7 +9,7 @@ import { outputMistakeAdvice } from '../../src/checker/course/misprints.js';
 import { confWithAddresses, defaultConf, missingRoles, pythonConventions } from '../../src/course/conf.js';
 import { datagramFrame, datagramText, readFrames, type RelayedDatagram, textFrame } from '../../src/course/frames.js';
 import { readCourseFolder } from '../../src/course/folder.js';
-import { lastErrorText } from '../../src/hosted/program-output.js';
+import { lastErrorText } from '../../src/hosted/programs/program-output.js';
 import { hostedMessageParts } from '../../src/views/words/hosted-words.js';
 
 const place = { group: '239.77.1.5', ports: { clients: 1, proposers: 2, acceptors: 3, learners: 4 } };

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { uniqueFileNames, submissionNames } from '../../src/cli/grade/grade.js';
 import { programPaths } from '../../src/cli/grade/node-kind.js';
-import { firstLineProblem } from '../../src/hosted/program-file.js';
+import { firstLineProblem } from '../../src/hosted/programs/program-file.js';
 import { run } from '../cli/program.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-grade-'));

@@ -1,6 +1,6 @@
 /** Time limits for hosted programs that have not answered yet. */
 import { expect, test, vi } from 'vitest';
-import { waitForStart } from '../../src/hosted/hosted-run.js';
+import { waitForStart } from '../../src/hosted/programs/hosted-run.js';
 
 /** Waits for a simulated program. Returns the result, the seconds waited, and the number of `onSlow` calls. */
 async function start(program: { answersAfterS?: number; ticksASecond: number | null }, isMachineFull = true) {

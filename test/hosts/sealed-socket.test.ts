@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { afterEach, expect, test } from 'vitest';
 import { findFreePorts } from '../../src/cluster/network-checks.js';
 import { openSealedSocket, type SealedSocket } from '../../src/hosts/sealed-socket.js';
-import type { ReceivedDatagram } from '../../src/node/udp.js';
+import type { ReceivedDatagram } from '../../src/node/network/udp.js';
 
 const key = randomBytes(32);
 const open: { close(): unknown }[] = [];

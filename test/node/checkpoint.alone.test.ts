@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { openDisk } from '../../src/node/disk.js';
-import { createLyingDisk, type Storage } from '../../src/node/storage.js';
+import { openDisk } from '../../src/node/storage/disk.js';
+import { createLyingDisk, type Storage } from '../../src/node/storage/storage.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord, NonCheckpointRecord } from '../../src/paxos/effect.js';
 

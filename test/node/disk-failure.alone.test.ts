@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { openDisk } from '../../src/node/disk.js';
-import type { WorkerFailure } from '../../src/node/exit-codes.js';
+import { openDisk } from '../../src/node/storage/disk.js';
+import type { WorkerFailure } from '../../src/node/process/exit-codes.js';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 
 const kernel = vi.hoisted(() => ({

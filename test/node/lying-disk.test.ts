@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { decreeNumber } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
-import { createLyingDisk } from '../../src/node/storage.js';
+import { createLyingDisk } from '../../src/node/storage/storage.js';
 
 const round = (number: number): PersistRecord => ({ type: 'round', decree: decreeNumber(0), round: number });
 

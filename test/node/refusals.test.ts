@@ -4,7 +4,7 @@ import {
   type RefusalSummary,
   createRefusalCounter,
   separateRefusalReportsMax,
-} from '../../src/node/datagram-receiver.js';
+} from '../../src/node/network/datagram-receiver.js';
 import type { DatagramRefusalReason } from '../../src/schema/trace.js';
 
 function start() {

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { standaloneClusterId, standaloneLayout } from '../../src/by-hand/standalone-node.js';
-import { openDisk } from '../../src/node/disk.js';
-import type { Storage } from '../../src/node/storage.js';
+import { openDisk } from '../../src/node/storage/disk.js';
+import type { Storage } from '../../src/node/storage/storage.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/paxos/machine.js';
-import type { LogSettings } from '../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../src/paxos/settings/log-settings.js';
 
 /**
  * The disk of the only replica of a key-value store. It has a snapshot at slot 10, in which k0 is v9, and three slots

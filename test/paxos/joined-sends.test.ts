@@ -1,7 +1,7 @@
 /** Messages of several steps in a batch are joined into fewer messages with the same content. */
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
-import { batchLengthMax, formatCommand } from '../../src/paxos/command.js';
+import { batchLengthMax, formatCommand } from '../../src/paxos/encoding/command.js';
 import { type Effect, send } from '../../src/paxos/effect.js';
 import { joinSends } from '../../src/paxos/joined-sends.js';
 import type { LogMessage } from '../../src/paxos/message.js';

@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { compareBallots, formatBallot, nodeId } from '../../src/paxos/ballot.js';
 import { allNodes, consensusNodes, layoutDigest, labelOf, rolesOf } from '../../src/paxos/configuration.js';
-import type { LogSettings } from '../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../src/paxos/settings/log-settings.js';
 import { majorityQuorums } from '../../src/paxos/quorum.js';
-import { delayRangeOf } from '../../src/paxos/timing.js';
+import { delayRangeOf } from '../../src/paxos/settings/timing.js';
 import { singleDecreeTimerWaits } from '../../src/paxos/single/timing.js';
 
 test.each([1, 2, 3, 4, 5, 6, 7])('two majorities of %i acceptors overlap, and smaller sets need not', (acceptors) => {

@@ -1,7 +1,7 @@
 /** Presets of a replicated log: their syntax, the resulting cluster, and invalid presets. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import type { Workload } from '../../src/paxos/workload.js';
+import type { Workload } from '../../src/paxos/settings/workload.js';
 import { checkPreset } from '../../src/preset/check.js';
 import { loadPreset } from '../../src/preset/load.js';
 

@@ -1,7 +1,7 @@
 /** Presets of an atomic broadcast: their nodes, values and groups, the short names of --set, and invalid presets. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { nodeInGroup } from '../../src/paxos/groups.js';
+import { nodeInGroup } from '../../src/paxos/settings/groups.js';
 import { allNodes, labelOf } from '../../src/paxos/configuration.js';
 import { checkPreset } from '../../src/preset/check.js';
 import { loadPreset } from '../../src/preset/load.js';

@@ -1,9 +1,9 @@
 /** `:save preset` writes faults that were caused by hand in a form that can be parsed again. */
 import { expect, test } from 'vitest';
 import type { NodeId } from '../../src/paxos/ballot.js';
-import { nodeInGroup } from '../../src/paxos/groups.js';
+import { nodeInGroup } from '../../src/paxos/settings/groups.js';
 import { checkPreset } from '../../src/preset/check.js';
-import { presetFaultOf } from '../../src/preset/preset-faults.js';
+import { presetFaultOf } from '../../src/preset/shapes/preset-faults.js';
 import type { NodeAction } from '../../src/schema/preset.js';
 
 const [l1, a2, p1] = [nodeInGroup('learners', 1), nodeInGroup('acceptors', 2), nodeInGroup('proposers', 1)];

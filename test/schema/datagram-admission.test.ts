@@ -1,7 +1,7 @@
 /** Which datagrams a node admits, judged by their header, and the reason that it gives for a refusal. */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
-import { nodeIdForGroup, nodeInGroup } from '../../src/paxos/groups.js';
+import { nodeIdForGroup, nodeInGroup } from '../../src/paxos/settings/groups.js';
 import { messageTypes, countsAsVote } from '../../src/paxos/message.js';
 import { type DatagramHeader, datagramRefusalReason, unknownDiskId } from '../../src/schema/wire/datagram.js';
 import type { PeerAddress } from '../../src/schema/control.js';

@@ -3,7 +3,12 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import { type Message, messageTypes } from '../../src/paxos/message.js';
-import { batchLengthMax, messageLengthMax, operationLengthMax, batchLengthOnWire } from '../../src/paxos/command.js';
+import {
+  batchLengthMax,
+  messageLengthMax,
+  operationLengthMax,
+  batchLengthOnWire,
+} from '../../src/paxos/encoding/command.js';
 import {
   createDatagramWriter,
   datagramBytesMax,

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { type Ballot, decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import { type Effect, type Input, persist, send } from '../../src/paxos/effect.js';
-import { digestOfText } from '../../src/paxos/digest.js';
+import { digestOfText } from '../../src/paxos/encoding/digest.js';
 import { factsOf } from './facts-of.js';
 
 const ballot: Ballot = { round: 3, node: nodeId(1) };

@@ -1,6 +1,6 @@
 /** State machines with one broken rule each. Random schedules, the checker and the shrinker must find them. */
 import type { NodeId } from '../../src/paxos/ballot.js';
-import { commandsOf, formatAnswer, answersOf } from '../../src/paxos/command.js';
+import { commandsOf, formatAnswer, answersOf } from '../../src/paxos/encoding/command.js';
 import type { Effect, Input } from '../../src/paxos/effect.js';
 import type { Machine, MachineOptions } from '../../src/paxos/machine-options.js';
 import { createMachine } from '../../src/paxos/machine.js';

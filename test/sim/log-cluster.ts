@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/paxos/machine.js';
-import type { LogSettings } from '../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../src/paxos/settings/log-settings.js';
 import type { ClientPlan, Preset, TimedEvent } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createWorld, loopbackPace, type World } from '../../src/sim/world/world.js';

@@ -1,6 +1,6 @@
 /** Screens and keys of an atomic broadcast. */
 import { describe, expect, test } from 'vitest';
-import { nodeInGroup } from '../../src/paxos/groups.js';
+import { nodeInGroup } from '../../src/paxos/settings/groups.js';
 import { currentPage, plainPageText } from '../../src/tui/screens/page.js';
 import type { RunFacts } from '../../src/tui/state/facts.js';
 import type { State } from '../../src/tui/state/state.js';

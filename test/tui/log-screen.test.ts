@@ -1,7 +1,7 @@
 /** Screens and keys of a cluster with a replicated log. */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
-import type { Workload } from '../../src/paxos/workload.js';
+import type { Workload } from '../../src/paxos/settings/workload.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { currentPage, plainPageText } from '../../src/tui/screens/page.js';
 import { createLivePanes } from '../../src/tui/panes/live-panes.js';

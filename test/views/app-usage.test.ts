@@ -1,6 +1,6 @@
 /** The usage of each application: its operations, and tab completion of operations and of remembered names. */
 import { describe, expect, test } from 'vitest';
-import { appNames } from '../../src/paxos/app.js';
+import { appNames } from '../../src/paxos/settings/app.js';
 import { startApp } from '../../src/paxos/log/state-machine.js';
 import { usageByApp, completeOperation, namesInOperation } from '../../src/views/words/app-usage.js';
 

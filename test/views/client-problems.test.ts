@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { ClusterLayout } from '../../src/paxos/configuration.js';
-import { operationLengthMax } from '../../src/paxos/command.js';
-import type { Workload } from '../../src/paxos/workload.js';
+import { operationLengthMax } from '../../src/paxos/encoding/command.js';
+import type { Workload } from '../../src/paxos/settings/workload.js';
 import { clientDownText, problemOfLoad, problemOfProposal } from '../../src/views/faults/request-problems.js';
 
 const ids = (...numbers: number[]) => numbers.map(nodeId);

@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeInGroup } from '../../src/paxos/groups.js';
+import { nodeInGroup } from '../../src/paxos/settings/groups.js';
 import { decreeNumber, type NodeId } from '../../src/paxos/ballot.js';
 import type { Effect } from '../../src/paxos/effect.js';
 import { learnedExpectationState } from '../../src/checker/expectation.js';

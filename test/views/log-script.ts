@@ -5,10 +5,10 @@
 import { decreeNumber, type NodeId, nodeId, type Slot } from '../../src/paxos/ballot.js';
 import type { ClusterLayout } from '../../src/paxos/configuration.js';
 import { type Effect, persist, send } from '../../src/paxos/effect.js';
-import { formatCommand } from '../../src/paxos/command.js';
+import { formatCommand } from '../../src/paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../src/paxos/members.js';
-import { digestOfText } from '../../src/paxos/digest.js';
-import type { LogSettings } from '../../src/paxos/log-settings.js';
+import { digestOfText } from '../../src/paxos/encoding/digest.js';
+import type { LogSettings } from '../../src/paxos/settings/log-settings.js';
 import type { StepRecord } from '../../src/schema/trace.js';
 import { b, presetOf, TraceScript } from '../checker/trace-script.js';
 

@@ -1,7 +1,7 @@
 /** The slots of a replicated log, computed from the records of all nodes. */
 import { describe, expect, test } from 'vitest';
 import { formatBallot } from '../../src/paxos/ballot.js';
-import { digestOfText } from '../../src/paxos/digest.js';
+import { digestOfText } from '../../src/paxos/encoding/digest.js';
 import type { ProtocolEventsRecord, TraceRecord } from '../../src/schema/trace.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { createSlotsView, type SlotsView, currentProposal } from '../../src/views/trace/slots.js';

@@ -24,7 +24,7 @@ import {
   silentNodesText,
   obstacleWords,
 } from './obstacles.js';
-import type { MulticastSettings } from '../../paxos/groups.js';
+import type { MulticastSettings } from '../../paxos/settings/groups.js';
 import { forkInto } from '../../views/trace/fork.js';
 
 /** We report duelling leaders after this many pre-emptions with no slot applied in between. One or two are normal. */

@@ -3,8 +3,8 @@
  * clients' submissions and the learners' output are compared with the log.
  */
 import { decreeNumber, type NodeId } from '../../paxos/ballot.js';
-import { groupOf, type MulticastSettings } from '../../paxos/groups.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
+import { groupOf, type MulticastSettings } from '../../paxos/settings/groups.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import type { Preset } from '../../schema/preset.js';
 import type { NodeRecord, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import type { Violations } from '../verdict/violations.js';

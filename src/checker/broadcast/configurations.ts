@@ -8,7 +8,7 @@
  * - Members are never removed. Once a quorum knows that a configuration is active, every later active configuration
  *   must include all of its members.
  */
-import { groupOf, type MulticastSettings } from '../../paxos/groups.js';
+import { groupOf, type MulticastSettings } from '../../paxos/settings/groups.js';
 import { noDisk } from '../../paxos/broadcast/configurations.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { configurationKey, type MemberConfiguration, type Member } from '../../paxos/members.js';

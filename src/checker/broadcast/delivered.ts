@@ -2,8 +2,8 @@
  * Computes the expected output of an atomic broadcast's learners from the decided log. A submission that was decided in
  * two slots is printed only for the first slot. We keep a digest of every line, and the text of the latest lines.
  */
-import { commandsOf } from '../../paxos/command.js';
-import { digestOfText } from '../../paxos/digest.js';
+import { commandsOf } from '../../paxos/encoding/command.js';
+import { digestOfText } from '../../paxos/encoding/digest.js';
 import type { EvidenceRecord } from '../verdict/violations.js';
 import { type SlotHistory, type SlotLedger, valueTextOf } from '../log/slots.js';
 

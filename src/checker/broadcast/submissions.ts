@@ -3,8 +3,8 @@
  * Validity: each decided value was submitted. Acknowledged-not-lost: each acknowledged value is decided.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { commandsOf } from '../../paxos/command.js';
-import { digestOfText } from '../../paxos/digest.js';
+import { commandsOf } from '../../paxos/encoding/command.js';
+import { digestOfText } from '../../paxos/encoding/digest.js';
 import { quoteBytes } from '../../views/words/byte-words.js';
 import { type Violations, evidence, type EvidenceRecord } from '../verdict/violations.js';
 import type { DeliveredLog, DeliveredValue } from './delivered.js';

@@ -15,7 +15,7 @@ import {
   higherBallot,
 } from '../../paxos/ballot.js';
 import { selectByProtocol, type ClusterLayout, singleDecreeQuorums } from '../../paxos/configuration.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { CausalOrder } from '../verdict/causal.js';
 import {

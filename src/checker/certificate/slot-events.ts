@@ -14,9 +14,9 @@ import {
 } from '../../paxos/ballot.js';
 import type { Effect, Input } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
-import { commandsOf } from '../../paxos/command.js';
+import { commandsOf } from '../../paxos/encoding/command.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import type { NodeRecord, StepRecord } from '../../schema/trace.js';
 import {
   type DecreeEvents,

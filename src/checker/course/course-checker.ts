@@ -3,7 +3,7 @@
  * clients' input and the learners' output. Messages are ignored, since each solution has its own protocol.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { groupOf } from '../../paxos/groups.js';
+import { groupOf } from '../../paxos/settings/groups.js';
 import type { MulticastCourseSettings } from '../../paxos/configuration.js';
 import type { ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { quoteBytes } from '../../views/words/byte-words.js';

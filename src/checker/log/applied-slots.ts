@@ -6,9 +6,9 @@
  * - Snapshots: a snapshot at slot 10 covers slots 0 to 9. A replica drops only slots that its snapshot covers.
  */
 import type { NodeId, Slot } from '../../paxos/ballot.js';
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { readSnapshot, type Snapshot, takeSnapshot } from '../../paxos/log/snapshots/snapshot-transfer.js';
-import { digestOfText, extendHistoryHash } from '../../paxos/digest.js';
+import { digestOfText, extendHistoryHash } from '../../paxos/encoding/digest.js';
 import {
   type Violations,
   type EvidenceRecord,

@@ -8,9 +8,9 @@
  * - Linearizability: the order of operations in the log agrees with real time. A read that bypasses the log is ordered
  *   after the last slot that the serving replica had applied.
  */
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { nodeId, type NodeId } from '../../paxos/ballot.js';
-import { type Command, commandsOf } from '../../paxos/command.js';
+import { type Command, commandsOf } from '../../paxos/encoding/command.js';
 import { addDiskIds, isMembersOperation } from '../../paxos/log/membership/membership.js';
 import type { Clocks } from '../verdict/clocks.js';
 import {

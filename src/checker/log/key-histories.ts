@@ -4,7 +4,7 @@
  * A key is skipped if the search takes too long, or if its timestamps do not all come from one monotonic clock (a clock
  * jump could cause false alarms). The log-based checks still apply to a skipped key.
  */
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { startApp } from '../../paxos/log/state-machine.js';
 import { parseWords } from '../../paxos/log/apps/words.js';
 import type { NodeId } from '../../paxos/ballot.js';

@@ -1,8 +1,8 @@
 /** Checks a run of a replicated log: the decisions, what the replicas execute, and the answers to clients. */
 import type { NodeId } from '../../paxos/ballot.js';
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { hasCodeOf } from '../../paxos/log/state-machine.js';
-import { type LogSettings, replicasOf } from '../../paxos/log-settings.js';
+import { type LogSettings, replicasOf } from '../../paxos/settings/log-settings.js';
 import type { Preset } from '../../schema/preset.js';
 import type { NodeRecord, StepRecord } from '../../schema/trace.js';
 import type { Violations } from '../verdict/violations.js';

@@ -5,7 +5,7 @@
  */
 import type { Ballot, NodeId, Slot } from '../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import type { Clocks } from '../verdict/clocks.js';
 import {
   type Violations,

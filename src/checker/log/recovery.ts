@@ -4,8 +4,8 @@
  */
 import { type Ballot, type Proposal, compareBallots, higherBallot } from '../../paxos/ballot.js';
 import type { Input, PersistRecord } from '../../paxos/effect.js';
-import { digestOfText } from '../../paxos/digest.js';
-import type { AppName } from '../../paxos/app.js';
+import { digestOfText } from '../../paxos/encoding/digest.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { type AppliedState, readSnapshot } from '../../paxos/log/snapshots/snapshot-transfer.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { evidence, type EvidenceRecord, batchOrDigestText, slotProposalText } from '../verdict/violations.js';

@@ -4,13 +4,13 @@
  * can also recompute the app's state as of a recent slot.
  */
 import type { NodeId, Slot } from '../../paxos/ballot.js';
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { type RunningApp, startApp } from '../../paxos/log/state-machine.js';
-import { type Command, commandsOf } from '../../paxos/command.js';
+import { type Command, commandsOf } from '../../paxos/encoding/command.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
-import { emptyHistoryHash, extendHistoryHash } from '../../paxos/digest.js';
+import { emptyHistoryHash, extendHistoryHash } from '../../paxos/encoding/digest.js';
 import { changeMembers, createMembership, type Membership } from '../../paxos/log/membership/membership.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import { type AppliedState, type Snapshot, takeSnapshot } from '../../paxos/log/snapshots/snapshot-transfer.js';
 import { noBugs } from '../../paxos/bugs.js';
 import type { EvidenceRecord } from '../verdict/violations.js';

@@ -4,7 +4,7 @@
  * faults. Each protocol adds its own checks.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import type { Preset, TraceLevel } from '../../schema/preset.js';
 import type { NodeRecord, ProcessRecord, TraceRecord, StepRecord } from '../../schema/trace.js';
 import { CausalOrder } from '../verdict/causal.js';

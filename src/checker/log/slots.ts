@@ -4,7 +4,7 @@
  * are forgotten, to bound memory.
  */
 import { type Ballot, type NodeId, type Slot, compareBallots } from '../../paxos/ballot.js';
-import { emptyHistoryHash } from '../../paxos/digest.js';
+import { emptyHistoryHash } from '../../paxos/encoding/digest.js';
 import {
   type EvidenceRecord,
   type Violations,

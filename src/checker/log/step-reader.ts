@@ -8,7 +8,7 @@ import type { Effect, PersistRecord } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { LogMessage, Message } from '../../paxos/message.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
-import { digestOfText } from '../../paxos/digest.js';
+import { digestOfText } from '../../paxos/encoding/digest.js';
 import type { StepRecord, ProtocolEventsRecord, ProtocolEvent } from '../../schema/trace.js';
 import { evidence, batchOrDigestText, slotProposalText } from '../verdict/violations.js';
 import type { Evidence } from '../verdict/verdict.js';

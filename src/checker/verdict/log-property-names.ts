@@ -2,7 +2,7 @@
  * The properties of a replicated log. Each has a one-sentence statement, and a label from the paper "Paxos Made
  * Moderately Complex" (van Renesse & Altinbuken). `isChecked` tells whether a trace level suffices for a property.
  */
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { hasCodeOf } from '../../paxos/log/state-machine.js';
 import type { TraceLevel } from '../../schema/preset.js';
 

@@ -1,11 +1,11 @@
 /** Collects the results of all checks: violations with their evidence, and reasons why something is unknown. */
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import type { BallotFormatter, NodeId, Proposal } from '../../paxos/ballot.js';
 import { type ClusterLayout, ballotFormatterOf, labelOf, singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { QuorumSizes } from '../../paxos/quorum.js';
 import { type Evidence, type EvidenceSubject, type PropertyName, subject, type Violation } from './verdict.js';
 import { batchWords } from '../../views/words/log-words.js';
-import { commandsOf } from '../../paxos/command.js';
+import { commandsOf } from '../../paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
 import { getOrAdd } from '../../paxos/update.js';

@@ -2,7 +2,7 @@
  * Detects presets whose clients send no requests. Without a dashboard, such a preset would wait in vain for a decision.
  */
 import { selectByPaxosProtocol } from '../../paxos/configuration.js';
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import type { Preset } from '../../schema/preset.js';
 
 type MissingWorkload = {

@@ -1,5 +1,5 @@
 /** The options of the command line, as commander parses them. */
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { appSettings } from '../../preset/app-settings.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
 

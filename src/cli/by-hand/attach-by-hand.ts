@@ -6,7 +6,7 @@ import { announceDashboard, findWatchingDashboard } from '../../by-hand/remote-d
 import { clusterIdOfGroups } from '../../by-hand/standalone-broadcast-node.js';
 import { standaloneClusterId } from '../../by-hand/standalone-node.js';
 import { resolveHosts } from '../../hosts/host-addresses.js';
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { standaloneClusterPreset } from '../../by-hand/cluster-file.js';
 import { loadPaxosConf, presetOfPaxosConf } from '../../by-hand/multicast-file.js';
 import { isPaxosConf } from '../../preset/foreign/paxos-conf.js';

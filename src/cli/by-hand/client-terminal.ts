@@ -22,7 +22,7 @@ import type { Installation } from '../basics/installation.js';
 import { watchForInterruption } from '../basics/interruption.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { guardTerminal } from '../dashboard/terminal-guard.js';
-import { parseFields } from '../../paxos/base-36.js';
+import { parseFields } from '../../paxos/encoding/base-36.js';
 
 /**
  * After this long without an answer, the client tells the user that it is still waiting. The reminder repeats each time

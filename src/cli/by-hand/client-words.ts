@@ -1,5 +1,5 @@
 /** Helpers for the `client` command: messages for the user, and validation of typed lines. */
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import type { RefusedDatagramRecord } from '../../schema/trace.js';
 import { parseChatLine } from '../../views/words/app-usage.js';
 import { printable } from '../../views/words/printable.js';

@@ -2,14 +2,14 @@
  * paxos-tui client: sends requests to replicas that the user started by hand. Reads the requests from a terminal or a
  * pipe.
  */
-import { WorkerFailure } from '../../node/exit-codes.js';
+import { WorkerFailure } from '../../node/process/exit-codes.js';
 import { loadClusterWithKey } from '../../by-hand/cluster-key.js';
 import { type ClientListener, type ClientOptions, openClient, type StandaloneClient } from './standalone-client.js';
 import type { Installation } from '../basics/installation.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { StringDecoder } from 'node:string_decoder';
-import { operationLengthMax } from '../../paxos/command.js';
+import { operationLengthMax } from '../../paxos/encoding/command.js';
 import { printable } from '../../views/words/printable.js';
 import { isShutdownCommand, refusedDatagramText, replicaAddressesText } from './client-words.js';
 import { clientExitCodes } from '../basics/exit-codes.js';

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { stringify } from 'yaml';
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { shellQuoted } from '../../views/words/words.js';
 import { type LoadedCluster, loadClusterWithKey } from '../../by-hand/cluster-key.js';
 import { exitCodes } from '../basics/exit-codes.js';

@@ -4,12 +4,12 @@ import path from 'node:path';
 import { noFault } from '../../faults/settings.js';
 import { recordRunningApp } from '../../by-hand/local-app.js';
 import { standaloneLayout, type StandaloneNode, startStandaloneNode } from '../../by-hand/standalone-node.js';
-import { WorkerFailure } from '../../node/exit-codes.js';
+import { WorkerFailure } from '../../node/process/exit-codes.js';
 import { exitProcess } from '../basics/fatal-error.js';
 import { type Ballot, compareBallots, nodeId, type NodeId, type Slot } from '../../paxos/ballot.js';
 import { type Effect, type Input, unreachable } from '../../paxos/effect.js';
 import { createMachine } from '../../paxos/machine.js';
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import type { DatagramRefusalReason } from '../../schema/trace.js';
 import { refusedDatagramText } from './client-words.js';
 import { exitCodes } from '../basics/exit-codes.js';
@@ -22,7 +22,7 @@ import {
   memberChangeIncompleteText,
   formatList,
 } from '../../views/words/words.js';
-import { noOp } from '../../paxos/command.js';
+import { noOp } from '../../paxos/encoding/command.js';
 import { formatLogBallot, type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import { differentLogReason } from '../../paxos/log/membership/bootstrap.js';
 import { batchWords, shortOperation } from '../../views/words/log-words.js';

@@ -9,7 +9,7 @@ import {
   startStandaloneNode,
 } from '../../by-hand/standalone-node.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { startApp, endSessionCommand } from '../../paxos/log/state-machine.js';
 import type { LoadedCluster } from '../../by-hand/cluster-key.js';
 import { isChatPoll, parseChatLine } from '../../views/words/app-usage.js';

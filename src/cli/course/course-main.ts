@@ -1,5 +1,5 @@
 /** Entry point of the programs for the course: `node paxos.cjs acceptor 1 CONFIG`. */
-import { writeStderr } from '../../node/files.js';
+import { writeStderr } from '../../node/process/files.js';
 import { runCourseRole } from './course.js';
 import { exitCodes } from '../basics/exit-codes.js';
 

@@ -1,7 +1,7 @@
 /** Parses the arguments of a course program: ROLE ID CONFIG [OPTION...]. Environment variables can set options, too. */
-import { idsPerGroup } from '../../paxos/groups.js';
+import { idsPerGroup } from '../../paxos/settings/groups.js';
 import { isIpv4 } from '../../preset/foreign/paxos-conf.js';
-import { quote } from '../../preset/problem.js';
+import { quote } from '../../preset/shapes/problem.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import { sentenceLevels } from '../../views/sentences/sentence.js';
 import { parseRatioText } from '../basics/ratio.js';

@@ -10,12 +10,12 @@ import {
   type StandaloneBroadcastNode,
   startStandaloneBroadcastNode,
 } from '../../by-hand/standalone-broadcast-node.js';
-import { WorkerFailure } from '../../node/exit-codes.js';
-import { writeStderr } from '../../node/files.js';
-import { ignoresHangUp } from '../../node/nohup.js';
+import { WorkerFailure } from '../../node/process/exit-codes.js';
+import { writeStderr } from '../../node/process/files.js';
+import { ignoresHangUp } from '../../node/process/nohup.js';
 import { valueLengthMax } from '../../paxos/broadcast/timing.js';
 import { createBroadcastMachine } from '../../paxos/broadcast/machine.js';
-import { type GroupName, type MulticastSettings, nodeInGroup } from '../../paxos/groups.js';
+import { type GroupName, type MulticastSettings, nodeInGroup } from '../../paxos/settings/groups.js';
 import { ballotFormatterOf, type ClusterLayout, labelOf } from '../../paxos/configuration.js';
 import type { Effect } from '../../paxos/effect.js';
 import { loadPaxosConf, presetOfPaxosConf } from '../../by-hand/multicast-file.js';

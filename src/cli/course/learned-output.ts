@@ -2,7 +2,7 @@
 import type { Writable } from 'node:stream';
 import type { Effect } from '../../paxos/effect.js';
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
-import { writeAll } from '../../node/files.js';
+import { writeAll } from '../../node/process/files.js';
 import { errorReason } from '../../schema/system/system-reason.js';
 
 export type LearnedValuesOutput = {

@@ -251,7 +251,7 @@ function glossaryEntries(term: GlossaryTerm, shown: Question | undefined): reado
 /** Returns the running clusters that this user has started in other terminals. */
 async function runningClusterEntries(): Promise<readonly HomeEntry[]> {
   const [{ findRunningClusters }, { readRunRecord }] = await Promise.all([
-    import('../../cluster/run-folder.js'),
+    import('../../cluster/run/run-folder.js'),
     import('../../recording/read.js'),
   ]);
   const heads = await Promise.all(

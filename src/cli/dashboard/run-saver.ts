@@ -30,7 +30,7 @@ import { type PaceName, paces } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { presetNames } from '../../preset/load.js';
 import { applyOverrides } from '../../preset/overrides.js';
-import { presetFaultOf } from '../../preset/preset-faults.js';
+import { presetFaultOf } from '../../preset/shapes/preset-faults.js';
 import { nodesStartedLater, type Preset } from '../../schema/preset.js';
 
 const fileExtensions: { readonly [what in SaveRequest['what']]: string } = {

@@ -1,6 +1,6 @@
 /** Starts a small process that restores the terminal if this process is killed. */
-import { type OrphanGuard, startOrphanGuard } from '../../cluster/guard.js';
-import { runtimeFolderPath } from '../../cluster/run-folder.js';
+import { type OrphanGuard, startOrphanGuard } from '../../cluster/run/guard.js';
+import { runtimeFolderPath } from '../../cluster/run/run-folder.js';
 import type { Installation } from '../basics/installation.js';
 
 /** Starts the guard. Call it before the terminal is changed. */

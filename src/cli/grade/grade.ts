@@ -17,7 +17,7 @@ import {
   type TestResult,
   formatGrades,
 } from './report.js';
-import { type BusyTime, MachineLoad, readSystemProcessorTimes } from '../../hosted/machine-load.js';
+import { type BusyTime, MachineLoad, readSystemProcessorTimes } from '../../hosted/programs/machine-load.js';
 import { setTimeout as delay } from 'node:timers/promises';
 
 export type GradeOptions = {

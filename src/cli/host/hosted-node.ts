@@ -13,16 +13,16 @@ import {
   type StandaloneNodeOptions,
   startStandaloneNode,
 } from '../../by-hand/standalone-node.js';
-import { WorkerFailure } from '../../node/exit-codes.js';
+import { WorkerFailure } from '../../node/process/exit-codes.js';
 import { exitProcess } from '../basics/fatal-error.js';
-import { createTunneledSockets, type TunneledSockets } from '../../node/message-sockets.js';
+import { createTunneledSockets, type TunneledSockets } from '../../node/network/message-sockets.js';
 import { nodeId } from '../../paxos/ballot.js';
-import type { MessageBody } from '../../paxos/hosted.js';
+import type { MessageBody } from '../../paxos/settings/hosted.js';
 import { createMachine } from '../../paxos/machine.js';
 import { parseWords, quoteWord } from '../../paxos/log/apps/words.js';
 import { createLogClient, stepLogClient } from '../../paxos/log/client/client.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
-import { defaultLogSettings } from '../../preset/log-shape.js';
+import { defaultLogSettings } from '../../preset/shapes/log-shape.js';
 import { writeErrorReason } from '../../schema/system/line-file.js';
 import { stringifyExactJson, parseExactJson } from '../../schema/exact-json.js';
 import type { NodeRecord } from '../../schema/trace.js';

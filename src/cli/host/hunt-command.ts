@@ -3,8 +3,8 @@
  * fail, or replays such a schedule.
  */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { type HuntFault, huntFaults } from '../../hunt/random-schedule.js';
-import { hostedWorkloads } from '../../paxos/hosted.js';
+import { type HuntFault, huntFaults } from '../../hosted/hunt/random-schedule.js';
+import { hostedWorkloads } from '../../paxos/settings/hosted.js';
 import type { Installation } from '../basics/installation.js';
 import { parseSeconds } from '../basics/option-parsers.js';
 import type { RunOptions } from '../basics/run-options.js';

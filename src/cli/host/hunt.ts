@@ -1,10 +1,10 @@
 /** paxos-tui hunt: shows the progress of a search, and describes a failing schedule step by step. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from '../../hunt/command.js';
-import { type FailedSchedule, Hunt, type PlayedSchedule } from '../../hunt/hunt.js';
-import type { HuntFault } from '../../hunt/random-schedule.js';
-import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../paxos/hosted.js';
+import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from '../../hosted/hunt/command.js';
+import { type FailedSchedule, Hunt, type PlayedSchedule } from '../../hosted/hunt/hunt.js';
+import type { HuntFault } from '../../hosted/hunt/random-schedule.js';
+import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../paxos/settings/hosted.js';
 import { writeErrorReason } from '../../schema/system/line-file.js';
 import { errorReason } from '../../schema/system/system-reason.js';
 import { printable } from '../../views/words/printable.js';

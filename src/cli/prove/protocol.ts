@@ -5,7 +5,7 @@
 import type { FaultRule } from '../../faults/settings.js';
 import { noFault } from '../../faults/settings.js';
 import { nodeId } from '../../paxos/ballot.js';
-import { presetFaultOf } from '../../preset/preset-faults.js';
+import { presetFaultOf } from '../../preset/shapes/preset-faults.js';
 import { recordingLine } from '../../schema/released-names.js';
 import { loadUserModule } from '../../schema/system/user-module.js';
 import { protocolProblem, type UserProtocol } from '../../sim/protocol/protocol-machine.js';

@@ -1,6 +1,6 @@
 /** paxos-tui scenario NAME...: replays scenarios and compares each command's output with the one in the file. */
 import { closeSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
-import { writeAll } from '../../node/files.js';
+import { writeAll } from '../../node/process/files.js';
 import { createMachine } from '../../paxos/machine.js';
 import { type AnswerDifference, answerDifferenceOf, replayScenario } from '../../sim/scenario/replay.js';
 import { formatQuantity } from '../../views/words/words.js';

@@ -9,7 +9,7 @@ import {
   labelOf,
   protocolOf,
 } from '../../paxos/configuration.js';
-import { protocolCodeDigest } from '../../paxos/core-name.js';
+import { protocolCodeDigest } from '../../schema/core-name.js';
 import type { Effect } from '../../paxos/effect.js';
 import { hasCodeOf } from '../../paxos/log/state-machine.js';
 import { createMachine } from '../../paxos/machine.js';

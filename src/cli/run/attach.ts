@@ -1,6 +1,6 @@
 /** paxos-tui attach [URL]: opens a dashboard for a running cluster, or prints its events. */
 import { attachSession } from '../../cluster/attached-session.js';
-import { findRunningClusters } from '../../cluster/run-folder.js';
+import { findRunningClusters } from '../../cluster/run/run-folder.js';
 import { isHeadless, reportHeadlessFallback } from '../basics/output-mode.js';
 import type { Installation } from '../basics/installation.js';
 import type { RunOptions } from '../basics/run-options.js';

@@ -7,7 +7,7 @@ import { wrapText } from '../../tui/terminal/width.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { recordingAdvice } from '../../preset/foreign/file-kind.js';
-import { quote } from '../../preset/problem.js';
+import { quote } from '../../preset/shapes/problem.js';
 import { decodeUserText } from '../../schema/system/user-text.js';
 import { errorReason } from '../../schema/system/system-reason.js';
 

@@ -2,7 +2,7 @@
 import { maxSlot, type NodeId, type Proposal, type Slot, slotPlus } from '../ballot.js';
 import { type Effect, persist, setTimer } from '../effect.js';
 import type { BroadcastMessage, LogMessage } from '../message.js';
-import { countFittingBatches } from '../command.js';
+import { countFittingBatches } from '../encoding/command.js';
 import {
   type Acceptor,
   advanceDecidedBelow,
@@ -12,7 +12,7 @@ import {
   recordDecided,
 } from './acceptor.js';
 import { sendToGroup, type Configuration, isMember, isSameConfiguration, mayBeMember } from './configurations.js';
-import { groupOf, idInGroup } from '../groups.js';
+import { groupOf, idInGroup } from '../settings/groups.js';
 import { broadcastTimerWaits, decisionMessagesMax, decisionsPerMessageMax, reportsWithoutLeaderMax } from './timing.js';
 
 type AcceptorProbe = BroadcastMessage & { type: 'acceptor-probe' };

@@ -23,7 +23,7 @@
 import type { NodeId } from '../ballot.js';
 import type { MemberConfiguration } from '../members.js';
 import type { Bugs } from '../bugs.js';
-import { groupOf, idInGroup, type GroupName } from '../groups.js';
+import { groupOf, idInGroup, type GroupName } from '../settings/groups.js';
 import type { ClusterLayout } from '../configuration.js';
 import type { Effect } from '../effect.js';
 import type { Message } from '../message.js';

@@ -14,9 +14,9 @@ import {
   slotPlus,
 } from '../ballot.js';
 import { type Effect, persist, setTimer } from '../effect.js';
-import { countFittingBatches, noOp } from '../command.js';
-import { digestOfText } from '../digest.js';
-import { smallBatchesInFlightMax, resentDatagramsMax } from '../timing.js';
+import { countFittingBatches, noOp } from '../encoding/command.js';
+import { digestOfText } from '../encoding/digest.js';
+import { smallBatchesInFlightMax, resentDatagramsMax } from '../settings/timing.js';
 import { sendToGroup, countBits, memberBit } from './configurations.js';
 import {
   createValueQueue,

@@ -32,7 +32,7 @@ import {
   submitLines,
 } from './client.js';
 import { logSettingsOf } from '../configuration.js';
-import { groupOf, type MulticastSettings } from '../groups.js';
+import { groupOf, type MulticastSettings } from '../settings/groups.js';
 import {
   dumpAcceptorState,
   dumpLearnerState,

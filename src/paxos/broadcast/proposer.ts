@@ -5,7 +5,7 @@
 import { type Ballot, compareBallots, type NodeId, type Proposal, type Slot } from '../ballot.js';
 import type { Effect, PersistRecord } from '../effect.js';
 import type { BroadcastMessage, Pvalue } from '../message.js';
-import type { LogSettings } from '../log-settings.js';
+import type { LogSettings } from '../settings/log-settings.js';
 import type { Bugs } from '../bugs.js';
 import { majorityQuorums } from '../quorum.js';
 import { type GroupMembers, sendToGroup, type Configuration, mayVote } from './configurations.js';

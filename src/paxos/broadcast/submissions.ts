@@ -6,15 +6,15 @@
  */
 import type { NodeId } from '../ballot.js';
 import type { Effect } from '../effect.js';
-import { queueLengthMax, sessionsMax } from '../timing.js';
+import { queueLengthMax, sessionsMax } from '../settings/timing.js';
 import { sendToGroup } from './configurations.js';
 import type { ClientSubmissions, Leader, Proposer, QueuedText, ValueQueue, ValueRanges } from './proposer.js';
 import type { BroadcastMessage } from '../message.js';
-import { addRange, containsRange, contiguousUpTo } from '../ranges.js';
+import { addRange, containsRange, contiguousUpTo } from '../encoding/ranges.js';
 import { acknowledgedRangesMax, queuedCharactersMax } from './timing.js';
-import { groupOf } from '../groups.js';
+import { groupOf } from '../settings/groups.js';
 import { update } from '../update.js';
-import { createCommandPosition, moveToNextCommand } from '../command.js';
+import { createCommandPosition, moveToNextCommand } from '../encoding/command.js';
 
 /** Handles submitted values. Returns the `Leader` if it now has new values to propose, otherwise null. */
 export function handleSubmit(

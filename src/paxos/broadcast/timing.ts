@@ -3,9 +3,9 @@
  * affects only progress, never safety.
  */
 import type { NodeId } from '../ballot.js';
-import { batchLengthMax, messageLengthMax, operationLengthMax } from '../command.js';
-import type { TimerWait } from '../timing.js';
-import { idInGroup, type MulticastSettings } from '../groups.js';
+import { batchLengthMax, messageLengthMax, operationLengthMax } from '../encoding/command.js';
+import type { TimerWait } from '../settings/timing.js';
+import { idInGroup, type MulticastSettings } from '../settings/groups.js';
 
 export const broadcastTimerWaits = {
   /** How long a client waits for more values before it sends a message that is not full. */

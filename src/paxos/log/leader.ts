@@ -6,7 +6,7 @@
 import { type Ballot, maxSlot, type NodeId, type Slot, slotPlus } from '../ballot.js';
 import { type Effect, send, setTimer } from '../effect.js';
 import { deferChange, takeReadyChange } from './membership/membership-change.js';
-import { batchLengthMax, countFittingBatches, noOp } from '../command.js';
+import { batchLengthMax, countFittingBatches, noOp } from '../encoding/command.js';
 import { configurationAt } from './membership/membership.js';
 import {
   type Commander,
@@ -18,7 +18,7 @@ import {
   hasPromisesFor,
   recordDecision,
 } from './state.js';
-import { resentDatagramsMax, smallBatchesInFlightMax } from '../timing.js';
+import { resentDatagramsMax, smallBatchesInFlightMax } from '../settings/timing.js';
 import type { MemberConfiguration } from '../members.js';
 import type { LogMessage } from '../message.js';
 import { logTimerWaits } from './timing.js';

@@ -25,7 +25,7 @@ import {
   sendSnapshotOffer,
 } from './snapshots/snapshots.js';
 import { type Replica, recordDecision, hasMembers, knownLeader } from './state.js';
-import { digestOfText, extendHistoryHash } from '../digest.js';
+import { digestOfText, extendHistoryHash } from '../encoding/digest.js';
 import { chatLinesOf, executeBatch, addAnswer, type AnswersBySession, sendAnswers } from './state-machine.js';
 import { answerChangeWhenSafe, completeChanges } from './membership/membership-change.js';
 import { changeMembers, isMembersOperationIn } from './membership/membership.js';
@@ -33,7 +33,7 @@ import { update } from '../update.js';
 import { stepDownIfDecisionsPreempt } from './election.js';
 import type { LogMessage } from '../message.js';
 import { logTimerWaits } from './timing.js';
-import { countFittingBatches } from '../command.js';
+import { countFittingBatches } from '../encoding/command.js';
 
 // Decisions that the leader reports.
 

@@ -64,7 +64,7 @@ import {
 import { dumpReplicaState, pendingWorkOfReplica, recoverReplica } from './recovery.js';
 import { isLogMessage, stateVersionsPerStart, type LogMessage } from '../message.js';
 import { createReplica, hasMembers, ownsBallot, type Replica } from './state.js';
-import { type LogSettings, replicasOf } from '../log-settings.js';
+import { type LogSettings, replicasOf } from '../settings/log-settings.js';
 import { logTimerWaits, prepareSendsMax } from './timing.js';
 import { acceptProposal, handlePrepare, sendRejection } from './acceptor.js';
 import { completeChanges, recordFollowerStatus } from './membership/membership-change.js';

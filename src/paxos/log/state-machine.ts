@@ -2,14 +2,14 @@
  * State machine: executes the decided log. Its state consists of the app and the client sessions. Sessions ensure that
  * each command executes exactly once, even if the command is resent, decided twice, replayed, or decided out of order.
  */
-import type { AppName, App } from '../app.js';
+import type { AppName, App } from '../settings/app.js';
 import type { NodeId } from '../ballot.js';
-import { type Command, parseCommands, batchLengthMax, formatAnswer } from '../command.js';
-import { isAsciiWithoutQuotes } from '../digest.js';
+import { type Command, parseCommands, batchLengthMax, formatAnswer } from '../encoding/command.js';
+import { isAsciiWithoutQuotes } from '../encoding/digest.js';
 import { type Bugs, noBugs } from '../bugs.js';
 import { detachedCopy } from './apps/words.js';
 import { letterMCode } from './membership/membership.js';
-import { formatField, parseFields, parseInteger, parsePairs } from '../base-36.js';
+import { formatField, parseFields, parseInteger, parsePairs } from '../encoding/base-36.js';
 import { bank } from './apps/bank.js';
 import { chat } from './apps/chat.js';
 import { custom, customApp } from './apps/custom.js';

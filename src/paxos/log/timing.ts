@@ -2,7 +2,7 @@
  * Timeouts and limits of the replicated log. Times are in milliseconds, before any slow motion is applied. The safety
  * of a log never depends on these times: they only decide when a node sends, retries or gives up.
  */
-import type { TimerWait } from '../timing.js';
+import type { TimerWait } from '../settings/timing.js';
 
 export const logTimerWaits = {
   scoutResend: { minMs: 80, maxMs: 120, growthPercent: 150, ceilingMs: 600 },

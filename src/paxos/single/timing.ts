@@ -1,7 +1,7 @@
 /**
  * Retry delays and limits of the single-decree protocol. Delays are in milliseconds, before slow motion stretches them.
  */
-import type { TimerWait } from '../timing.js';
+import type { TimerWait } from '../settings/timing.js';
 
 export const singleDecreeTimerWaits = {
   tokenResend: { minMs: 60, maxMs: 90, growthPercent: 150, ceilingMs: 400 },

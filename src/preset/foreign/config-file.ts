@@ -5,7 +5,7 @@
  */
 
 import { formatQuantity } from '../../views/words/words.js';
-import type { Mistake } from '../problem.js';
+import type { Mistake } from '../shapes/problem.js';
 
 type ReplicasConfig = {
   readonly toleratedFailures: number;

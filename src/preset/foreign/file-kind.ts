@@ -5,7 +5,7 @@
 import { shellQuoted } from '../../views/words/words.js';
 import { parseReplicaLine } from './config-file.js';
 import { isPaxosConf } from './paxos-conf.js';
-import { fileAndLine } from '../problem.js';
+import { fileAndLine } from '../shapes/problem.js';
 
 type FileKind = 'yaml' | 'run script' | 'hosts' | 'config' | 'groups';
 

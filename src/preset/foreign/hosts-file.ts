@@ -4,7 +4,7 @@
  */
 
 import { formatQuantity } from '../../views/words/words.js';
-import type { Mistake } from '../problem.js';
+import type { Mistake } from '../shapes/problem.js';
 
 /** A line of hosts.txt. `lineNumber` is its number in the file, or in the script that writes the file. */
 export type HostsLine = { readonly text: string; readonly lineNumber: number };

@@ -6,9 +6,9 @@
  * The format comes from a university course, and the spelling of roles varies between its editions: Clients, CLIENTS,
  * client and clients=239.0.0.1:5000 are all accepted.
  */
-import { type MulticastGroup, type GroupName, groupNames } from '../../paxos/groups.js';
+import { type MulticastGroup, type GroupName, groupNames } from '../../paxos/settings/groups.js';
 import { didYouMean } from '../../views/words/nearest.js';
-import { type Mistake, quote } from '../problem.js';
+import { type Mistake, quote } from '../shapes/problem.js';
 
 type PaxosConf = {
   readonly groups: { readonly [Name in GroupName]: MulticastGroup };

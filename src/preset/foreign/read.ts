@@ -1,11 +1,17 @@
 /** Converts run.sh, hosts.txt, config.txt and paxos.conf to the data of a preset. The preset keeps their ports. */
-import type { GroupName } from '../../paxos/groups.js';
+import type { GroupName } from '../../paxos/settings/groups.js';
 import { parseReplicasConfig } from './config-file.js';
 import { type HostsFile, type HostsLine, parseHostsFile } from './hosts-file.js';
 import { mistakesOfLaunches, readRunScript } from './run-script.js';
-import { type DataPath, formatMistakes, type Mistake, fileAndLine, type UncheckedPresetResult } from '../problem.js';
+import {
+  type DataPath,
+  formatMistakes,
+  type Mistake,
+  fileAndLine,
+  type UncheckedPresetResult,
+} from '../shapes/problem.js';
 import { readPaxosConf } from './paxos-conf.js';
-import type { SingleDecreeInput, LogInput, MulticastInput } from '../shape.js';
+import type { SingleDecreeInput, LogInput, MulticastInput } from '../shapes/shape.js';
 import { formatQuantity } from '../../views/words/words.js';
 
 export function readRunScriptFile(text: string, file: string): UncheckedPresetResult {

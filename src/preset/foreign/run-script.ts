@@ -4,7 +4,7 @@
  * change the cluster is reported as an error.
  */
 import type { HostsFile, HostsLine } from './hosts-file.js';
-import type { Mistake } from '../problem.js';
+import type { Mistake } from '../shapes/problem.js';
 import {
   type ShellCommand,
   expandWord,

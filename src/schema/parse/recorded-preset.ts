@@ -1,8 +1,8 @@
 /** Schemas that validate the preset stored at the beginning of a recording, including its planned faults. */
 import * as v from 'valibot';
 import { type ClusterLayout, hasVoters } from '../../paxos/configuration.js';
-import { allAppNames } from '../../paxos/app.js';
-import { consistencyModels, hostedWorkloads } from '../../paxos/hosted.js';
+import { allAppNames } from '../../paxos/settings/app.js';
+import { consistencyModels, hostedWorkloads } from '../../paxos/settings/hosted.js';
 import { bugNames } from '../../paxos/bugs.js';
 import { paceNames } from '../../faults/pace.js';
 import { count, decree, listOf, node, nodes, text, uint32 } from './basic-shapes.js';

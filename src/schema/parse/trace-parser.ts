@@ -1,6 +1,6 @@
 /** Validates trace records that are read from files. The files are untrusted input. */
 import * as v from 'valibot';
-import { groupNames } from '../../paxos/groups.js';
+import { groupNames } from '../../paxos/settings/groups.js';
 import {
   attempt,
   ballot,

@@ -24,7 +24,7 @@ import {
   writeUint8,
 } from './bytes.js';
 import { messageTypeOf, readMessage, writeMessage } from './messages.js';
-import { groupOf } from '../../paxos/groups.js';
+import { groupOf } from '../../paxos/settings/groups.js';
 import type { Bugs } from '../../paxos/bugs.js';
 import type { PeerAddress } from '../control.js';
 import type { DatagramRefusalReason } from '../trace.js';

@@ -1,7 +1,7 @@
 /** Encodings for the fields of messages and disk records: numbers, ids, texts, lists, ballots, configurations. */
 import type { Ballot, NodeId, Proposal, Slot } from '../../paxos/ballot.js';
-import { batchLengthMax } from '../../paxos/command.js';
-import { cacheTextDigest } from '../../paxos/digest.js';
+import { batchLengthMax } from '../../paxos/encoding/command.js';
+import { cacheTextDigest } from '../../paxos/encoding/digest.js';
 import { type Member, type MemberConfiguration, memberIdStride } from '../../paxos/members.js';
 import {
   type ByteReader,

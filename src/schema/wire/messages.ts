@@ -2,8 +2,8 @@
  * The binary encoding of messages. The encoder and the decoder are both generated from one table of type codes and
  * fields.
  */
-import { operationLengthMax } from '../../paxos/command.js';
-import type { HostedMessage } from '../../paxos/hosted.js';
+import { operationLengthMax } from '../../paxos/encoding/command.js';
+import type { HostedMessage } from '../../paxos/settings/hosted.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { Message, Pvalue, RoleLists } from '../../paxos/message.js';
 import type { Proposal } from '../../paxos/ballot.js';

@@ -3,7 +3,7 @@
  * of a replicated log.
  */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
-import { groupOf, idInGroup } from '../../paxos/groups.js';
+import { groupOf, idInGroup } from '../../paxos/settings/groups.js';
 import { isBroadcastMessage, type Message } from '../../paxos/message.js';
 import { isSameConfiguration, hasOtherDisk, noDisk } from '../../paxos/broadcast/configurations.js';
 import type { Effect, PersistRecord } from '../../paxos/effect.js';

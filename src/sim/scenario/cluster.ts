@@ -12,10 +12,10 @@ import { parseMessageType } from '../../views/words/message-words.js';
 import { formatQuantity } from '../../views/words/words.js';
 import { type BugName, bugNames } from '../../paxos/bugs.js';
 import type { CrashPlan, Preset } from '../../schema/preset.js';
-import { appNames } from '../../paxos/app.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
+import { appNames } from '../../paxos/settings/app.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
-import { type GroupName, groupNames, idsPerGroup, nodeInGroup } from '../../paxos/groups.js';
+import { type GroupName, groupNames, idsPerGroup, nodeInGroup } from '../../paxos/settings/groups.js';
 
 const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };

@@ -7,7 +7,7 @@ import { multicastGroupOf, logSettingsOf, type PaxosProtocol, paxosProtocolOf } 
 import { type Ballot, type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import { isSingleDecreeRecord } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
-import { replicasOf } from '../../paxos/log-settings.js';
+import { replicasOf } from '../../paxos/settings/log-settings.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { toClientInput } from '../../views/faults/request-problems.js';
 import { readDisk } from '../world/disk.js';

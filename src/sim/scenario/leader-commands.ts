@@ -6,7 +6,7 @@ import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { selectByPaxosProtocol } from '../../paxos/configuration.js';
 import type { MessageType } from '../../paxos/message.js';
-import { replicasOf } from '../../paxos/log-settings.js';
+import { replicasOf } from '../../paxos/settings/log-settings.js';
 import { isDown, nodeOfProcess, processKeyOf } from '../world/nodes.js';
 import type { Datagram } from '../world/process.js';
 import { deliverMessage, dropMessage, expirePendingTimer } from '../world/manual-world.js';

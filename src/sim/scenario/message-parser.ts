@@ -9,7 +9,7 @@ import {
   type Slot,
 } from '../../paxos/ballot.js';
 import type { Message } from '../../paxos/message.js';
-import { noOp } from '../../paxos/command.js';
+import { noOp } from '../../paxos/encoding/command.js';
 import type { Member, MemberConfiguration } from '../../paxos/members.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
 import { nthDiskId } from './broadcast-words.js';

@@ -1,6 +1,6 @@
 /** Finds the messages in flight that a command names. */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
-import { groupNames, groupOf } from '../../paxos/groups.js';
+import { groupNames, groupOf } from '../../paxos/settings/groups.js';
 import { nodeOfProcess } from '../world/nodes.js';
 import { memberIdStride } from '../../paxos/members.js';
 import type { MessageType } from '../../paxos/message.js';

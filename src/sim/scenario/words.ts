@@ -12,7 +12,7 @@ import {
   unreachable,
 } from '../../paxos/effect.js';
 import type { Protocol } from '../../paxos/configuration.js';
-import { noOp } from '../../paxos/command.js';
+import { noOp } from '../../paxos/encoding/command.js';
 import {
   batchWords,
   logEffectWords,

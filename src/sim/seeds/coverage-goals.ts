@@ -10,7 +10,7 @@ import type { FaultRule, FaultSettings } from '../../faults/settings.js';
 import type { Preset } from '../../schema/preset.js';
 import type { DeliveryFaultRecord, ProcessEvent, StepRecord, TraceRecord } from '../../schema/trace.js';
 import type { Message } from '../../paxos/message.js';
-import { commandsOf, noOp } from '../../paxos/command.js';
+import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import { memberIdStride } from '../../paxos/members.js';
 import { getOrAdd } from '../../paxos/update.js';
 

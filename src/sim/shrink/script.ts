@@ -3,7 +3,7 @@
  * cluster. Also formats the description as the arguments of a scenario's `cluster` command.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import type { BugName } from '../../paxos/bugs.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
 import type { Preset } from '../../schema/preset.js';

@@ -8,7 +8,7 @@
 import { firstDecree } from '../../schema/preset.js';
 import type { MessageType } from '../../paxos/message.js';
 import { generateOperation } from '../../paxos/log/client/client.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import { deliverDelayedMessages, processNamesOf, type RandomWalk } from './random-walk.js';
 import type { ManualProcess, InFlightMessage } from './manual-cluster.js';
 import type { NodeId } from '../../paxos/ballot.js';

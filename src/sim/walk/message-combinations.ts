@@ -4,7 +4,7 @@
  * The goal is to reach every possible combination over many walks.
  */
 import { type Ballot, compareBallots, decreeNumber, type Proposal, type Slot } from '../../paxos/ballot.js';
-import { groupOf } from '../../paxos/groups.js';
+import { groupOf } from '../../paxos/settings/groups.js';
 import type { Effect } from '../../paxos/effect.js';
 import { ballotOf, type Message, type MessageType, messageTypes } from '../../paxos/message.js';
 import type { MemberConfiguration } from '../../paxos/members.js';

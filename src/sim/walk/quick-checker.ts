@@ -15,9 +15,9 @@ import {
   type Proposal,
   type Slot,
 } from '../../paxos/ballot.js';
-import { broadcastBallotText } from '../../paxos/groups.js';
+import { broadcastBallotText } from '../../paxos/settings/groups.js';
 import type { Effect, PersistRecord } from '../../paxos/effect.js';
-import { commandsOf, answersOf } from '../../paxos/command.js';
+import { commandsOf, answersOf } from '../../paxos/encoding/command.js';
 import { formatLogBallot, type MemberConfiguration } from '../../paxos/members.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { getOrAdd } from '../../paxos/update.js';

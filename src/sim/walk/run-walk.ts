@@ -4,7 +4,7 @@
  */
 import { selectByPaxosProtocol, labelOf, logSettingsOf } from '../../paxos/configuration.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
-import { type LogSettings, replicasOf } from '../../paxos/log-settings.js';
+import { type LogSettings, replicasOf } from '../../paxos/settings/log-settings.js';
 import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
 import type { Preset } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';

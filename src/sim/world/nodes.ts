@@ -8,7 +8,7 @@ import type { Input, Timer } from '../../paxos/effect.js';
 import type { Crash, MessageKey } from '../../paxos/node-runner.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
 import type { joinSends } from '../../paxos/joined-sends.js';
-import { protocolCodeDigest } from '../../paxos/core-name.js';
+import { protocolCodeDigest } from '../../schema/core-name.js';
 import { bugsOf } from '../../paxos/bugs.js';
 import type { Message } from '../../paxos/message.js';
 import { firstDecree, nodesStartedLater, type Preset } from '../../schema/preset.js';

@@ -17,7 +17,7 @@ import type { ListWindow } from '../state/list-window.js';
 import type { State } from '../state/state.js';
 import { alignLeft, alignRight, truncate, widthOf } from '../terminal/width.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { noOp } from '../../paxos/command.js';
+import { noOp } from '../../paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { formatBatch, formatDigest, shortOperation } from '../../views/words/log-words.js';
 

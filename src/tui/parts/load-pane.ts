@@ -4,7 +4,7 @@
  */
 import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import type { Workload } from '../../paxos/workload.js';
+import type { Workload } from '../../paxos/settings/workload.js';
 import { workloadWords } from '../../views/words/log-words.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { type RunFacts, nodeNamed, nodesOf } from '../state/facts.js';

@@ -12,7 +12,7 @@ import {
   learnerLag,
 } from '../../views/cluster/node-cells.js';
 import { bytesOfText, textOfBytes } from '../../paxos/broadcast/value-bytes.js';
-import { operationLengthMax } from '../../paxos/command.js';
+import { operationLengthMax } from '../../paxos/encoding/command.js';
 import { requestRejected } from '../../schema/session.js';
 import { formatCount, formatThousands } from '../../views/words/words.js';
 import { type NodeView, currentConfiguration, type ReplicaView } from '../../views/trace/node-view.js';

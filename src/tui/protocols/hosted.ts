@@ -3,7 +3,7 @@ import { outcomesByProtocol } from '../../views/cluster/outcome.js';
 import { nodeTables, hostedProgramCells } from '../../views/cluster/node-cells.js';
 import { requestSyntax, parseRequest } from '../../views/words/hosted-words.js';
 import { requestRejected } from '../../schema/session.js';
-import type { HostedSettings } from '../../paxos/hosted.js';
+import type { HostedSettings } from '../../paxos/settings/hosted.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { formatThousands } from '../../views/words/words.js';
 import { type State, type ParsedCommand, parsedCommands, pageRow } from '../state/state.js';

@@ -47,10 +47,10 @@ import {
 import { pageRow, type PageRow, type State, type ParsedCommand, parsedCommands } from '../state/state.js';
 import type { Segment } from '../parts/rows.js';
 import { throughputSummary, rateText, trafficRows, trafficRowsWanted } from '../parts/load-pane.js';
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { operationLengthMax, commandsOf } from '../../paxos/command.js';
-import { replicasOf } from '../../paxos/log-settings.js';
+import { operationLengthMax, commandsOf } from '../../paxos/encoding/command.js';
+import { replicasOf } from '../../paxos/settings/log-settings.js';
 import { startApp } from '../../paxos/log/state-machine.js';
 import { isMembersOperation, parseMembershipChange, withNodeNumbers } from '../../paxos/log/membership/membership.js';
 import { requestRejected } from '../../schema/session.js';

@@ -20,7 +20,7 @@ import { releasedMessageType } from '../../schema/released-names.js';
 import type { MessageView } from '../../views/trace/messages.js';
 import { deliveryText } from '../panes/diagram-pane.js';
 import type { NodeId, Slot } from '../../paxos/ballot.js';
-import { commandsOf, noOp } from '../../paxos/command.js';
+import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import { formatDigest } from '../../views/words/log-words.js';
 import { leaderOfBallot, type SlotProposal, type SlotView, currentProposal } from '../../views/trace/slots.js';
 import { configurationAtSlot, memberLabels, nodeLabels, slotState } from '../panes/slot-pane.js';

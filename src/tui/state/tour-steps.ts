@@ -2,7 +2,7 @@
  * The steps of the tour: tasks, challenges, and steps about the replicated log. Each step has a function that says
  * whether the step is completed.
  */
-import { noOp } from '../../paxos/command.js';
+import { noOp } from '../../paxos/encoding/command.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { nodesOf, type RunFacts } from './facts.js';
 import type { BugName } from '../../paxos/bugs.js';

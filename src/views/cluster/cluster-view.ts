@@ -10,7 +10,7 @@ import {
   rolesOf,
 } from '../../paxos/configuration.js';
 import { type Effect, unreachable } from '../../paxos/effect.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import { type PaceName, paces } from '../../faults/pace.js';
 import type { FaultRule, FaultSettings } from '../../faults/settings.js';
 import { firstDecree, nodesStartedLater, type Preset } from '../../schema/preset.js';

@@ -7,7 +7,7 @@ import { ballotText, learnedViewOf, logViewOf, type ShownRun } from './node-cell
 import { type ClusterView, isAlive, pendingConfigurations, currentConfiguration } from '../trace/node-view.js';
 import type { TrafficView } from '../trace/traffic.js';
 import { formatCount, formatThousands } from '../words/words.js';
-import { nodeInGroup } from '../../paxos/groups.js';
+import { nodeInGroup } from '../../paxos/settings/groups.js';
 
 /** A short text. `tone` says whether it is good or bad news. */
 export type Outcome = { readonly text: string; readonly tone: 'plain' | 'dim' | 'good' | 'warn' | 'bad' | 'accent' };

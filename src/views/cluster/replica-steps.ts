@@ -3,8 +3,8 @@ import { type Ballot, compareBallots, decreeNumber, type NodeId, type Slot, high
 import { type Effect, isSingleDecreeRecord, type LogRecord, type PersistRecord } from '../../paxos/effect.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import type { Message } from '../../paxos/message.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
-import type { Workload } from '../../paxos/workload.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
+import type { Workload } from '../../paxos/settings/workload.js';
 import { protocolEventOf } from '../../schema/facts.js';
 import type { ClientPlan } from '../../schema/preset.js';
 import type { ActivityCountsRecord, ProtocolEventsRecord, ProtocolEvent, StepRecord } from '../../schema/trace.js';

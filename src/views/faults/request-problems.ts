@@ -21,7 +21,7 @@ import type { Crash } from '../../paxos/node-runner.js';
 import { messageName } from '../words/message-words.js';
 import { formatList } from '../words/words.js';
 import { bytesOfText } from '../../paxos/broadcast/value-bytes.js';
-import { operationLengthMax } from '../../paxos/command.js';
+import { operationLengthMax } from '../../paxos/encoding/command.js';
 import { valueBytesMax } from '../../schema/wire/messages.js';
 
 export type NetworkRequest = Extract<SessionRequest, { type: 'loss' | 'partition' | 'cut' | 'faults' }>;

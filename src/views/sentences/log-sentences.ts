@@ -1,6 +1,6 @@
 /** Sentences about leaders, proposals, decisions and members, shared by replicated logs and atomic broadcasts. */
 import { type BallotFormatter, isSameBallot, type NodeId } from '../../paxos/ballot.js';
-import { noOp } from '../../paxos/command.js';
+import { noOp } from '../../paxos/encoding/command.js';
 import { type Effect, type Input, type SendEffect, unreachable } from '../../paxos/effect.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import type { ActivityCountsRecord, ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../schema/trace.js';

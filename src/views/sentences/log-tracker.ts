@@ -3,7 +3,7 @@
  * decided a slot. Also remembers what the event log has already said, to avoid repetition.
  */
 import { type Ballot, compareBallots, type NodeId, type Slot } from '../../paxos/ballot.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { ClientSessions } from '../trace/slots.js';
 import { keepNewest } from '../../paxos/update.js';

@@ -11,8 +11,8 @@ import type { NodeFaults } from '../../schema/node-faults.js';
 import type { Preset } from '../../schema/preset.js';
 import type { LearnedValuesView } from './learned.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
-import type { LogSettings } from '../../paxos/log-settings.js';
-import type { Workload } from '../../paxos/workload.js';
+import type { LogSettings } from '../../paxos/settings/log-settings.js';
+import type { Workload } from '../../paxos/settings/workload.js';
 
 /**
  * The state of a process. 'later' means that the node is planned to start later. 'unheard' means that the state is

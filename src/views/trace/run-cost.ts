@@ -5,7 +5,7 @@
  * - the time until a new value is visible on every node
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import type { HostedSettings } from '../../paxos/hosted.js';
+import type { HostedSettings } from '../../paxos/settings/hosted.js';
 import type { RunCost, TimeDistribution } from '../../schema/run-cost.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { LatencyHistogram } from './latency-histogram.js';

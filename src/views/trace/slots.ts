@@ -5,7 +5,7 @@
 import { type Ballot, compareBallots, decreeNumber, type NodeId, type Slot } from '../../paxos/ballot.js';
 import { isSingleDecreeRecord, type LogRecord } from '../../paxos/effect.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
-import { digestOfText } from '../../paxos/digest.js';
+import { digestOfText } from '../../paxos/encoding/digest.js';
 import { protocolEventOf } from '../../schema/facts.js';
 import type { ProtocolEventsRecord, ProtocolEvent, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { keepNewest } from '../../paxos/update.js';

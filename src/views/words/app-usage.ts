@@ -1,5 +1,5 @@
 /** The operations of each app of a replicated log, for help texts and completion. */
-import type { AppName } from '../../paxos/app.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { parseMembershipChange, withNodeNumbers } from '../../paxos/log/membership/membership.js';
 
 type CommandUsage = { readonly syntax: string; readonly description: string };

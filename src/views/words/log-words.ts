@@ -8,9 +8,9 @@ import {
   type Timer,
   unreachable,
 } from '../../paxos/effect.js';
-import { type Command, commandsOf, noOp } from '../../paxos/command.js';
+import { type Command, commandsOf, noOp } from '../../paxos/encoding/command.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
-import type { Workload } from '../../paxos/workload.js';
+import type { Workload } from '../../paxos/settings/workload.js';
 import { plainResult } from './recorded-words.js';
 import { formatQuantity, formatList } from './words.js';
 

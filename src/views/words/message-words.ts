@@ -3,7 +3,7 @@
  * refusing them. The names are those of the papers: "prepare", not the internal `slot-prepare`.
  */
 import { type BallotFormatter, nodeId } from '../../paxos/ballot.js';
-import { answersOf } from '../../paxos/command.js';
+import { answersOf } from '../../paxos/encoding/command.js';
 import type { Protocol } from '../../paxos/configuration.js';
 import { unreachable, type BroadcastTimer } from '../../paxos/effect.js';
 import type { MemberConfiguration } from '../../paxos/members.js';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { BlockedReason } from '../../../src/checker/blocked/blocked-reason.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
-import { nodeInGroup } from '../../../src/paxos/groups.js';
+import { nodeInGroup } from '../../../src/paxos/settings/groups.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import { createWorld, loopbackPace } from '../../../src/sim/world/world.js';
 import { presetNamed } from '../../sim/judged.js';

@@ -3,13 +3,13 @@
  * l1 l2. Each step is that of a correct node unless the test changes it.
  */
 import { decreeNumber, type NodeId, type Slot } from '../../../src/paxos/ballot.js';
-import { type GroupName, type MulticastSettings, nodeInGroup } from '../../../src/paxos/groups.js';
+import { type GroupName, type MulticastSettings, nodeInGroup } from '../../../src/paxos/settings/groups.js';
 import type { ClusterLayout } from '../../../src/paxos/configuration.js';
 import { type Effect, type PersistRecord, persist } from '../../../src/paxos/effect.js';
 import type { Message, Pvalue } from '../../../src/paxos/message.js';
-import { commandsOf, formatCommand } from '../../../src/paxos/command.js';
+import { commandsOf, formatCommand } from '../../../src/paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../../src/paxos/members.js';
-import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/digest.js';
+import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/encoding/digest.js';
 import type { StepRecord, TraceRecord } from '../../../src/schema/trace.js';
 import type { TraceLevel } from '../../../src/schema/preset.js';
 import { factsIn } from '../log/log-script.js';

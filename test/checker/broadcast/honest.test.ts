@@ -1,6 +1,6 @@
 /** Traces of an atomic broadcast without a violation, and traces that leave the verdict unknown. */
 import { describe, expect, test } from 'vitest';
-import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/digest.js';
+import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/encoding/digest.js';
 import { a1, a3, BroadcastScript, c1, c2, l1, l2, p2, sessionOf, slot, value } from './broadcast-script.js';
 import { both, judged, report, seven, waits, x, y } from './violation.js';
 

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { PersistRecord } from '../../../src/paxos/effect.js';
-import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/digest.js';
+import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/encoding/digest.js';
 import { createExecutor, execute } from '../../../src/paxos/log/state-machine.js';
 import { createMembership } from '../../../src/paxos/log/membership/membership.js';
 import { takeSnapshot } from '../../../src/paxos/log/snapshots/snapshot-transfer.js';

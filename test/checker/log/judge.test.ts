@@ -2,14 +2,14 @@
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../../src/checker/verdict/verdict.js';
 import { type Effect, persist, send } from '../../../src/paxos/effect.js';
-import type { LogSettings } from '../../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 import type { TraceLevel } from '../../../src/schema/preset.js';
 import { Clocks } from '../../../src/checker/verdict/clocks.js';
 import { ClientChecker } from '../../../src/checker/log/clients.js';
 import { AppliedSlots } from '../../../src/checker/log/applied-slots.js';
 import { SlotLedger } from '../../../src/checker/log/slots.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
-import { emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/digest.js';
+import { emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/encoding/digest.js';
 import { Violations } from '../../../src/checker/verdict/violations.js';
 import { b, presetOf, small } from '../trace-script.js';
 import { verdictOf } from '../verdict-of.js';

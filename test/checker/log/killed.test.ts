@@ -1,7 +1,7 @@
 /** The verdict after a process was killed before it sent its last reports. */
 import { describe, expect, test } from 'vitest';
-import { formatCommand } from '../../../src/paxos/command.js';
-import { digestOfText } from '../../../src/paxos/digest.js';
+import { formatCommand } from '../../../src/paxos/encoding/command.js';
+import { digestOfText } from '../../../src/paxos/encoding/digest.js';
 import { type Input, type PersistRecord, send } from '../../../src/paxos/effect.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import type { TraceLevel } from '../../../src/schema/preset.js';

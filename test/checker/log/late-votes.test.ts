@@ -1,7 +1,7 @@
 /** At trace level `decisions`, a replica may report that it applied a slot long before the votes are reported. */
 import { expect, test } from 'vitest';
 import { pendingQuorumsMax } from '../../../src/checker/log/pending.js';
-import { digestOfText, extendHistoryHash } from '../../../src/paxos/digest.js';
+import { digestOfText, extendHistoryHash } from '../../../src/paxos/encoding/digest.js';
 import type { Effect } from '../../../src/paxos/effect.js';
 import { verdictOf } from '../verdict-of.js';
 import { command, LogScript, r0, r1, r2, slot } from './log-script.js';

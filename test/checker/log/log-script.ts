@@ -5,11 +5,11 @@
 import { decreeNumber, type NodeId, nodeId, type Slot } from '../../../src/paxos/ballot.js';
 import type { ClusterLayout } from '../../../src/paxos/configuration.js';
 import { type Effect, type PersistRecord, persist, send } from '../../../src/paxos/effect.js';
-import { formatCommand } from '../../../src/paxos/command.js';
+import { formatCommand } from '../../../src/paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../../src/paxos/members.js';
-import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/digest.js';
+import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/encoding/digest.js';
 import type { Pvalue } from '../../../src/paxos/message.js';
-import type { LogSettings } from '../../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 import { factsOf } from '../../schema/facts-of.js';
 import type { StepRecord, TraceRecord } from '../../../src/schema/trace.js';
 import type { TraceLevel } from '../../../src/schema/preset.js';

@@ -1,10 +1,10 @@
 /** Shared test helpers: a small atomic broadcast in virtual time, and an independent check of the result. */
 import { expect } from 'vitest';
 import type { NodeId } from '../../../src/paxos/ballot.js';
-import { type GroupName, type MulticastSettings, nodeInGroup } from '../../../src/paxos/groups.js';
+import { type GroupName, type MulticastSettings, nodeInGroup } from '../../../src/paxos/settings/groups.js';
 import { type BroadcastNode, createBroadcastNode, stepBroadcastNode } from '../../../src/paxos/broadcast/machine.js';
 import type { createMachine } from '../../../src/paxos/machine.js';
-import type { LogSettings } from '../../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 import type { Bugs } from '../../../src/paxos/bugs.js';
 import { majorityQuorums } from '../../../src/paxos/quorum.js';
 import type { ClientPlan, Preset, TimedEvent } from '../../../src/schema/preset.js';

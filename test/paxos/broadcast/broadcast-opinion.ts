@@ -6,7 +6,7 @@
 import { expect } from 'vitest';
 import { formatBallot, type NodeId, type Proposal } from '../../../src/paxos/ballot.js';
 import type { Effect, PersistRecord } from '../../../src/paxos/effect.js';
-import { groupOf } from '../../../src/paxos/groups.js';
+import { groupOf } from '../../../src/paxos/settings/groups.js';
 import type { MemberConfiguration } from '../../../src/paxos/members.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 

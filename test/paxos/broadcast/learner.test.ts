@@ -1,12 +1,12 @@
 /** What a learner keeps when its broadcast has ended, or when no node mentions a slot any longer. */
 import { expect, test } from 'vitest';
 import { type Ballot, decreeNumber } from '../../../src/paxos/ballot.js';
-import { nodeInGroup } from '../../../src/paxos/groups.js';
+import { nodeInGroup } from '../../../src/paxos/settings/groups.js';
 import { createLearner } from '../../../src/paxos/broadcast/learner.js';
 import { type BroadcastNode, stepBroadcastNode } from '../../../src/paxos/broadcast/machine.js';
 import type { Effect, Input } from '../../../src/paxos/effect.js';
 import type { Message, MessageType } from '../../../src/paxos/message.js';
-import { digestOfText } from '../../../src/paxos/digest.js';
+import { digestOfText } from '../../../src/paxos/encoding/digest.js';
 import { type Bugs, noBugs } from '../../../src/paxos/bugs.js';
 import { majorityQuorums } from '../../../src/paxos/quorum.js';
 import { leftoversOf } from './leftovers.js';

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { type Ballot, decreeNumber, nodeId } from '../../../src/paxos/ballot.js';
-import { nodeInGroup } from '../../../src/paxos/groups.js';
+import { nodeInGroup } from '../../../src/paxos/settings/groups.js';
 import { createBroadcastMachine } from '../../../src/paxos/broadcast/machine.js';
 import type { Effect, Input, PersistRecord } from '../../../src/paxos/effect.js';
 import type { Message } from '../../../src/paxos/message.js';

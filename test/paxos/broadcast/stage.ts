@@ -4,13 +4,13 @@
  * for a slot.
  */
 import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
-import { type GroupName, groupOf, nodeInGroup } from '../../../src/paxos/groups.js';
+import { type GroupName, groupOf, nodeInGroup } from '../../../src/paxos/settings/groups.js';
 import type { BroadcastTimer, Effect, Input, PersistRecord, Timer } from '../../../src/paxos/effect.js';
 import type { Machine } from '../../../src/paxos/machine-options.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import type { Message } from '../../../src/paxos/message.js';
-import { formatCommand } from '../../../src/paxos/command.js';
-import type { LogSettings } from '../../../src/paxos/log-settings.js';
+import { formatCommand } from '../../../src/paxos/encoding/command.js';
+import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 import { type Bugs, noBugs } from '../../../src/paxos/bugs.js';
 import { majorityQuorums } from '../../../src/paxos/quorum.js';
 

@@ -11,8 +11,8 @@ import {
   recoverAcceptor,
   type SlotState,
 } from '../../../src/paxos/broadcast/acceptor.js';
-import { nodeInGroup } from '../../../src/paxos/groups.js';
-import { digestOfText } from '../../../src/paxos/digest.js';
+import { nodeInGroup } from '../../../src/paxos/settings/groups.js';
+import { digestOfText } from '../../../src/paxos/encoding/digest.js';
 
 const nobody = { clients: [], proposers: [], acceptors: [], learners: [] };
 const fresh = (): Acceptor =>

@@ -1,8 +1,8 @@
 /** The text formats of answers, commands and saved fields: round trips and invalid input. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { commandsOf, formatCommand, formatAnswer, answersOf } from '../../../src/paxos/command.js';
-import { formatField, parseFields } from '../../../src/paxos/base-36.js';
+import { commandsOf, formatCommand, formatAnswer, answersOf } from '../../../src/paxos/encoding/command.js';
+import { formatField, parseFields } from '../../../src/paxos/encoding/base-36.js';
 
 test('an answer is formatted as sequence number, length and result', () => {
   const text = formatAnswer(36, 'ok') + formatAnswer(7, 'it is "3:4:x"');

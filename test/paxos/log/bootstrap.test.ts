@@ -15,7 +15,7 @@ import {
 } from '../../../src/paxos/log/membership/bootstrap.js';
 import type { MemberConfiguration } from '../../../src/paxos/members.js';
 import type { LogMessage } from '../../../src/paxos/message.js';
-import type { LogSettings } from '../../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 import { noBugs } from '../../../src/paxos/bugs.js';
 
 const settings: LogSettings = {

@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
-import { formatCommand } from '../../../src/paxos/command.js';
+import { formatCommand } from '../../../src/paxos/encoding/command.js';
 import { type Input, type LogTimer, type PersistRecord, diskWriteOf } from '../../../src/paxos/effect.js';
 import type { Message } from '../../../src/paxos/message.js';
 import { logNodeFunctions } from '../../../src/paxos/log/replica.js';

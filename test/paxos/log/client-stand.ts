@@ -6,11 +6,11 @@
 import { decreeNumber, type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import type { Effect, Input } from '../../../src/paxos/effect.js';
 import type { Message } from '../../../src/paxos/message.js';
-import type { AppName } from '../../../src/paxos/app.js';
+import type { AppName } from '../../../src/paxos/settings/app.js';
 import { createLogClient, stepLogClient } from '../../../src/paxos/log/client/client.js';
-import { commandsOf, formatAnswer } from '../../../src/paxos/command.js';
+import { commandsOf, formatAnswer } from '../../../src/paxos/encoding/command.js';
 import { createExecutor, execute, readState, resultOf } from '../../../src/paxos/log/state-machine.js';
-import type { Workload } from '../../../src/paxos/workload.js';
+import type { Workload } from '../../../src/paxos/settings/workload.js';
 
 export type Sent = { readonly atMs: number; readonly to: NodeId; readonly message: Message };
 

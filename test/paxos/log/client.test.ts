@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../src/paxos/ballot.js';
-import { appNames } from '../../../src/paxos/app.js';
-import { batchLengthMax, commandsOf } from '../../../src/paxos/command.js';
-import type { Workload } from '../../../src/paxos/workload.js';
+import { appNames } from '../../../src/paxos/settings/app.js';
+import { batchLengthMax, commandsOf } from '../../../src/paxos/encoding/command.js';
+import type { Workload } from '../../../src/paxos/settings/workload.js';
 import { ClientStand } from './client-stand.js';
 
 const lanes = (...operations: readonly (readonly string[])[]): Workload => ({

@@ -1,7 +1,7 @@
 /** Elections: the leader and the end of its term, and the reads that it may answer from its own state. */
 import { describe, expect, test } from 'vitest';
 import { type Ballot, nodeId } from '../../../src/paxos/ballot.js';
-import { formatCommand } from '../../../src/paxos/command.js';
+import { formatCommand } from '../../../src/paxos/encoding/command.js';
 import type { LogMessage } from '../../../src/paxos/message.js';
 import {
   ballot,

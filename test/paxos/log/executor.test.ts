@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type Command, formatCommand } from '../../../src/paxos/command.js';
+import { type Command, formatCommand } from '../../../src/paxos/encoding/command.js';
 import {
   chatLinesOf,
   createExecutor,

@@ -7,9 +7,9 @@ import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import type { Input, Timer } from '../../../src/paxos/effect.js';
 import type { Machine } from '../../../src/paxos/machine-options.js';
 import type { Message } from '../../../src/paxos/message.js';
-import { formatCommand } from '../../../src/paxos/command.js';
+import { formatCommand } from '../../../src/paxos/encoding/command.js';
 import { createReplicaMachine } from '../../../src/paxos/log/replica.js';
-import type { LogSettings } from '../../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 import { type Bugs, noBugs } from '../../../src/paxos/bugs.js';
 
 const members = [0, 1, 2].map(nodeId);

@@ -1,6 +1,6 @@
 /** Phase 1 in a replicated log: what a new leader may propose, in which slots, and when. */
 import { describe, expect, test } from 'vitest';
-import { noOp } from '../../../src/paxos/command.js';
+import { noOp } from '../../../src/paxos/encoding/command.js';
 import { ballot, founded, one, promise, proposal, put, ReplicaStand, slot, three, two } from './replica-stand.js';
 
 const pvalue = (at: number, round: number, value: string) => ({

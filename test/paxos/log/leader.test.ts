@@ -1,7 +1,7 @@
 /** The leader of a replicated log: its proposals, the votes that count, and the messages that it repeats. */
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../src/paxos/ballot.js';
-import { formatCommand, noOp, answersOf } from '../../../src/paxos/command.js';
+import { formatCommand, noOp, answersOf } from '../../../src/paxos/encoding/command.js';
 import {
   ballot,
   client,

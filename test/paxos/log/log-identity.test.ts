@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { MemberConfiguration } from '../../../src/paxos/members.js';
 import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import type { LogMessage } from '../../../src/paxos/message.js';
-import { formatCommand } from '../../../src/paxos/command.js';
+import { formatCommand } from '../../../src/paxos/encoding/command.js';
 import type { PersistRecord } from '../../../src/paxos/effect.js';
 import { ballot, diskOf, founded, one, proposal, put, ReplicaStand, slot, three, two } from './replica-stand.js';
 

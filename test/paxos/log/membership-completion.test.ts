@@ -1,6 +1,6 @@
 /** Two of three members leave. The third one must have the complete log before the command is answered. */
 import { expect, test } from 'vitest';
-import { formatCommand } from '../../../src/paxos/command.js';
+import { formatCommand } from '../../../src/paxos/encoding/command.js';
 import { client, heard, invoke, one, ReplicaStand, three, two } from './replica-stand.js';
 
 const removal = (acknowledgedUpTo = 0) =>

@@ -5,9 +5,9 @@
 import { expect, test } from 'vitest';
 import type { Ballot, NodeId } from '../../../src/paxos/ballot.js';
 import { nodeId } from '../../../src/paxos/ballot.js';
-import { formatCommand } from '../../../src/paxos/command.js';
+import { formatCommand } from '../../../src/paxos/encoding/command.js';
 import type { Effect } from '../../../src/paxos/effect.js';
-import type { LogSettings } from '../../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 import { client, diskOf, heard, invoke, one, promise, put, ReplicaStand, slot, three, two } from './replica-stand.js';
 
 const four = nodeId(4);

@@ -3,10 +3,10 @@ import { type Ballot, decreeNumber, type NodeId, nodeId } from '../../../src/pax
 import type { Effect, Input, LogTimer, PersistRecord } from '../../../src/paxos/effect.js';
 import type { Machine } from '../../../src/paxos/machine-options.js';
 import type { LogMessage, Message, MessageType } from '../../../src/paxos/message.js';
-import { formatCommand } from '../../../src/paxos/command.js';
+import { formatCommand } from '../../../src/paxos/encoding/command.js';
 import { createReplicaMachine } from '../../../src/paxos/log/replica.js';
 import type { QuorumSizes } from '../../../src/paxos/quorum.js';
-import type { LogSettings } from '../../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 
 export const one = nodeId(1);
 export const two = nodeId(2);

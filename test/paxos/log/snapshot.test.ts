@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { decreeNumber, nodeId, type Slot } from '../../../src/paxos/ballot.js';
 import { compactableBelow, recordDurableSnapshot } from '../../../src/paxos/log/snapshots/snapshots.js';
 import type { DurableSnapshots } from '../../../src/paxos/log/state.js';
-import { digestOfText } from '../../../src/paxos/digest.js';
+import { digestOfText } from '../../../src/paxos/encoding/digest.js';
 import { createExecutor, execute } from '../../../src/paxos/log/state-machine.js';
 import type { LogMessage } from '../../../src/paxos/message.js';
 import { changeMembers, createMembership } from '../../../src/paxos/log/membership/membership.js';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { type Ballot, decreeNumber, nodeId, type Slot } from '../../../src/paxos/ballot.js';
 import type { Effect, LogRecord } from '../../../src/paxos/effect.js';
-import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/digest.js';
+import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../src/paxos/encoding/digest.js';
 import { execute } from '../../../src/paxos/log/state-machine.js';
 import {
   handleDurableSnapshot,
@@ -12,7 +12,7 @@ import {
 } from '../../../src/paxos/log/snapshots/snapshots.js';
 import { createMembership } from '../../../src/paxos/log/membership/membership.js';
 import { createReplica, type Replica } from '../../../src/paxos/log/state.js';
-import type { LogSettings } from '../../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 import { noBugs } from '../../../src/paxos/bugs.js';
 import { recoverReplica } from '../../../src/paxos/log/recovery.js';
 

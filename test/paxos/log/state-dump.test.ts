@@ -7,7 +7,7 @@ import { type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import type { Effect, Input, Timer } from '../../../src/paxos/effect.js';
 import type { Machine } from '../../../src/paxos/machine-options.js';
 import { createMachine } from '../../../src/paxos/machine.js';
-import { formatCommand } from '../../../src/paxos/command.js';
+import { formatCommand } from '../../../src/paxos/encoding/command.js';
 
 const replicas = [0, 1, 2].map(nodeId);
 const log = {

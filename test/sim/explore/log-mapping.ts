@@ -7,7 +7,7 @@
  */
 import type { Ballot } from '../../../src/paxos/ballot.js';
 import type { Effect, PersistRecord } from '../../../src/paxos/effect.js';
-import { digestOfText } from '../../../src/paxos/digest.js';
+import { digestOfText } from '../../../src/paxos/encoding/digest.js';
 import type { Pvalue } from '../../../src/paxos/message.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import {

@@ -1,6 +1,6 @@
 /** A replicated-log cluster, tuned so that random schedules reveal bugs quickly. */
 import { nodeId, type NodeId } from '../../../src/paxos/ballot.js';
-import type { LogSettings } from '../../../src/paxos/log-settings.js';
+import type { LogSettings } from '../../../src/paxos/settings/log-settings.js';
 import type { LogBugName, BugName } from '../../../src/paxos/bugs.js';
 import { majorityQuorums } from '../../../src/paxos/quorum.js';
 import type { Preset } from '../../../src/schema/preset.js';

@@ -1,6 +1,6 @@
 /** Scaled-down copies of the log presets. All numbers are smaller, but the kind of cluster stays the same. */
 import { describe, expect, test } from 'vitest';
-import { replicasOf } from '../../../src/paxos/log-settings.js';
+import { replicasOf } from '../../../src/paxos/settings/log-settings.js';
 import { listPresets } from '../../../src/preset/list.js';
 import { countOperations, smallPresetCommandsMax, smallPresetOf } from '../../../src/sim/schedules/log/small-copy.js';
 import { presetNamed, presetsFolder } from '../judged.js';

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { noFault } from '../../../src/faults/settings.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
-import { nodeInGroup } from '../../../src/paxos/groups.js';
+import { nodeInGroup } from '../../../src/paxos/settings/groups.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import type { MessageKey } from '../../../src/paxos/node-runner.js';
 import { loadPreset } from '../../../src/preset/load.js';

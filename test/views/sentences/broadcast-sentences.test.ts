@@ -1,6 +1,6 @@
 /** Sentences of the event log about an atomic broadcast. */
 import { describe, expect, test } from 'vitest';
-import { nodeInGroup } from '../../../src/paxos/groups.js';
+import { nodeInGroup } from '../../../src/paxos/settings/groups.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { createWorld, loopbackPace } from '../../../src/sim/world/world.js';

@@ -5,8 +5,8 @@
  * Operations: `open ACCOUNT`, `balance ACCOUNT`, `deposit ACCOUNT AMOUNT` (from the vault), `withdraw ACCOUNT AMOUNT`
  * (to the vault), `transfer FROM TO AMOUNT`, and `total` (the sum of all balances).
  */
-import { formatField, parseInteger, parsePairs } from '../../base-36.js';
-import type { App } from '../../app.js';
+import { formatField, parseInteger, parsePairs } from '../../encoding/base-36.js';
+import type { App } from '../../settings/app.js';
 import { detachedCopy, parseWords, quoteWord, type Word } from './words.js';
 
 export type Bank = Map<string, number>;

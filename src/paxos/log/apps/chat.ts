@@ -7,8 +7,8 @@
  *
  * Any other line is posted as a message.
  */
-import { formatField, parseFields } from '../../base-36.js';
-import type { App } from '../../app.js';
+import { formatField, parseFields } from '../../encoding/base-36.js';
+import type { App } from '../../settings/app.js';
 import { detachedCopy } from './words.js';
 
 export type Chat = { readonly lines: string[] };

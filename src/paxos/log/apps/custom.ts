@@ -5,8 +5,8 @@
  * Some processes, such as clients or the checker of a recording, never load the user's code. In those processes the app
  * is a placeholder that returns empty results.
  */
-import type { App } from '../../app.js';
-import { operationLengthMax } from '../../command.js';
+import type { App } from '../../settings/app.js';
+import { operationLengthMax } from '../../encoding/command.js';
 
 /** The state machine that a user writes. Its functions must give the same results on all replicas. */
 export type UserStateMachine = {

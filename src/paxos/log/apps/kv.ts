@@ -3,8 +3,8 @@
  * missing key has the value `(none)`, which `cas` also accepts as OLD. `get` returns the value. All other operations
  * return `ok`, or `no: ` and the reason.
  */
-import { formatField, parsePairs } from '../../base-36.js';
-import type { App } from '../../app.js';
+import { formatField, parsePairs } from '../../encoding/base-36.js';
+import type { App } from '../../settings/app.js';
 import { detachedCopy, parseWords, quoteWord, valueLengthMax, valueTooLong, type Word } from './words.js';
 
 export type KeyValueStore = Map<string, string>;

@@ -1,8 +1,8 @@
 /**
  * A single register: `read`, `write VALUE`, `cas OLD NEW` (compare and set). An empty register has the value `(none)`.
  */
-import { formatField, parseFields } from '../../base-36.js';
-import type { App } from '../../app.js';
+import { formatField, parseFields } from '../../encoding/base-36.js';
+import type { App } from '../../settings/app.js';
 import { detachedCopy, parseWords, quoteWord, valueLengthMax, valueTooLong, type Word } from './words.js';
 
 export type Register = { value: string | null };

@@ -4,8 +4,8 @@
  */
 import { decreeNumber, type NodeId } from '../../ballot.js';
 import { type Effect, send, setTimer } from '../../effect.js';
-import type { TimerWait } from '../../timing.js';
-import { batchLengthMax, createCommandFormatter } from '../../command.js';
+import type { TimerWait } from '../../settings/timing.js';
+import { batchLengthMax, createCommandFormatter } from '../../encoding/command.js';
 
 /**
  * The interval between two ticks of the resend timer. The client waits two ticks before it resends an operation,

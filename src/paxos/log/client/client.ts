@@ -5,7 +5,7 @@
 import type { NodeId } from '../../ballot.js';
 import { type Effect, type Input, unreachable } from '../../effect.js';
 import type { Message } from '../../message.js';
-import type { AppName } from '../../app.js';
+import type { AppName } from '../../settings/app.js';
 import { customApp } from '../apps/custom.js';
 import { type RunningApp, startApp, endSessionCommand } from '../state-machine.js';
 import {
@@ -23,10 +23,16 @@ import {
   resendUnanswered,
   sendOperations,
 } from './client-connection.js';
-import { operationLengthMax, createAnswerPosition, moveToNextAnswer, isAnswersText, resultAt } from '../../command.js';
+import {
+  operationLengthMax,
+  createAnswerPosition,
+  moveToNextAnswer,
+  isAnswersText,
+  resultAt,
+} from '../../encoding/command.js';
 import { isMembersOperation, parseMembershipChange, withNodeNumbers } from '../membership/membership.js';
-import type { Workload } from '../../workload.js';
-import { formatBase36 } from '../../base-36.js';
+import type { Workload } from '../../settings/workload.js';
+import { formatBase36 } from '../../encoding/base-36.js';
 import { detachedCopy } from '../apps/words.js';
 import { trueSentences } from '../../machine-options.js';
 

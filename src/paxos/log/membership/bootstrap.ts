@@ -24,7 +24,7 @@ import { type Effect, persist, send, setTimer } from '../../effect.js';
 import type { Bugs } from '../../bugs.js';
 import type { MemberConfiguration } from '../../members.js';
 import type { LogMessage } from '../../message.js';
-import { type LogSettings, replicasOf } from '../../log-settings.js';
+import { type LogSettings, replicasOf } from '../../settings/log-settings.js';
 import { memberOf } from './membership.js';
 import { ignoreMessage, type Replica } from '../state.js';
 

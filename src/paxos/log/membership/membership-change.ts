@@ -13,7 +13,7 @@
  */
 import { maxSlot, type NodeId, type Slot } from '../../ballot.js';
 import type { Effect } from '../../effect.js';
-import { type Command, commandsOf, formatCommand } from '../../command.js';
+import { type Command, commandsOf, formatCommand } from '../../encoding/command.js';
 import type { Member, MemberConfiguration } from '../../members.js';
 import { wasExecuted, addAnswer, type AnswersBySession, sendAnswers } from '../state-machine.js';
 import {

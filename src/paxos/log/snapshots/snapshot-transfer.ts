@@ -7,11 +7,11 @@ import type { NodeId, Slot } from '../../ballot.js';
 import type { LogMessage } from '../../message.js';
 import { logTimerWaits } from '../timing.js';
 import { type Effect, send, setTimer } from '../../effect.js';
-import { digestOfText, internText } from '../../digest.js';
-import type { AppName } from '../../app.js';
+import { digestOfText, internText } from '../../encoding/digest.js';
+import type { AppName } from '../../settings/app.js';
 import { type Executor, loadExecutor, saveExecutor } from '../state-machine.js';
 import { loadMembership, type Membership, saveMembership } from '../membership/membership.js';
-import { formatField, parseFields, parseInteger } from '../../base-36.js';
+import { formatField, parseFields, parseInteger } from '../../encoding/base-36.js';
 
 export type Snapshot = { readonly slot: Slot; readonly digest: number; readonly text: string };
 

@@ -2,8 +2,8 @@
 import { decreeNumber, nodeId, type NodeId } from '../../../paxos/ballot.js';
 import type { PropertyName } from '../../../checker/verdict/verdict.js';
 import type { PersistRecord } from '../../../paxos/effect.js';
-import { formatCommand } from '../../../paxos/command.js';
-import type { LogSettings } from '../../../paxos/log-settings.js';
+import { formatCommand } from '../../../paxos/encoding/command.js';
+import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import type { BugName } from '../../../paxos/bugs.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
 import { formatQuantity } from '../../../views/words/words.js';

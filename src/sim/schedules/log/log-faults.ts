@@ -6,7 +6,7 @@
 import type { NodeId } from '../../../paxos/ballot.js';
 import { crashPoints } from '../../../paxos/node-runner.js';
 import type { PaxosMessageType } from '../../../paxos/message.js';
-import { type LogSettings, replicasOf } from '../../../paxos/log-settings.js';
+import { type LogSettings, replicasOf } from '../../../paxos/settings/log-settings.js';
 import { withLossRatio } from '../../../faults/rules.js';
 import type { Random } from '../../../faults/random.js';
 import { noFault } from '../../../faults/settings.js';

@@ -10,7 +10,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { isMembersOperation, parseMembershipChange } from '../../../paxos/log/membership/membership.js';
 import { logSettingsOf } from '../../../paxos/configuration.js';
 import { joinSends } from '../../../paxos/joined-sends.js';
-import { type LogSettings, replicasOf } from '../../../paxos/log-settings.js';
+import { type LogSettings, replicasOf } from '../../../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
 import { hashNumbers, type Random, seededRandom } from '../../../faults/random.js';
 import type { Preset } from '../../../schema/preset.js';

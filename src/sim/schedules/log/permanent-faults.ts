@@ -8,7 +8,7 @@
 import { isolationRules } from '../../../faults/rules.js';
 import { isSameBallot, type NodeId } from '../../../paxos/ballot.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
-import { replicasOf } from '../../../paxos/log-settings.js';
+import { replicasOf } from '../../../paxos/settings/log-settings.js';
 import type { Random } from '../../../faults/random.js';
 import { type FaultRule, noFault } from '../../../faults/settings.js';
 import { diskOf, hasDisk, isUp } from '../../world/nodes.js';

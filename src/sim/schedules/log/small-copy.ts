@@ -4,8 +4,8 @@
  */
 import type { NodeId } from '../../../paxos/ballot.js';
 import { logSettingsOf } from '../../../paxos/configuration.js';
-import type { LogSettings } from '../../../paxos/log-settings.js';
-import type { Workload } from '../../../paxos/workload.js';
+import type { LogSettings } from '../../../paxos/settings/log-settings.js';
+import type { Workload } from '../../../paxos/settings/workload.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
 import type { ClientPlan, Preset } from '../../../schema/preset.js';
 

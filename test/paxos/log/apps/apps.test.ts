@@ -1,10 +1,10 @@
 /** The apps of a replicated log (kv, register, bank, chat): their results, their reads, and their saved state. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { appNames } from '../../../../src/paxos/app.js';
+import { appNames } from '../../../../src/paxos/settings/app.js';
 import { bank, bankTotal, totalBalance } from '../../../../src/paxos/log/apps/bank.js';
 import { startApp } from '../../../../src/paxos/log/state-machine.js';
-import { operationLengthMax } from '../../../../src/paxos/command.js';
+import { operationLengthMax } from '../../../../src/paxos/encoding/command.js';
 import { parseWords, quoteWord, valueLengthMax } from '../../../../src/paxos/log/apps/words.js';
 
 /** For each app, a sequence of operations with their expected results. */

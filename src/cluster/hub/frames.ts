@@ -1,0 +1,151 @@
+/** Parses frames that arrive at the hub. Returns null for an invalid frame, and never throws. */
+import * as v from 'valibot';
+import type { RawData } from 'ws';
+import { nodeId } from '../../paxos/ballot.js';
+import { releaseActions } from '../../faults/held-messages.js';
+import { paceNames } from '../../faults/pace.js';
+import { faultActionShapes, faultGroups, faultRules, messageKey } from '../../schema/parse/fault-shapes.js';
+import { workload } from '../../schema/parse/recorded-preset.js';
+import type { HubToViewer, ViewerToHub, WorkerToHub } from '../../schema/control.js';
+import { toCurrentRecord, type ReleasedRecord, recordingLine } from '../../schema/released-names.js';
+import type { NodeRecord } from '../../schema/trace.js';
+
+const nonNegativeInteger = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const nodeIdSchema = v.pipe(nonNegativeInteger, v.transform(nodeId));
+
+const hex64Schema = v.pipe(v.string(), v.regex(/^[0-9a-f]{16}$/));
+
+const helloFrameSchema = v.object({
+  type: v.literal('hello'),
+  node: nodeIdSchema,
+  incarnation: nonNegativeInteger,
+  port: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535)),
+  disk: hex64Schema,
+  clock: v.exactOptional(hex64Schema),
+});
+
+const sessionRequestSchema = v.variant('type', [
+  v.object({ type: v.literal('stop'), node: nodeIdSchema }),
+  v.object({ type: v.literal('kill'), node: nodeIdSchema }),
+  v.object({ type: v.literal('restart'), node: nodeIdSchema, wipe: v.boolean() }),
+  v.object({ type: v.literal('pause'), node: nodeIdSchema }),
+  v.object({ type: v.literal('resume'), node: nodeIdSchema }),
+  ...faultActionShapes,
+  v.object({ type: v.literal('faults'), rules: faultRules, groups: faultGroups }),
+  v.object({ type: v.literal('held'), node: nodeIdSchema, message: messageKey, how: v.picklist(releaseActions) }),
+  v.object({ type: v.literal('pace'), pace: v.picklist(paceNames) }),
+  v.object({
+    type: v.literal('propose'),
+    value: v.string(),
+    proposer: v.nullable(nodeIdSchema),
+    client: v.nullable(nodeIdSchema),
+    requestId: v.exactOptional(v.string()),
+  }),
+  v.object({ type: v.literal('load'), client: v.nullable(nodeIdSchema), workload: v.nullable(workload) }),
+  v.object({ type: v.literal('next-decree') }),
+]);
+
+const viewerFrameSchema = v.object({
+  type: v.literal('request'),
+  id: nonNegativeInteger,
+  request: sessionRequestSchema,
+});
+
+const hubFrameSchema = v.variant('type', [
+  v.object({ type: v.literal('welcome'), mayControl: v.boolean() }),
+  v.object({
+    type: v.literal('answer'),
+    id: nonNegativeInteger,
+    answer: v.variant('ok', [
+      v.object({ ok: v.literal(true) }),
+      v.object({ ok: v.literal(false), reason: v.string() }),
+    ]),
+  }),
+]);
+
+/**
+ * Parses a frame from a worker. To save time, the fields of the trace records are not validated: tens of thousands of
+ * records arrive per second, and only paxos-tui's own processes send them.
+ */
+export function parseWorkerFrame(text: string): WorkerToHub | null {
+  const frame = parseJsonObject(text);
+  if (frame === null) return null;
+  if (frame.type === 'records') {
+    const { records } = frame;
+    return Array.isArray(records) && records.every(isNodeRecord)
+      ? { type: 'records', records: records.map(toCurrentRecord) as NodeRecord[] }
+      : null;
+  }
+  const hello = v.safeParse(helloFrameSchema, frame);
+  return hello.success ? hello.output : null;
+}
+
+/**
+ * Returns the JSON text of each record in a worker's frame. Workers write one record per line, so we just split the
+ * frame into lines. That is much faster than serializing the parsed records again.
+ */
+export function extractRecordLines(text: string, records: readonly NodeRecord[]): readonly string[] {
+  const lines = text.split('\n').slice(1, -1);
+  const isCut = lines.length === records.length && lines.every((line) => line.startsWith('{'));
+  if (!isCut) return records.map(recordingLine);
+  return lines.map((line) => (line.endsWith(',') ? line.slice(0, -1) : line));
+}
+
+export function parseViewerFrame(text: string): ViewerToHub | null {
+  const frame = parseJsonObject(text);
+  const request = v.safeParse(viewerFrameSchema, frame);
+  return request.success ? request.output : null;
+}
+
+/** Parses a frame that the hub sent to a viewer. */
+export function parseHubFrame(text: string): HubToViewer | null {
+  const frame = parseJsonObject(text);
+  if (frame?.type === 'records') {
+    const { records } = frame;
+    return Array.isArray(records) && records.every(isTraceRecord)
+      ? { type: 'records', records: records.map(toCurrentRecord) }
+      : null;
+  }
+  const other = v.safeParse(hubFrameSchema, frame);
+  return other.success ? other.output : null;
+}
+
+/**
+ * Returns the text of a WebSocket frame. The cast is safe: with its default `binaryType`, `ws` always delivers a single
+ * Buffer.
+ */
+export function frameText(data: RawData): string {
+  return (data as Buffer).toString('utf8');
+}
+
+/** Parses a JSON object. Returns null if the text is not a JSON object. */
+function parseJsonObject(text: string): Record<string, unknown> | null {
+  try {
+    const value: unknown = JSON.parse(text);
+    return typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? (value as Record<string, unknown>)
+      : null;
+  } catch {
+    return null; // The text is not JSON. The caller reports an invalid frame.
+  }
+}
+
+function isTraceRecord(value: unknown): value is ReleasedRecord {
+  return typeof value === 'object' && value !== null && typeof (value as Partial<ReleasedRecord>).kind === 'string';
+}
+
+const nodeRecordKinds: ReadonlySet<unknown> = new Set<NodeRecord['kind']>([
+  'step',
+  'facts',
+  'counts',
+  'fate',
+  'refused',
+  'sync',
+]);
+
+function isNodeRecord(value: unknown): value is ReleasedRecord {
+  if (typeof value !== 'object' || value === null) return false;
+  const { kind, node, incarnation, sequence, atMs } = value as Partial<NodeRecord>;
+  const isCounted = Number.isSafeInteger(incarnation) && Number.isSafeInteger(sequence) && Number.isFinite(atMs);
+  return nodeRecordKinds.has(kind) && isCounted && Number.isSafeInteger(node);
+}

@@ -1,0 +1,242 @@
+/**
+ * The hub is the cluster's WebSocket server, on loopback. Workers (node processes) send it their trace records, and
+ * viewers such as dashboards receive these records. The hub only checks tokens and forwards frames; it does not manage
+ * processes.
+ */
+import { createServer, type IncomingMessage, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { type WebSocket, WebSocketServer } from 'ws';
+import { frameBytesMax, type HubToViewer, type HubToWorker, type WorkerToHub } from '../../schema/control.js';
+import { withReleasedMessageTypes } from '../../schema/released-names.js';
+import type { SessionAnswer, SessionRequest } from '../../schema/session.js';
+import { closeWhenSilent } from '../../schema/system/silent-link.js';
+import type { NodeRecord } from '../../schema/trace.js';
+import { authorizeConnection, type Tokens, viewTokenParameter } from './tokens.js';
+import { extractRecordLines, parseViewerFrame, parseWorkerFrame, frameText } from './frames.js';
+import type { RecordBatch, Journal } from '../run/journal.js';
+
+export type HelloFrame = Extract<WorkerToHub, { type: 'hello' }>;
+
+/** The hub's WebSocket connection to one worker. */
+export type WorkerLink = {
+  send(frame: HubToWorker): void;
+  end(): void;
+  receivedFrameCount(): number;
+  /**
+   * Resolves once the hub has passed on everything that the worker sent. The result is true if the worker closed the
+   * connection normally.
+   */
+  readonly closedNormally: Promise<boolean>;
+};
+
+export type HubOptions = {
+  readonly tokens: Tokens;
+  readonly journal: Journal;
+  /**
+   * Called when a worker connects. Returns true to accept the worker, or false if the worker is unexpected. Only an
+   * accepted worker can send records.
+   */
+  onHello(hello: HelloFrame, link: WorkerLink): boolean;
+  onRecords(records: readonly NodeRecord[], lines: readonly string[]): void;
+  onRequest(request: SessionRequest): Promise<SessionAnswer>;
+};
+
+const viewersMax = 32;
+/** A viewer with more unsent bytes than this is disconnected, since it reads too slowly. */
+const viewerBufferBytesMax = 32 * 1024 * 1024;
+/** Records are sent to viewers in frames of about this size, far below the frame size limit. */
+const viewerFrameBytes = 1024 * 1024;
+const closeTimeoutMs = 300;
+/** The WebSocket code for a normal close. */
+const normalCloseCode = 1000;
+
+export class WebSocketHub {
+  readonly #server: Server;
+  readonly #sockets = new WebSocketServer({ noServer: true, maxPayload: frameBytesMax, perMessageDeflate: false });
+  readonly #viewers = new Set<WebSocket>();
+  readonly #notedProblems = new Set<string>();
+  readonly #authenticatedStreams = new WeakSet<Duplex>();
+
+  private constructor(private readonly options: HubOptions) {
+    this.#server = createServer((_request, response) => {
+      response
+        .writeHead(426, { 'content-type': 'text/plain' })
+        .end('This is a paxos-tui cluster, not a web page. To watch the cluster, use "paxos-tui attach".\n');
+    });
+    this.#server.on('upgrade', (request, socket, head) => this.#upgrade(request, socket, head));
+  }
+
+  static async listen(options: HubOptions): Promise<WebSocketHub> {
+    const hub = new WebSocketHub(options);
+    await new Promise<void>((resolve, reject) => {
+      hub.#server.once('error', reject);
+      hub.#server.listen({ host: '127.0.0.1', port: 0 }, resolve);
+    });
+    return hub;
+  }
+
+  /**
+   * Accepts a connection from another host. That host has already authenticated with the cluster's key, so no token is
+   * required.
+   */
+  acceptAuthenticatedStream(stream: Duplex): void {
+    this.#authenticatedStreams.add(stream);
+    this.#server.emit('connection', stream);
+  }
+
+  /** The URL that workers connect to. It contains no token, since workers send their token in an HTTP header. */
+  get workerUrl(): string {
+    return `ws://127.0.0.1:${(this.#server.address() as AddressInfo).port}/`;
+  }
+
+  /** The address for users, with the view token. */
+  get viewUrl(): string {
+    return `${this.workerUrl}?${viewTokenParameter}=${this.options.tokens.viewToken}`;
+  }
+
+  /**
+   * Closes the hub after sending the viewers all remaining records. Does not wait for a viewer that has stopped
+   * reading.
+   */
+  async close(): Promise<void> {
+    const closed = new Promise((resolve) => this.#server.close(resolve));
+    await this.options.journal.waitForListeners();
+    for (const socket of this.#sockets.clients) socket.close(1001, 'the run has ended');
+    const waiting = new Map<WebSocket, number>();
+    const timer = setInterval(() => {
+      for (const socket of this.#sockets.clients) {
+        const { bufferedAmount } = socket;
+        // We are waiting for each viewer to receive its last records. Stop waiting in two cases:
+        // - Our send buffer is empty. Disconnecting loses nothing, since the kernel still delivers the bytes that it
+        //   holds.
+        // - Our send buffer has not changed since the last check. The viewer has stopped reading.
+        if (bufferedAmount === 0 || bufferedAmount === waiting.get(socket)) socket.terminate();
+        waiting.set(socket, bufferedAmount);
+      }
+      this.#server.closeAllConnections(); // Connections that never identified as a worker or a viewer.
+    }, closeTimeoutMs);
+    await closed;
+    clearInterval(timer);
+  }
+
+  #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    const admission = authorizeConnection(request, this.options.tokens, this.#authenticatedStreams.has(request.socket));
+    if (admission.admittedAs === 'nobody') {
+      this.#noteOnce(admission.reason, `${admission.reason} was refused`);
+      refuseUpgrade(socket, admission.status, `${admission.reason} is refused`);
+    } else if (admission.admittedAs === 'viewer' && this.#viewers.size >= viewersMax) {
+      this.#noteOnce(
+        'viewers',
+        `another dashboard was refused: too many are attached (the limit is ${viewersMax} connections)`,
+      );
+      refuseUpgrade(socket, '503 Service Unavailable', `${viewersMax} viewers are connected already`);
+    } else {
+      this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
+        if (this.#authenticatedStreams.has(request.socket)) closeWhenSilent(request.socket, () => webSocket.ping());
+        if (admission.admittedAs === 'worker') this.#serveWorker(webSocket);
+        else this.#serveViewer(webSocket, admission);
+      });
+    }
+  }
+
+  #serveWorker(socket: WebSocket): void {
+    const closedNormally = new Promise<boolean>((resolve) =>
+      socket.once('close', (code) => resolve(code === normalCloseCode)),
+    );
+    let frames = 0;
+    const link: WorkerLink = {
+      send: (frame) => socket.send(JSON.stringify(withReleasedMessageTypes(frame))),
+      end: () => socket.terminate(),
+      receivedFrameCount: () => frames,
+      closedNormally,
+    };
+    let hello: HelloFrame | null = null;
+    const refuseFrame = (): void => {
+      const name = hello === null ? "a node's process" : `the process of node ${hello.node}`;
+      this.#noteOnce(`frame of ${name}`, `${name} sent invalid data to paxos-tui and was disconnected`);
+      socket.removeAllListeners('message');
+      socket.terminate();
+    };
+    // The frame was too long or invalid. `ws` has already closed the connection.
+    socket.on('error', refuseFrame);
+    socket.on('message', (data) => {
+      frames++;
+      const text = frameText(data);
+      const frame = parseWorkerFrame(text);
+      if (frame?.type === 'hello' && hello === null) {
+        if (this.options.onHello(frame, link)) hello = frame;
+        else socket.terminate(); // The worker is not expected: its process has just ended, or it connected twice.
+      } else if (frame?.type === 'records' && areRecordsOfWorker(hello, frame.records))
+        this.options.onRecords(frame.records, extractRecordLines(text, frame.records));
+      else refuseFrame();
+    });
+  }
+
+  #serveViewer(socket: WebSocket, rights: { readonly mayControl: boolean; readonly wantsRecords: boolean }): void {
+    const tell = (frame: HubToViewer): void => socket.send(JSON.stringify(frame));
+    this.#viewers.add(socket);
+    tell({ type: 'welcome', mayControl: rights.mayControl });
+    const { journal } = this.options;
+    const unsubscribe = rights.wantsRecords ? journal.subscribe((batch) => this.#sendBatch(socket, batch)) : () => {};
+    socket.once('close', () => {
+      this.#viewers.delete(socket);
+      unsubscribe();
+    });
+    const refuseFrame = (): void => {
+      this.#noteOnce('frame of a viewer', 'another dashboard sent invalid data and was disconnected');
+      socket.removeAllListeners('message');
+      socket.close(1008, 'the dashboard sent invalid data');
+    };
+    socket.on('error', refuseFrame);
+    socket.on('message', (data) => {
+      const frame = parseViewerFrame(frameText(data));
+      if (frame === null) refuseFrame();
+      else if (rights.mayControl) {
+        void this.options.onRequest(frame.request).then((answer) => tell({ type: 'answer', id: frame.id, answer }));
+      } else {
+        const reason = 'this dashboard can only watch: it has no permission to control the run';
+        tell({ type: 'answer', id: frame.id, answer: { ok: false, reason } });
+      }
+    });
+  }
+
+  /**
+   * Sends a batch of records to a viewer, and resolves when the batch is sent. A new viewer first gets the run's past
+   * records. For backpressure, the caller awaits each of those batches. It does not await batches of new records.
+   */
+  async #sendBatch(socket: WebSocket, { lines }: RecordBatch): Promise<void> {
+    if (socket.bufferedAmount > viewerBufferBytesMax) {
+      socket.terminate();
+      this.#noteOnce('slow viewer', 'another dashboard read the events too slowly and was disconnected');
+      return;
+    }
+    let left: Promise<void> = Promise.resolve();
+    for (let from = 0; from < lines.length; ) {
+      let bytes = 0;
+      let to = from;
+      while (to < lines.length && (to === from || bytes < viewerFrameBytes)) bytes += lines[to++]?.length ?? 0;
+      const frame = `{"type":"records","records":[${lines.slice(from, to).join(',')}]}`;
+      left = new Promise((resolve) => socket.send(frame, () => resolve()));
+      from = to;
+    }
+    await left;
+  }
+
+  /** Adds a note about a connection problem to the journal, at most once per `kind`. */
+  #noteOnce(kind: string, text: string): void {
+    if (this.#notedProblems.has(kind)) return;
+    this.#notedProblems.add(kind);
+    this.options.journal.note('warning', text);
+  }
+}
+
+function refuseUpgrade(socket: Duplex, status: string, reason: string): void {
+  socket.on('error', () => {}); // Ignored: the client may close the connection before it receives the answer.
+  socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Type: text/plain\r\n\r\n${reason}\n`);
+}
+
+function areRecordsOfWorker(hello: HelloFrame | null, records: readonly NodeRecord[]): boolean {
+  if (hello === null) return false;
+  return records.every((record) => record.node === hello.node && record.incarnation === hello.incarnation);
+}

@@ -1,0 +1,73 @@
+/**
+ * Injects message loss in the kernel, with one iptables rule per multicast group. A dropped datagram is lost for all
+ * receivers at once. The rules are added before the first worker starts, and removed when the run ends. If paxos-tui is
+ * killed, the clean-up process (guard.sh) removes the rules.
+ */
+import { type MulticastGroup, groupNames } from '../../paxos/settings/groups.js';
+import type { FaultRule } from '../../faults/settings.js';
+import type { Preset } from '../../schema/preset.js';
+
+/** A firewall rule. The clean-up process (guard.sh) gets the same data, so that it can remove the rule. */
+export type KernelDropRule = MulticastGroup & {
+  /** The probability as iptables expects it, for example 0.1. */
+  readonly probabilityText: string;
+};
+
+export type PacketLossPlan =
+  | {
+      readonly ok: true;
+      /** The preset for the workers, without the loss rule that the kernel has taken over. */
+      readonly preset: Preset;
+      readonly dropRules: readonly KernelDropRule[];
+    }
+  /** `reason` is one sentence. */
+  | { readonly ok: false; readonly reason: string };
+
+/**
+ * Splits the injection of message loss between the kernel and the workers. The kernel cannot tell links or message
+ * types apart. So it gets only a rule such as "drop 10% of all messages", and the workers apply the other rules.
+ */
+export function planPacketLoss(preset: Preset): PacketLossPlan {
+  const { multicast } = preset.configuration;
+  if (multicast === undefined) {
+    return {
+      ok: false,
+      reason: `--netem works only with multicast, but the preset "${preset.name}" does not use multicast`,
+    };
+  }
+  const everywhere = preset.rules.find(isUniformLoss);
+  if (everywhere === undefined) return { ok: true, preset, dropRules: [] };
+  const probability = String(Math.round(everywhere.lossRatio * 1e6) / 1e6);
+  const dropRules = groupNames.map((name) => ({ ...multicast.groups[name], probabilityText: probability }));
+  return { ok: true, preset: { ...preset, rules: preset.rules.filter((rule) => rule !== everywhere) }, dropRules };
+}
+
+const isUniformLoss = (rule: FaultRule): boolean =>
+  rule.from === null && rule.to === null && rule.types === null && rule.lossRatio > 0 && isLossOnly(rule);
+
+const isLossOnly = ({ duplicateRatio, delayMaxMs, reorderRatio, burst, isHeld }: FaultRule): boolean =>
+  duplicateRatio === 0 && delayMaxMs === 0 && reorderRatio === 0 && burst === null && !isHeld;
+
+/** Adds the firewall rule for one multicast group. Throws a one-sentence error if the system refuses. */
+export const addDropRules = (drop: KernelDropRule): Promise<void> => runIptables('-I', drop);
+export const removeDropRules = (drop: KernelDropRule): Promise<void> => runIptables('-D', drop);
+
+async function runIptables(verb: '-I' | '-D', { address, port, probabilityText }: KernelDropRule): Promise<void> {
+  const match = ['INPUT', '-d', address, '-p', 'udp', '--dport', String(port)];
+  const chance = ['-m', 'statistic', '--mode', 'random', '--probability', probabilityText, '-j', 'DROP'];
+  // iptables is in /sbin, which the PATH of a user with sudo may not contain.
+  const env = { PATH: `${process.env.PATH ?? ''}:/usr/sbin:/sbin` };
+  const options = { env, stdin: 'ignore', timeout: 10_000, reject: false } as const;
+  const { execa } = await import('execa'); // Loaded here, since few runs need it.
+  const { failed, code, stderr, shortMessage } = await execa(
+    'iptables',
+    ['-w', '5', verb, ...match, ...chance],
+    options,
+  );
+  if (!failed) return;
+  const found = code === 'ENOENT' ? 'iptables was not found' : stderr.trim().split('\n')[0] || shortMessage;
+  throw new Error(
+    `"--netem kernel" failed (${found}). It needs root rights and the program iptables. ` +
+      'If you leave out --netem, the nodes simulate the message loss themselves',
+  );
+}

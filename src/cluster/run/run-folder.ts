@@ -1,0 +1,334 @@
+/**
+ * A run's temporary folder holds the nodes' disks, the recording and the control token. It lies in a folder that only
+ * the current user can read.
+ */
+import {
+  chmodSync,
+  closeSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { createHash, randomBytes } from 'node:crypto';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import type { NodeId } from '../../paxos/ballot.js';
+import { replicasOf } from '../../paxos/settings/log-settings.js';
+import { machineBootId } from '../../schema/system/machine-clock.js';
+import { isProcessAlive, userId } from '../../schema/discovery-file.js';
+import type { Preset } from '../../schema/preset.js';
+import { connect, createServer } from 'node:net';
+import { type OrphanGuard, startOrphanGuard } from './guard.js';
+import type { Journal } from './journal.js';
+import type { Teardown } from './teardown.js';
+
+/** The content of `control.json`. Any process that can read this file can control the run. */
+export type ControlFile = { readonly url: string; readonly controlToken: string; readonly pid: number };
+
+export type RunFolder = {
+  readonly path: string;
+  readonly controlFilePath: string;
+  readonly tracePath: string;
+  /** The default place for a recording that is kept after its run. */
+  readonly keptTracePath: string;
+};
+
+/**
+ * Run folders are named run-PID-KERNELID-RANDOM. The pid is only a hint for people: it cannot identify the owner, since
+ * processes in different containers may share a pid.
+ *
+ * Version 0.1.0 uses run-PID-RANDOM, and deletes folders of that form if no process has the pid. Our longer names do
+ * not match that form, so version 0.1.0 leaves our folders alone.
+ */
+const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
+const lockFileName = 'alive';
+const traceFileName = 'trace.ndjson';
+/**
+ * Normally a lock tells us whether a run folder is still in use. If we cannot check the lock, we remove the folder once
+ * nothing in it has changed for this long.
+ */
+const abandonedFolderAgeMs = 3 * 24 * 3_600_000;
+
+export function runtimeFolderPath(): string {
+  return join(tmpdir(), `paxos-tui-${userId()}`);
+}
+
+/**
+ * Chooses the path of a run folder, without creating the folder. The caller first gives the path to a guard process,
+ * which removes the folder if we are killed. If we created the folder first, a kill in between would leave it behind.
+ *
+ * Throws if the parent folder (`runtimeFolderPath`) is a symlink or belongs to another user.
+ */
+export function planRunFolder(): RunFolder {
+  const runtimeFolder = runtimeFolderPath();
+  try {
+    mkdirSync(runtimeFolder, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    // We use our own message, since the system's can mislead: on a read-only file system, the error is "no such file or
+    // directory".
+    throw new Error(
+      `cannot write to the temporary folder ${tmpdir()}. Set the environment variable TMPDIR to a writable folder`,
+      {
+        cause: error,
+      },
+    );
+  }
+  assertOwnedByUser(runtimeFolder);
+  const mark = randomBytes(3).toString('hex');
+  const path = join(runtimeFolder, `run-${process.pid}-${kernelId()}-${mark}`);
+  return {
+    path,
+    controlFilePath: join(path, 'control.json'),
+    tracePath: join(path, traceFileName),
+    keptTracePath: join(runtimeFolder, `trace-${mark}.ndjson`),
+  };
+}
+
+/**
+ * Creates the run folder, and returns a function that removes it. A lock keeps other paxos-tui processes from removing
+ * the folder while this process is alive.
+ */
+export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
+  mkdirSync(path, { mode: 0o700 });
+  const lock = takeLock(join(path, lockFileName));
+  return async () => {
+    await rm(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
+    lock?.release();
+  };
+}
+
+/**
+ * Returns eight hex digits derived from the kernel's boot id, for use in a run folder's name.
+ *
+ * To see whether a run is still alive, we test the lock in its folder, which is a Unix socket. But two machines may
+ * share the temporary folder, and the other machine's locks always look free. So we trust a lock only if the folder's
+ * name has our own digits.
+ */
+function kernelId(): string {
+  const name = machineBootId();
+  return name === null ? 'unknown' : createHash('sha256').update(name).digest('hex').slice(0, 8);
+}
+
+export function nodeDiskFolder(runFolder: RunFolder, node: NodeId): string {
+  return join(runFolder.path, `disk-${node}`);
+}
+
+/**
+ * Returns the folder to which a replica of the chat app writes its log: the preset's `logFolder`, or by default a
+ * subfolder of the run folder. Returns null for any other node.
+ */
+export function logFolderOf(runFolder: RunFolder, { configuration, logFolder }: Preset, node: NodeId): string | null {
+  const { log } = configuration;
+  if (log?.app !== 'chat' || !replicasOf(log).includes(node)) return null;
+  return logFolder === undefined ? join(runFolder.path, 'logs') : resolve(logFolder);
+}
+
+export function writeControlFile(runFolder: RunFolder, control: ControlFile): void {
+  writeFileSync(runFolder.controlFilePath, `${JSON.stringify(control)}\n`, { mode: 0o600, flag: 'wx' });
+}
+
+/** Returns the control file of the run that listens on this port, or null if none is found or readable. */
+export async function findControlFile(port: number): Promise<ControlFile | null> {
+  for await (const { control } of findLiveRuns((url) => url.port === String(port))) return control;
+  return null;
+}
+
+/** Returns this user's running clusters, each with the path of its recording. */
+export async function findRunningClusters(): Promise<readonly { readonly url: string; readonly tracePath: string }[]> {
+  const found: { readonly url: string; readonly tracePath: string }[] = [];
+  for await (const { control, path } of findLiveRuns(() => true)) {
+    found.push({ url: control.url, tracePath: join(path, traceFileName) });
+  }
+  return found;
+}
+
+async function* findLiveRuns(
+  isWanted: (url: URL) => boolean,
+): AsyncGenerator<{ readonly control: ControlFile; readonly path: string }> {
+  const runtimeFolder = runtimeFolderPath();
+  try {
+    assertOwnedByUser(runtimeFolder);
+    for (const name of readdirSync(runtimeFolder)) {
+      const path = join(runtimeFolder, name);
+      const control = runFolderPattern.test(name) ? readControlFile(join(path, 'control.json')) : null;
+      if (control === null || !isWanted(new URL(control.url))) continue;
+      if ((await runOwnerState(runtimeFolder, name)) === 'alive') yield { control, path };
+    }
+  } catch {
+    // `runtimeFolder` is missing or belongs to another user, so we yield no runs.
+  }
+}
+
+/** Removes the folders of runs that have ended. */
+export async function removeStaleRunFolders(): Promise<void> {
+  const runtimeFolder = runtimeFolderPath();
+  const names = readdirSync(runtimeFolder).filter((name) => runFolderPattern.test(name));
+  await Promise.all(
+    names.map(async (name) => {
+      const path = join(runtimeFolder, name);
+      const owner = await runOwnerState(runtimeFolder, name);
+      if (owner === 'alive' || (owner === 'unknown' && !isAbandonedFolder(path))) return;
+      await rm(path, { recursive: true, force: true });
+    }),
+  );
+}
+
+async function runOwnerState(runtimeFolder: string, name: string): Promise<'alive' | 'gone' | 'unknown'> {
+  const [, pid, kernel] = runFolderPattern.exec(name) ?? [];
+  if (kernel === undefined) return isProcessAlive(Number(pid)) ? 'alive' : 'unknown';
+  const state = kernel === kernelId() ? await stateOfLock(join(runtimeFolder, name, lockFileName)) : 'none';
+  return state === 'none' ? 'unknown' : state === 'held' ? 'alive' : 'gone';
+}
+
+function isAbandonedFolder(path: string): boolean {
+  const changedMs = [path, ...readdirSync(path).map((name) => join(path, name))].map(
+    (each) => lstatSync(each, { throwIfNoEntry: false })?.mtimeMs ?? 0,
+  );
+  return Date.now() - Math.max(...changedMs) > abandonedFolderAgeMs;
+}
+
+/** Simulates the loss of a node's disk by emptying its folder. The node creates a fresh disk at its next start. */
+export function wipeDisk(folder: string): void {
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { mode: 0o700 });
+}
+
+/**
+ * Throws unless the runtime folder belongs to this user. In a shared /tmp, another user could have created the folder
+ * first, and we must not write into such a folder.
+ */
+function assertOwnedByUser(runtimeFolder: string): void {
+  const stat = lstatSync(runtimeFolder);
+  if (!stat.isDirectory())
+    throw new Error(
+      `${runtimeFolder} is a link or a file, but paxos-tui needs a folder there. Remove it and start again`,
+    );
+  if (stat.uid !== userId())
+    throw new Error(
+      `the folder ${runtimeFolder} belongs to another user, so paxos-tui cannot keep its temporary files there`,
+    );
+  if ((stat.mode & 0o077) !== 0) chmodSync(runtimeFolder, 0o700);
+}
+
+function readControlFile(path: string): ControlFile | null {
+  try {
+    const control: unknown = JSON.parse(readFileSync(path, 'utf8'));
+    return isControlFile(control) ? control : null;
+  } catch {
+    return null; // The file is missing or incomplete while a run starts or ends.
+  }
+}
+
+function isControlFile(value: unknown): value is ControlFile {
+  if (typeof value !== 'object' || value === null) return false;
+  const { url, controlToken, pid } = value as Partial<ControlFile>;
+  return typeof url === 'string' && typeof controlToken === 'string' && typeof pid === 'number';
+}
+
+// A lock that shows whether its owner is still alive. The owner listens on a Unix socket, which the kernel closes even
+// if the owner is killed. Unlike a pid file, this works across containers.
+
+type Lock = { release(): void };
+
+/** 'free': the lock's socket file exists, but its owner is gone. 'none': there is no file, or the check failed. */
+type LockState = 'held' | 'free' | 'none';
+
+/** The longest Unix socket path that works on every system. Some systems silently truncate longer paths. */
+const socketPathBytesMax = 103;
+
+/** Temporary name of the lock's socket file. The name is short because socket paths have a length limit. */
+const temporarySocketName = 'new';
+
+/** Takes the lock by listening on a Unix socket. Returns null if that is unsupported or the path is too long. */
+function takeLock(path: string): Lock | null {
+  // Between bind and listen, the socket file exists but refuses connections, so the lock would look abandoned. We
+  // therefore listen under a temporary name, and then rename the file.
+  const place = socketAddressFor(join(dirname(path), temporarySocketName));
+  if (place === null) return null;
+  const server = createServer((visitor) => visitor.destroy());
+  // Errors are ignored here. `listen` binds the socket synchronously, so `server.listening` below shows a failure.
+  server.on('error', () => {});
+  server.listen(place.address);
+  server.unref();
+  if (!server.listening) {
+    place.close();
+    return null;
+  }
+  renameSync(place.address, join(dirname(place.address), basename(path)));
+  return {
+    release() {
+      server.close();
+      place.close();
+    },
+  };
+}
+
+async function stateOfLock(path: string): Promise<LockState> {
+  const place = socketAddressFor(path);
+  if (place === null) return 'none';
+  const state = await new Promise<LockState>((resolve) => {
+    const visitor = connect(place.address);
+    visitor.once('connect', () => {
+      resolve('held');
+      visitor.destroy();
+    });
+    visitor.once('error', ({ code }: NodeJS.ErrnoException) => {
+      if (code === 'ECONNREFUSED') resolve('free');
+      // A timeout or a full backlog (EAGAIN) means that the lock is still held, for example by a suspended process.
+      else resolve(code === 'EAGAIN' || code === 'ETIMEDOUT' ? 'held' : 'none');
+    });
+  });
+  place.close();
+  return state;
+}
+
+/**
+ * Returns an address for the socket. On Linux, a path that is too long is replaced by a short path through
+ * `/proc/self/fd`.
+ */
+function socketAddressFor(path: string): { readonly address: string; close(): void } | null {
+  if (Buffer.byteLength(path) <= socketPathBytesMax) return { address: path, close: () => {} };
+  if (process.platform !== 'linux') return null;
+  try {
+    const folder = openSync(dirname(path), 'r');
+    return { address: `/proc/self/fd/${folder}/${basename(path)}`, close: () => closeSync(folder) };
+  } catch {
+    return null; // We cannot open the lock's folder, so we can neither take nor check the lock.
+  }
+}
+
+// Starts the guard, the process that cleans up if paxos-tui is killed. The guard starts before the run folder is
+// created, and exits last.
+
+export function startRunFolderGuard(options: {
+  readonly guardPath: string;
+  readonly folder: RunFolder;
+  readonly teardown: Teardown;
+  /** Returns the journal in which to write warnings. */
+  readonly journal: () => Journal;
+  /** Completes the warning "If paxos-tui is killed now, ...". Example: "the nodes might be left running". */
+  readonly leftoverWarning: string;
+}): OrphanGuard {
+  const { guardPath, folder, teardown, journal, leftoverWarning } = options;
+  const guard = startOrphanGuard({
+    guardPath,
+    runtimeFolder: runtimeFolderPath(),
+    runFolder: folder.path,
+    attachTerminal: false,
+    onUnexpectedExit: () =>
+      journal().note(
+        'warning',
+        'the helper process that cleans up after a crash is no longer running. If paxos-tui is killed now, ' +
+          leftoverWarning,
+      ),
+  });
+  teardown.add(() => guard.dismiss());
+  teardown.add(makeRunFolder(folder));
+  return guard;
+}

@@ -1,0 +1,264 @@
+/**
+ * The supervisor starts the workers (one process per node), tells them each other's addresses, and records their exits.
+ */
+import { customApp } from '../../paxos/log/apps/custom.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import type { WorkerLink, HelloFrame } from '../hub/hub.js';
+import type { Journal } from '../run/journal.js';
+import type { RuntimeSettings } from './conditions.js';
+import {
+  createWorkerSlots,
+  hasVotingDisk,
+  peerAddressesOf,
+  type WorkerExit,
+  WorkerProcess,
+  type WorkerSlot,
+} from './worker-process.js';
+import { plannedCrashExitCode, type WorkerOptions } from '../../schema/control.js';
+import { nodesStartedLater, type Preset } from '../../schema/preset.js';
+import type { ProcessEvent } from '../../schema/trace.js';
+import { waitForBusyWorkers } from './worker-wait.js';
+
+export type StartResult = { readonly ok: true } | { readonly ok: false; readonly reason: string };
+
+export type SupervisorOptions = {
+  readonly preset: Preset;
+  readonly journal: Journal;
+  readonly runtimeSettings: RuntimeSettings;
+  readonly workerPath: string;
+  readonly cluster: string;
+  readonly controlToken: string;
+  readonly runStartedAtMs: number;
+  /** The folder of the node's disk; null if storage is memory. */
+  diskFolderOf(node: NodeId): string | null;
+  /** The folder of the chat log; null for all nodes except chat replicas. */
+  logFolderOf(node: NodeId): string | null;
+  readonly guard: { addProcess(pid: number): void; removeProcess(pid: number): void };
+};
+
+/** Time that workers have at the end of a run to send their last reports. */
+const workerCloseGraceMs = 700;
+
+export class Supervisor {
+  readonly workerSlots: ReadonlyMap<NodeId, WorkerSlot>;
+  /** Resolves once we have sent the workers each other's addresses, or when all workers have failed to start. */
+  readonly startResult: Promise<StartResult>;
+  readonly #settleStart: (start: StartResult) => void;
+  #hubUrl = '';
+  #stopWaiting: () => void = () => {};
+  #waitedMs = 0;
+  /** The phase is 'begun' after the workers have received each other's addresses. */
+  #phase: 'starting' | 'begun' | 'closed' = 'starting';
+  /**
+   * Describes the first worker that exited during start-up. If all workers fail to start, the user sees this sentence
+   * as the reason.
+   */
+  #firstExitText: string | null = null;
+
+  constructor(private readonly options: SupervisorOptions) {
+    this.workerSlots = createWorkerSlots(options.preset.configuration);
+    let settle: (start: StartResult) => void = () => {};
+    this.startResult = new Promise((resolve) => {
+      settle = resolve;
+    });
+    this.#settleStart = settle;
+  }
+
+  /**
+   * Re-pauses the workers that the user had paused. After ctrl-z and `fg`, the shell sends SIGCONT to every process of
+   * the job, which wakes these workers too.
+   */
+  readonly #pauseAgain = (): void => {
+    for (const worker of this.workers()) if (worker.isPaused) worker.pause();
+  };
+
+  get phase(): 'starting' | 'begun' | 'closed' {
+    return this.#phase;
+  }
+
+  /**
+   * Starts all workers, except those that the preset schedules for later. Throws a one-sentence error if a worker
+   * cannot be started.
+   */
+  start(hubUrl: string): void {
+    this.#hubUrl = hubUrl;
+    process.on('SIGCONT', this.#pauseAgain);
+    const ports = new Map(this.options.preset.ports.map(({ node, port }) => [node, port]));
+    const late = nodesStartedLater(this.options.preset);
+    for (const workerSlot of this.workerSlots.values()) {
+      if (late.has(workerSlot.node)) continue;
+      const port = ports.get(workerSlot.node) ?? 0;
+      this.#spawn(workerSlot, { port, portRequired: port !== 0 });
+    }
+    this.#stopWaiting = waitForBusyWorkers({
+      startingWorkerPids: () => this.#workersNotReady().map(({ pid }) => pid),
+      onBusy: () => {
+        const who = `${this.#workersNotReady().length} of ${this.workers().length} processes`;
+        this.options.journal.note(
+          'info',
+          `${who} are not ready yet; this computer is busy, so starting may take longer`,
+        );
+      },
+      // The workers that are still starting have stalled, so the run begins without them.
+      onTimeout: (waitedMs) => {
+        this.#waitedMs = waitedMs;
+        this.#beginRun();
+      },
+    });
+  }
+
+  /**
+   * Starts a new process (the next incarnation) for a node. The node keeps its port if the port is still free. Throws a
+   * one-sentence error if the process cannot be started.
+   */
+  restart(workerSlot: WorkerSlot): void {
+    this.#spawn(workerSlot, { port: workerSlot.portAndDisk?.port ?? 0, portRequired: false });
+  }
+
+  /** Handles the hello frame that a worker sends on connecting. Returns false if the worker is unexpected. */
+  handleHello(hello: HelloFrame, link: WorkerLink): boolean {
+    const workerSlot = this.workerSlots.get(hello.node);
+    const worker = workerSlot?.worker ?? null;
+    if (workerSlot === undefined || worker === null || worker.incarnation !== hello.incarnation) return false;
+    const isBack = worker.isUp;
+    if (this.#phase === 'closed' || !worker.attachLink(link)) return false;
+    workerSlot.votingDiskId ??= hello.disk;
+    workerSlot.portAndDisk = { port: hello.port, disk: hello.disk };
+    if (!isBack)
+      this.recordProcessEvent(worker, {
+        type: 'ready',
+        port: hello.port,
+        disk: hello.disk,
+        canVote: hasVotingDisk(workerSlot),
+      });
+    worker.send({ type: 'faults', settings: this.options.runtimeSettings.faultSettings });
+    worker.send({ type: 'pace', pace: this.options.runtimeSettings.pace });
+    // Send the state of each fault even if the fault is off: a reconnecting worker may have missed the frame that
+    // turned it off.
+    for (const fault of Object.values(workerSlot.persistentFaults)) worker.send(fault);
+    if (worker.requestedEnd === 'stop') worker.send({ type: 'stop' });
+    if (this.#phase === 'begun') this.#sendPeers();
+    else this.#beginIfAllAreUp();
+    return true;
+  }
+
+  /** Ends every worker, gracefully if possible. Resolves when all exits are recorded, after two seconds at most. */
+  async close(): Promise<void> {
+    process.off('SIGCONT', this.#pauseAgain);
+    this.#phase = 'closed';
+    this.#stopWaiting();
+    this.#settleStart({ ok: false, reason: 'the run was stopped while its nodes were still starting' });
+    for (const worker of this.workers()) {
+      if (worker.requestedEnd === 'kill') continue;
+      const how = worker.isUp && !worker.isPaused ? 'stop' : 'kill';
+      if (worker.requestedEnd !== how) this.recordProcessEvent(worker, { type: 'ending', how });
+      if (how === 'kill') worker.kill();
+      else if (worker.requestedEnd === null) worker.stop();
+    }
+    const killAll = setTimeout(() => {
+      for (const worker of this.workers()) worker.kill();
+    }, workerCloseGraceMs);
+    await Promise.all([...this.workerSlots.values()].map((workerSlot) => workerSlot.exitRecorded));
+    clearTimeout(killAll);
+  }
+
+  workers(): readonly WorkerProcess[] {
+    return [...this.workerSlots.values()].flatMap(({ worker }) => worker ?? []);
+  }
+
+  recordProcessEvent(process: Pick<WorkerSlot, 'node' | 'incarnation'>, event: ProcessEvent): void {
+    const { node: subject, incarnation: subjectIncarnation } = process;
+    this.options.journal.add({ kind: 'process', subject, subjectIncarnation, event });
+  }
+
+  #workersNotReady(): readonly WorkerProcess[] {
+    return this.workers().filter((worker) => !worker.isUp);
+  }
+
+  #spawn(workerSlot: WorkerSlot, portOptions: { readonly port: number; readonly portRequired: boolean }): void {
+    const { preset, guard, workerPath } = this.options;
+    const appFile = preset.configuration.log?.app === 'custom' ? customApp()?.file : null;
+    const incarnation = workerSlot.incarnation + 1;
+    const options: WorkerOptions = {
+      node: workerSlot.node,
+      incarnation,
+      cluster: this.options.cluster,
+      configuration: preset.configuration,
+      client: preset.clients.find(({ node }) => node === workerSlot.node) ?? null,
+      diskFolder: this.options.diskFolderOf(workerSlot.node),
+      ...portOptions,
+      hubUrl: this.#hubUrl,
+      controlToken: this.options.controlToken,
+      runStartedAtMs: this.options.runStartedAtMs,
+      seed: preset.seed,
+      // Only a node's first process gets the preset's crash points. Otherwise the node would crash at the same point
+      // after every restart.
+      crashes: incarnation === 1 ? preset.crashes.filter(({ node }) => node === workerSlot.node) : [],
+      ...(preset.quirks === undefined ? {} : { quirks: preset.quirks }),
+      ...(appFile === undefined || appFile === null ? {} : { appFile }),
+      ...(preset.trace === undefined ? {} : { trace: preset.trace }),
+      logFolder: this.options.logFolderOf(workerSlot.node),
+    };
+    const worker = new WorkerProcess(workerPath, options, guard);
+    workerSlot.incarnation = incarnation;
+    workerSlot.worker = worker;
+    workerSlot.exitRecorded = worker.exited.then((exit) => this.#onWorkerExit(workerSlot, worker, exit));
+    this.recordProcessEvent(worker, { type: 'spawned', pid: worker.pid });
+  }
+
+  #onWorkerExit(workerSlot: WorkerSlot, worker: WorkerProcess, exit: WorkerExit): void {
+    workerSlot.worker = null;
+    const isPlanned = worker.requestedEnd === null && exit.code === plannedCrashExitCode;
+    const crashPoint = isPlanned ? this.#crashPointOf(worker, exit) : null;
+    this.recordProcessEvent(worker, {
+      type: 'exited',
+      ...exit,
+      expected: isPlanned || worker.requestedEnd !== null,
+      crashPoint,
+    });
+    const end = exit.signal ?? `exit code ${exit.code ?? 'unknown'}`;
+    this.#firstExitText ??=
+      `node ${workerSlot.node} ended with ` + `${end}${exit.stderrTail === '' ? '' : `: ${exit.stderrTail}`}`;
+    if (this.#phase === 'starting') this.#beginIfAllAreUp();
+  }
+
+  /**
+   * Describes the crash point at which a worker crashed on purpose. If the worker had several crash points, we quote
+   * its stderr, the only place that says which was hit.
+   */
+  #crashPointOf({ plannedCrashes }: WorkerProcess, { stderrTail }: WorkerExit): string {
+    const [crash, ...others] = plannedCrashes;
+    if (crash === undefined || others.length > 0)
+      return stderrTail === '' ? 'one of its planned crash points' : stderrTail;
+    return `${crash.point} of ${crash.on} number ${crash.nth}`;
+  }
+
+  #beginIfAllAreUp(): void {
+    if (this.workers().every((worker) => worker.isUp)) this.#beginRun();
+  }
+
+  #beginRun(): void {
+    if (this.#phase !== 'starting') return;
+    this.#stopWaiting();
+    if (!this.workers().some((worker) => worker.isUp)) {
+      const why = this.#firstExitText ?? `paxos-tui gave up after waiting ${this.#waitedMs / 1000} seconds`;
+      this.#settleStart({ ok: false, reason: `no node started: ${why}` });
+      return;
+    }
+    this.#phase = 'begun';
+    this.#sendPeers();
+    this.#settleStart({ ok: true });
+  }
+
+  /**
+   * Sends the address list of all nodes to every worker. A worker starts running the protocol when it gets its first
+   * list.
+   */
+  #sendPeers(): void {
+    const peers = peerAddressesOf(this.workerSlots);
+    const { decree } = this.options.runtimeSettings;
+    for (const workerSlot of this.workerSlots.values()) {
+      workerSlot.worker?.send({ type: 'peers', peers, decree, seated: hasVotingDisk(workerSlot) });
+    }
+  }
+}

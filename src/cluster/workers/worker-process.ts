@@ -1,0 +1,221 @@
+/**
+ * The supervisor's handle on one worker (a node's process). It tracks the worker's connection to the hub and its exit.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import type { NodeId } from '../../paxos/ballot.js';
+import type { Crash } from '../../paxos/node-runner.js';
+import type { HubToWorker, PeerAddress, WorkerOptions } from '../../schema/control.js';
+import type { OrphanGuard } from '../run/guard.js';
+import type { WorkerLink } from '../hub/hub.js';
+import type { ProcessPhase } from '../../views/faults/request-problems.js';
+import { allNodes, type ClusterLayout } from '../../paxos/configuration.js';
+import type { NodeFaults } from '../../schema/node-faults.js';
+
+export type WorkerExit = { readonly code: number | null; readonly signal: string | null; readonly stderrTail: string };
+
+/** We keep this many bytes from the end of a worker's stderr, where the reason for a failure is. */
+const stderrTailBytesMax = 2_000;
+/**
+ * How long a worker has to send its last records and exit after we ask it to stop. After that we send SIGTERM, wait as
+ * long again, and send SIGKILL.
+ */
+const stopGraceMs = 1_000;
+/**
+ * The kernel normally closes the connection of a worker that has exited. If the connection stays open, we close it
+ * after this long without a frame.
+ */
+const idleLinkTimeoutMs = 1_000;
+
+export class WorkerProcess {
+  readonly node: NodeId;
+  readonly incarnation: number;
+  readonly pid: number;
+  /** Resolves when the process has exited and everything that it sent has been read. */
+  readonly exited: Promise<WorkerExit>;
+  isPaused = false;
+  /** How the supervisor has asked the process to end; null if it has not asked. */
+  requestedEnd: 'stop' | 'kill' | null = null;
+  /** The points at which the worker will crash on purpose. They come from the preset or from a later request. */
+  plannedCrashes: readonly Crash[];
+  readonly #subprocess: ChildProcess;
+  /** The worker's latest connection to the hub. It is open while `#isLinked` is true. */
+  #link: WorkerLink | null = null;
+  #isLinked = false;
+  #hasExited = false;
+  #stopTimer: NodeJS.Timeout | null = null;
+
+  /**
+   * Starts the process, registers it with `guard` (which kills orphans), and only then sends the worker's options.
+   * Throws a one-sentence error if no process can be started.
+   */
+  constructor(workerPath: string, options: WorkerOptions, guard: Pick<OrphanGuard, 'addProcess' | 'removeProcess'>) {
+    this.node = options.node;
+    this.incarnation = options.incarnation;
+    this.plannedCrashes = options.crashes;
+    this.#subprocess = startWorker(workerPath);
+    const { pid, stdin } = this.#subprocess;
+    if (pid === undefined) {
+      throw new Error(`could not run ${process.execPath} to start node ${options.node}`);
+    }
+    this.pid = pid;
+    guard.addProcess(pid);
+    // Ignore write errors: they mean that the process exited before reading its options, and `exited` reports that.
+    stdin?.on('error', () => {}).end(JSON.stringify(options));
+    this.exited = this.#waitForExit(() => guard.removeProcess(pid));
+  }
+
+  /** Whether the worker has connected and not yet exited. */
+  get isUp(): boolean {
+    return this.#link !== null && !this.#hasExited;
+  }
+
+  /**
+   * Stores the worker's connection to the hub, on first connect or on reconnect. Returns false if the previous
+   * connection is still open, or if the process has exited.
+   */
+  attachLink(link: WorkerLink): boolean {
+    if (this.#isLinked || this.#hasExited) return false;
+    this.#link = link;
+    this.#isLinked = true;
+    void link.closedNormally.then(() => {
+      this.#isLinked = false;
+    });
+    return true;
+  }
+
+  send(frame: HubToWorker): void {
+    if (!this.#hasExited) this.#link?.send(frame);
+  }
+
+  pause(): void {
+    this.isPaused = true;
+    this.#subprocess.kill('SIGSTOP');
+  }
+
+  resume(): void {
+    this.isPaused = false;
+    this.#subprocess.kill('SIGCONT');
+  }
+
+  /** Asks the worker to send its reports and exit. A worker that does not exit is killed. */
+  stop(): void {
+    this.requestedEnd = 'stop';
+    this.send({ type: 'stop' });
+    const insist = (): void => {
+      this.#subprocess.kill('SIGTERM');
+      this.#stopTimer = setTimeout(() => this.#subprocess.kill('SIGKILL'), stopGraceMs);
+    };
+    if (this.#link === null) insist();
+    else this.#stopTimer = setTimeout(insist, stopGraceMs);
+  }
+
+  kill(): void {
+    this.requestedEnd = 'kill';
+    this.#subprocess.kill('SIGKILL');
+  }
+
+  async #waitForExit(onProcessGone: () => void): Promise<WorkerExit> {
+    let stderrTail = Buffer.alloc(0);
+    this.#subprocess.stderr?.on('data', (chunk: Buffer) => {
+      stderrTail = Buffer.concat([stderrTail, chunk]).subarray(-stderrTailBytesMax);
+    });
+    // Remove the pid from the guard's kill list on 'exit', not on the later 'close'. The system may reuse the pid at
+    // once, and the guard must not kill an unrelated process.
+    this.#subprocess.once('exit', onProcessGone);
+    const end = await new Promise<Omit<WorkerExit, 'stderrTail'>>((resolve) => {
+      this.#subprocess.once('close', (code, signal) => resolve({ code, signal }));
+    });
+    this.#hasExited = true;
+    if (this.#stopTimer !== null) clearTimeout(this.#stopTimer);
+    if (this.#link !== null) await drainLink(this.#link);
+    return { ...end, stderrTail: stderrTail.toString().trim() };
+  }
+}
+
+/**
+ * Uses plain `spawn` rather than execa, which would add 2 ms per worker. The supervisor handles output and exit itself
+ * anyway.
+ */
+function startWorker(workerPath: string): ChildProcess {
+  // Keeps the worker from loading extra CA certificates. A worker connects only to this machine, so it needs none.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+  // If the start fails, the process has no id, and the caller reports that.
+  return spawn(process.execPath, [workerPath], { env, stdio: ['pipe', 'ignore', 'pipe'] }).on('error', () => {});
+}
+
+/**
+ * Reads the remaining messages of an exited worker, and closes the connection once no more arrive. A fixed deadline
+ * could cut off messages, since reading can be slow on a busy machine.
+ */
+async function drainLink(link: WorkerLink): Promise<void> {
+  let framesBefore = link.receivedFrameCount();
+  const timer = setInterval(() => {
+    if (link.receivedFrameCount() === framesBefore) link.end();
+    framesBefore = link.receivedFrameCount();
+  }, idleLinkTimeoutMs);
+  await link.closedNormally;
+  clearInterval(timer);
+}
+
+/** Returns the state of a node's process. Pass null if the node has no process. */
+export function processStateOf(worker: WorkerProcess | null): ProcessPhase {
+  if (worker === null) return 'down';
+  if (worker.requestedEnd !== null) return worker.requestedEnd === 'kill' ? 'killed' : 'stopping';
+  if (worker.isPaused) return 'paused';
+  return worker.isUp ? 'up' : 'starting';
+}
+
+// A node of the cluster and its current worker. Each start of the node creates a new worker.
+
+export type WorkerSlot = {
+  readonly node: NodeId;
+  /** Number of starts so far. */
+  incarnation: number;
+  /** The running worker; null if there is none. */
+  worker: WorkerProcess | null;
+  /** Resolves when the exit of this node's most recent worker is recorded. */
+  exitRecorded: Promise<void>;
+  /**
+   * The port and disk id of the node's most recently connected process. We keep both after the process exits, since its
+   * messages may still be in flight.
+   */
+  portAndDisk: { readonly port: number; readonly disk: string } | null;
+  /**
+   * The id of this node's original disk. The node may vote only with this disk, since a replacement disk lacks the
+   * node's earlier promises and votes.
+   */
+  votingDiskId: string | null;
+  /**
+   * The injected faults that outlast a restart, with their latest state. Each new process of the node receives them.
+   */
+  persistentFaults: NodeFaults;
+};
+
+export function createWorkerSlots(configuration: ClusterLayout): ReadonlyMap<NodeId, WorkerSlot> {
+  return new Map(
+    allNodes(configuration).map((node) => [
+      node,
+      {
+        node,
+        incarnation: 0,
+        worker: null,
+        exitRecorded: Promise.resolve(),
+        portAndDisk: null,
+        votingDiskId: null,
+        persistentFaults: {},
+      },
+    ]),
+  );
+}
+
+export function peerAddressesOf(workerSlots: ReadonlyMap<NodeId, WorkerSlot>): readonly PeerAddress[] {
+  return [...workerSlots.values()].flatMap(({ node, portAndDisk, votingDiskId }) =>
+    portAndDisk === null || votingDiskId === null
+      ? []
+      : [{ node, port: portAndDisk.port, disk: portAndDisk.disk, seatDisk: votingDiskId }],
+  );
+}
+
+export function hasVotingDisk({ portAndDisk, votingDiskId }: WorkerSlot): boolean {
+  return portAndDisk !== null && portAndDisk.disk === votingDiskId;
+}

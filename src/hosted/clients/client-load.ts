@@ -1,0 +1,201 @@
+/**
+ * Generates the client load for the user's programs. The clients send requests at random times, and read the final
+ * state once the faults have ended.
+ */
+import type { Random } from '../../faults/random.js';
+import type { MessageBody } from '../../paxos/settings/hosted.js';
+import { formatList } from '../../views/words/words.js';
+import { type HostedClient, isSyntheticAnswer } from './clients.js';
+import type { HostedRun } from '../programs/hosted-run.js';
+import type { NetworkParticipant } from '../programs/trace-reports.js';
+import type { HostedWorkload } from './workloads.js';
+
+type ClientLoadOptions = {
+  readonly run: HostedRun;
+  readonly clients: readonly HostedClient[];
+  readonly programs: readonly NetworkParticipant[];
+  readonly workload: HostedWorkload;
+  readonly requestsPerSecond: number;
+  readonly random: Random;
+  readonly onRequest: () => void;
+};
+
+/**
+ * At the end of a run, we read from all nodes until their answers match. We give up if the answers differ and none has
+ * changed for this long.
+ */
+const stableReadsDurationMs = 10_000;
+/** Once the faults have ended, the clients wait this long for the nodes to answer again. */
+const recoveryTimeoutMs = 30_000;
+/** Overall time limit for the reads at the end of a run, in case the nodes' answers keep changing. */
+const unstableReadsTimeoutMs = 60_000;
+const finalReadIntervalMs = 500;
+
+export class ClientLoad {
+  /** Whether any request has succeeded so far (got an answer other than an error). */
+  hasFulfilledRequest = false;
+  readonly #options: ClientLoadOptions;
+  #isRunning = false;
+
+  constructor(options: ClientLoadOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    this.#isRunning = true;
+    if (this.#options.requestsPerSecond > 0) this.#scheduleFrom(performance.now() + this.#drawIntervalMs());
+  }
+
+  stop(): void {
+    this.#isRunning = false;
+  }
+
+  async waitForAnswers(): Promise<void> {
+    const { run, clients } = this.#options;
+    while (clients.some(({ isFree }) => !isFree) && !run.isClosed) await run.sleep(20);
+  }
+
+  /** Returns a random time until the next request, such that the average rate is `requestsPerSecond`. */
+  #drawIntervalMs(): number {
+    const { random, requestsPerSecond } = this.#options;
+    return random.between(0, Math.round(2_000_000 / requestsPerSecond)) / 1_000;
+  }
+
+  /**
+   * Waits until `dueMs`, sends the requests that are due by then, and schedules the next ones. Several requests may be
+   * due, since a timer may be late by a millisecond or more.
+   */
+  #scheduleFrom(dueMs: number): void {
+    const { run, clients, random } = this.#options;
+    run.schedule(Math.max(0, dueMs - performance.now()), () => {
+      if (!this.#isRunning) return;
+      const now = performance.now();
+      let nextMs = dueMs;
+      while (nextMs <= now) {
+        const free = clients.filter(({ isFree }) => isFree);
+        const client = free[random.between(0, Math.max(0, free.length - 1))];
+        if (client === undefined) {
+          // All clients are busy, so we skip the overdue requests. The request rate thus drops to what the programs can
+          // serve.
+          nextMs = now + 1;
+          break;
+        }
+        void this.#sendNextRequest(client);
+        nextMs += this.#drawIntervalMs();
+      }
+      this.#scheduleFrom(nextMs);
+    });
+  }
+
+  async #sendNextRequest(client: HostedClient): Promise<void> {
+    const { workload, onRequest, clients } = this.#options;
+    const place = clients.indexOf(client);
+    const request = workload.nextRequest(place);
+    onRequest();
+    const answer = await client.sendRequest(request);
+    this.hasFulfilledRequest ||= answer.type !== 'error';
+    workload.observeAnswer(request, answer, place);
+  }
+
+  /** Sends the request to every program. Returns the answers in the order of the programs. */
+  async requestFromAll(request: MessageBody, isFinal = false): Promise<readonly MessageBody[]> {
+    const { clients, programs } = this.#options;
+    const answers: MessageBody[] = [];
+    await Promise.all(
+      clients.map(async (client, index) => {
+        // There may be fewer clients than programs, so a client may ask several.
+        for (let place = index; place < programs.length; place += clients.length)
+          answers[place] = await client.sendRequest(request, isFinal, programs[place]);
+      }),
+    );
+    return answers;
+  }
+
+  /** Reads the nodes' state at the end of the run, so that the checker can detect lost writes. */
+  async readFinalState(): Promise<void> {
+    const { finalRead } = this.#options.workload;
+    if (finalRead === null) await this.#readOnce(await this.#waitForRecovery());
+    else await this.#readUntilStable(finalRead);
+  }
+
+  /**
+   * Waits for the nodes to answer again after the faults, since a killed or partitioned node may need a while. Returns
+   * the nodes that answer without an error.
+   */
+  async #waitForRecovery(): Promise<readonly NetworkParticipant[]> {
+    const { run, programs, workload } = this.#options;
+    // If no request has ever succeeded, the run is inconclusive anyway, so there is no point in waiting.
+    if (!this.hasFulfilledRequest) return [];
+    const beganMs = run.loadAdjustedTimeMs();
+    for (let round = 0; ; round++) {
+      const answers = await this.requestFromAll(workload.probeRequest(), true);
+      const able = programs.filter((_, place) => answers[place]?.type !== 'error');
+      const silent = programs.filter((_, place) => isSyntheticAnswer(answers[place] ?? {}));
+      const isLate = run.loadAdjustedTimeMs() - beganMs > recoveryTimeoutMs;
+      if (run.isClosed || isLate || (silent.length === 0 && able.length > 0)) return able;
+      const problem =
+        silent.length === 0
+          ? 'all nodes answer with errors'
+          : `no answer from ${formatList(silent.map(({ name }) => name))}`;
+      if (round === 0) run.note('info', `${problem}: the clients will retry for up to ${recoveryTimeoutMs / 1_000} s`);
+      await run.sleep(finalReadIntervalMs);
+    }
+  }
+
+  /**
+   * Sends the workload's last requests, to find out whether data was lost. We ask only the nodes in `able`, since the
+   * others would refuse or stay silent.
+   */
+  async #readOnce(able: readonly NetworkParticipant[]): Promise<void> {
+    const { run, clients, workload } = this.#options;
+    for (const [place, request] of workload.lastRequests().entries()) {
+      if (run.isClosed) return;
+      await clients[place % clients.length]?.sendRequest(request, false, able[place % able.length]);
+    }
+  }
+
+  /**
+   * Repeats the final read until all nodes give the same answer in two consecutive rounds. Gives up if the answers
+   * settle without agreeing, or keep changing for too long.
+   */
+  async #readUntilStable(request: MessageBody): Promise<void> {
+    const { run } = this.#options;
+    const beganMs = run.loadAdjustedTimeMs();
+    let changedMs = beganMs;
+    let before: readonly string[] = [];
+    for (let round = 0; !run.isClosed; round++) {
+      const answers = await this.requestFromAll(request, true);
+      const texts = answers.map(comparableText);
+      const hasChanged = texts.some((text, place) => text !== before[place]);
+      const isAgreed = new Set(texts).size === 1;
+      if (!hasChanged && isAgreed) return;
+      const nowMs = run.loadAdjustedTimeMs();
+      if (hasChanged) changedMs = nowMs;
+      const limitMs = answers.some(({ type }) => type === 'error') ? recoveryTimeoutMs : stableReadsDurationMs;
+      if (nowMs - changedMs > limitMs || nowMs - beganMs > unstableReadsTimeoutMs) return;
+      // Report differing answers only once, and only after the second read, since the nodes often agree by then.
+      if (round === 1 && !isAgreed) {
+        const seconds = stableReadsDurationMs / 1_000;
+        run.note(
+          'info',
+          'the last step of the test reads from the nodes, and their answers still differ. ' +
+            'paxos-tui keeps reading until they agree. ' +
+            `It gives up if nothing changes for ${seconds} s`,
+        );
+      }
+      before = texts;
+      await run.sleep(finalReadIntervalMs);
+    }
+  }
+}
+
+/**
+ * Returns a canonical text for comparing answers. It omits message ids, and sorts arrays, since they represent sets.
+ */
+export const comparableText = ({ in_reply_to: _, msg_id: __, ...answer }: MessageBody): string =>
+  JSON.stringify(
+    Object.entries(answer).map(([name, value]) => [
+      name,
+      Array.isArray(value) ? value.map((each) => JSON.stringify(each)).sort() : value,
+    ]),
+  );

@@ -1,0 +1,135 @@
+/**
+ * The in-process network between hosted programs (the user's programs under test). It loses and delays messages at
+ * random, by the same fault rules as the Paxos simulator. The random numbers come from the seed.
+ *
+ * Client messages are exempt from network-wide fault rules, so that a wrong or missing answer can be blamed on the
+ * programs. Only a rule that names a sender or a receiver can affect a client message.
+ */
+import { createBurstLossTracker, deliveryFaultOf, drawDeliveryDelays } from '../../faults/fate.js';
+import { createHeldMessages, type HeldMessages, type ReleaseAction } from '../../faults/held-messages.js';
+import { paces } from '../../faults/pace.js';
+import { isHeldByRule } from '../../faults/rules.js';
+import type { FaultSettings } from '../../faults/settings.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import type { MessageKey } from '../../paxos/node-runner.js';
+import type { NetworkParticipant, TraceReporter } from '../programs/trace-reports.js';
+import type { MessageBody } from '../../paxos/settings/hosted.js';
+
+export type HostedEnvelope = {
+  readonly key: MessageKey;
+  readonly from: NetworkParticipant;
+  /**
+   * The `src` field of the message. Usually this is the name of the participant `from`. A node that forwards a client's
+   * request may put the client's name here instead.
+   */
+  readonly src: string;
+  readonly to: NetworkParticipant;
+  readonly body: MessageBody;
+  /** The body as JSON text. The sender's own formatting is kept where possible. */
+  readonly text: string;
+};
+
+type Envelope = Pick<HostedEnvelope, 'key' | 'from' | 'to'>;
+
+export type NetworkOptions<Mail extends Envelope> = {
+  readonly traceReporter: Pick<TraceReporter, 'reportMessageFate'>;
+  readonly isClient: (node: NodeId) => boolean;
+  readonly deliver: (envelope: Mail) => void;
+  /** Returns the message type as the program names it. Fault rules can match on this type. */
+  readonly messageTypeOf: (envelope: Mail) => string;
+};
+
+export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
+  readonly #options: NetworkOptions<Mail>;
+  readonly #links = createBurstLossTracker();
+  readonly #held = new Map<NodeId, HeldMessages<Mail>>();
+  readonly #timers = new Set<NodeJS.Timeout>();
+  faultSettings: FaultSettings;
+  /** The faults that apply to messages from and to clients. */
+  #clientFaults: FaultSettings;
+  #isQuiet = true;
+
+  constructor(settings: FaultSettings, options: NetworkOptions<Mail>) {
+    this.#options = options;
+    this.faultSettings = settings;
+    this.#clientFaults = settings;
+    this.setFaults(settings);
+  }
+
+  setFaults(settings: FaultSettings): void {
+    this.faultSettings = settings;
+    this.#clientFaults = { ...settings, rules: settings.rules.filter(({ from, to }) => from !== null || to !== null) };
+    this.#isQuiet = settings.rules.length === 0 && settings.groups.length === 0;
+  }
+
+  send(envelope: Mail): void {
+    if (this.#isQuiet) {
+      this.#options.deliver(envelope);
+      return;
+    }
+    const { key, from, to } = envelope;
+    const { isClient, traceReporter } = this.#options;
+    const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
+    const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
+    const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
+    // `bursts` says whether this link is in a burst of message loss, according to `faultSettings`. Client messages
+    // follow `#clientFaults` instead, so we do not apply `bursts` to them.
+    const delaysMs = drawDeliveryDelays(
+      settings,
+      paces.full,
+      copy,
+      settings === this.faultSettings ? bursts : undefined,
+    );
+    const fate = deliveryFaultOf(delaysMs, paces.full);
+    if (fate !== null) traceReporter.reportMessageFate(to, key, fate.fate, fate.delayMs);
+    const isHeld = isHeldByRule(settings, copy);
+    for (const delayMs of delaysMs) this.#schedule(delayMs, () => this.#arrive(envelope, isHeld));
+  }
+
+  /**
+   * Delivers or drops a message that a fault rule is holding back. Returns false if no such message is held for the
+   * node.
+   */
+  release(node: NodeId, key: MessageKey, how: ReleaseAction): boolean {
+    return this.#held.get(node)?.release(key, how) ?? false;
+  }
+
+  /** Drops the held messages for a node whose program has exited. */
+  dropMessagesFor(node: NodeId): void {
+    this.#held.delete(node);
+  }
+
+  close(): void {
+    for (const timer of this.#timers) clearTimeout(timer);
+  }
+
+  #schedule(delayMs: number, act: () => void): void {
+    if (delayMs === 0) {
+      act();
+      return;
+    }
+    const timer = setTimeout(() => {
+      this.#timers.delete(timer);
+      act();
+    }, delayMs);
+    this.#timers.add(timer);
+  }
+
+  #arrive(envelope: Mail, isHeld: boolean): void {
+    const { deliver, traceReporter } = this.#options;
+    if (!isHeld) {
+      deliver(envelope);
+      return;
+    }
+    const { to, key } = envelope;
+    let held = this.#held.get(to.node);
+    if (held === undefined) {
+      held = createHeldMessages<Mail>({
+        deliver,
+        reportHeldOrLost: (each, what) => traceReporter.reportMessageFate(to, each, what, 0),
+      });
+      this.#held.set(to.node, held);
+    }
+    if (!held.add(key, envelope)) traceReporter.reportMessageFate(to, key, 'lost', 0);
+  }
+}

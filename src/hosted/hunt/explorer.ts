@@ -1,0 +1,101 @@
+/**
+ * Chooses the next schedule (sequence of commands) to test, as a coverage-guided fuzzer does. Half of the schedules are
+ * completely random. The others replay a prefix of an earlier schedule, and then continue at random. The prefix is cut
+ * at a random point, at or before the last command that found new coverage.
+ */
+import { hashNumbers, seededRandom } from '../../faults/random.js';
+import type { HostedRunPlan } from '../plan.js';
+import { createWorkload } from '../clients/workloads.js';
+import type { HostedWorkloadName } from '../../paxos/settings/hosted.js';
+import { formatHuntCommand, type PlayedCommand } from './command.js';
+import type { HuntFault, SchedulePlan } from './random-schedule.js';
+
+type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'> & {
+  readonly faults: readonly HuntFault[];
+};
+
+type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
+
+/**
+ * A schedule may reuse a prefix of an earlier schedule, but only of one whose number is lower by at least this much.
+ * For example, schedule 20 may build on schedule 4, and can run in parallel with schedules 5 to 19.
+ *
+ * Parallel schedules finish in any order. Without the distance, that order would affect the search, and the same seed
+ * would not always give the same result.
+ */
+export const scheduleDistance = 16;
+
+/**
+ * Maximum number of client requests in a schedule. A few requests are enough to expose a bug in consensus on one value.
+ * Bugs in logs and transactions take many more requests.
+ */
+const requestsMaxOf = (workload: HostedWorkloadName): number => (workload === 'consensus' ? 5 : 128);
+
+export class Explorer {
+  readonly #options: ExplorerOptions;
+  /**
+   * All behaviours seen so far. The search uses this set to tell whether a schedule found something new. A behaviour is
+   * two consecutive events at one node, with the node's reaction to each. For example, the node gets a prepare and then
+   * an accept. Numbers and string values are blanked out (see `behaviourOf`).
+   */
+  readonly #behaviours = new Set<string>();
+  readonly #beginnings: KnownBeginning[] = [];
+
+  constructor(options: ExplorerOptions) {
+    this.#options = options;
+  }
+
+  get behaviourCount(): number {
+    return this.#behaviours.size;
+  }
+
+  /**
+   * Plans the schedule with this number. The plan may build on any schedule numbered up to `schedule -
+   * scheduleDistance`. Pass the results of all those schedules to `learn` before you call this method.
+   */
+  plan(schedule: number): SchedulePlan {
+    const { seed, workload, workloadSizes, faults } = this.#options;
+    const random = seededRandom(hashNumbers(seed, schedule));
+    const known = this.#beginnings.filter((each) => each.schedule <= schedule - scheduleDistance);
+    const isNew = known.length === 0 || random.between(0, 1) === 0;
+    const base = isNew ? undefined : known[random.between(0, known.length - 1)];
+    const beginning = base?.beginning.slice(0, random.between(1, base.beginning.length)) ?? [];
+    const requestSeed = base?.requestSeed ?? schedule;
+    return {
+      ...{ random, faults, beginning, requestSeed, requestsMax: requestsMaxOf(workload) },
+      workload: createWorkload(workload, seededRandom(hashNumbers(seed, requestSeed, 0)), workloadSizes),
+    };
+  }
+
+  /**
+   * Adds a finished schedule to the coverage (`#behaviours`). If the schedule showed new behaviours, we save its
+   * commands up to the last new behaviour. Later schedules can begin with these commands.
+   */
+  learn(schedule: number, played: readonly PlayedCommand[]): void {
+    const before = new Map<string, string>();
+    let last = -1;
+    for (const [place, { command, answer }] of played.entries()) {
+      const node = 'to' in command ? command.to : 'node' in command ? command.node : '';
+      const now = behaviourOf(formatHuntCommand(command), answer);
+      const behaviour = `${before.get(node)}\n${now}`;
+      before.set(node, now);
+      if (this.#behaviours.has(behaviour)) continue;
+      this.#behaviours.add(behaviour);
+      last = place;
+    }
+    const { requestSeed } = this.plan(schedule);
+    const beginning = played.slice(0, last + 1).map(({ command }) => command);
+    if (last >= 0) this.#beginnings.push({ schedule, requestSeed, beginning });
+  }
+}
+
+/**
+ * Reduces a command and the programs' reactions to their shape, by blanking out numbers and string values. For example,
+ * "prepare ballot 3" and "prepare ballot 7" then count as the same behaviour.
+ */
+const behaviourOf = (command: string, answer: readonly string[]): string =>
+  [command, ...answer]
+    .join('\n')
+    .replaceAll(/"(?:[^"\\]|\\.)*"(?!:)/g, '""')
+    .replaceAll(/\d+/g, '0')
+    .replaceAll(/([^,[]+)(?:,\1)+/g, '$1');

@@ -1,0 +1,300 @@
+/**
+ * The bug hunt. Searches for a schedule (a sequence of commands such as "deliver" or "kill") that makes the user's
+ * programs violate a property. Then shrinks that schedule by removing commands.
+ *
+ * Its parts: a cluster that performs one command at a time (hunted-cluster.ts, silence.ts), random schedules
+ * (random-schedule.ts), the choice of the next schedule (explorer.ts), and schedules as text (command.ts).
+ */
+import { EventEmitter, once } from 'node:events';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { RecordedRun } from '../../cluster/recorded-run.js';
+import { Teardown } from '../../cluster/run/teardown.js';
+import type { HostedRunPlan } from '../plan.js';
+import type { TraceRecord } from '../../schema/trace.js';
+import { shorterLists } from '../../sim/shrink/shorter-lists.js';
+import type { HuntCommand, PlayedCommand } from './command.js';
+import { Explorer, scheduleDistance } from './explorer.js';
+import { type Failure, HuntedCluster, type HuntedProgram } from './hunted-cluster.js';
+import { type HuntFault, playRandomSchedule } from './random-schedule.js';
+
+export type PlayedSchedule = {
+  readonly played: readonly PlayedCommand[];
+  readonly failure: Failure | null;
+  readonly recording: readonly TraceRecord[];
+  /** Whether the schedule was played on new processes, which cannot remember an earlier schedule. */
+  readonly isFresh: boolean;
+};
+export type FailedSchedule = PlayedSchedule & { readonly failure: Failure };
+
+export type HuntOptions = {
+  readonly plan: HostedRunPlan;
+  readonly guardPath: string;
+  readonly programVersion: string;
+  readonly faults: readonly HuntFault[];
+};
+
+/** What we learn about the programs before the search, by playing a schedule without faults. */
+export type Habits = {
+  readonly fulfilledRequests: number;
+  /**
+   * Whether the programs react identically when the same schedule is played again. If not, they use timers or random
+   * numbers.
+   */
+  readonly isRepeatable: boolean;
+};
+
+/** The longest time that we wait for a program to send a message on its own, for example on a timer. */
+const patienceMs = 5_000;
+/**
+ * Some programs send messages on a timer, so the search sometimes has to wait for a message. A trial run measures the
+ * longest such wait. During the search, we wait at most this many times as long, and never more than `patienceMs`.
+ */
+const patiencePauses = 4;
+/**
+ * Number of clusters for each processor. While one cluster waits for its programs, another one can use the processor.
+ */
+const clustersPerProcessor = 3;
+const clustersMax = 8;
+const habitRounds = 4;
+const shrunkSchedulesMax = 2;
+const furtherSchedules = 16;
+
+export class Hunt {
+  /**
+   * The shortest failing schedule so far, confirmed on freshly started programs. If the search is interrupted, this
+   * schedule is reported.
+   */
+  shortest: FailedSchedule | null = null;
+  readonly #program: HuntedProgram;
+  readonly #explorer: Explorer;
+  readonly #teardown = new Teardown();
+  readonly #clusters = new Set<HuntedCluster>();
+  #clusterCount = 0;
+  /** Idle clusters, kept so that later schedules can reuse them. */
+  readonly #idle: HuntedCluster[] = [];
+  #isReusable = false;
+  #isClosed = false;
+
+  /** Creates the working folder of the programs under test. Throws a one-sentence error if that fails. */
+  constructor({ plan, guardPath, programVersion, faults }: HuntOptions) {
+    const run = new RecordedRun(guardPath, this.#teardown, 'your programs might be left running');
+    const environmentMarker = `PAXOS_TUI_HOSTED=${run.tokens.viewToken.slice(0, 16)}`;
+    run.guard.addEnvironmentMarker(environmentMarker);
+    const { folder, guard } = run;
+    this.#program = {
+      ...{ plan, guard, programVersion, folder: folder.path, environmentMarker },
+      ...{ patienceMs, longestPauseMs: 0 },
+    };
+    this.#explorer = new Explorer({ ...plan, faults });
+  }
+
+  get behaviourCount(): number {
+    return this.#explorer.behaviourCount;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([...this.#clusters].map((cluster) => cluster.close()));
+    await this.#teardown.run();
+  }
+
+  /**
+   * Finds out whether the tested programs can be reset with an `init` message, which saves starting new processes for
+   * each test.
+   *
+   * 1. Play a schedule without faults on new processes.
+   * 2. Play it again on new processes.
+   * 3. Send `init` to processes that were already used, and play it a third time.
+   *
+   * If the programs react identically all three times, we reuse processes from now on. The reset might still be
+   * incomplete, so we confirm every failing schedule on new processes before reporting it.
+   */
+  async watchHabits(): Promise<Habits | { readonly startProblem: string }> {
+    let fulfilledRequests = 0;
+    const first = await this.#withCluster(true, async (cluster) => {
+      const plan = { ...this.#explorer.plan(0), faults: [], requestsMax: 5 };
+      const { observeAnswer } = plan.workload;
+      plan.workload.observeAnswer = (request, answer, client) => {
+        if (answer.type !== 'error') fulfilledRequests++;
+        observeAnswer(request, answer, client);
+      };
+      const played: PlayedCommand[] = [];
+      // Plays several short random schedules in a row, without restarting the cluster.
+      for (let round = 0; round < habitRounds; round++) played.push(...(await playRandomSchedule(cluster, plan, true)));
+      return resultOf(cluster, played);
+    });
+    if ('startProblem' in first) return first;
+    const { longestPauseMs } = this.#program;
+    if (longestPauseMs > 0) {
+      this.#program.patienceMs = Math.min(patienceMs, patiencePauses * longestPauseMs);
+      return { fulfilledRequests, isRepeatable: false };
+    }
+    const commands = commandsOf(first);
+    const isLikeFirst = ({ played }: PlayedSchedule): boolean =>
+      JSON.stringify(played) === JSON.stringify(first.played);
+    this.#isReusable = true;
+    const isRepeatable = isLikeFirst(await this.replay(commands));
+    this.#isReusable = isRepeatable && isLikeFirst(await this.replay(commands, false));
+    return { fulfilledRequests, isRepeatable };
+  }
+
+  /**
+   * Searches for failing schedules, and resolves with them, shortest first. After the first failure, the search tries
+   * `furtherSchedules` more schedules, in the hope of a failure that is easier to shrink. The search also ends as soon
+   * as `isOver` returns true.
+   */
+  async search(isOver: () => boolean, onSchedule: (count: number) => void): Promise<readonly FailedSchedule[]> {
+    const results: (PlayedSchedule | null)[] = [];
+    const failed: (FailedSchedule & { readonly schedule: number })[] = [];
+    let [next, learned, finished, last] = [0, 0, 0, Number.POSITIVE_INFINITY];
+    const explorer = new EventEmitter();
+    const work = async (): Promise<void> => {
+      while (next <= last && !isOver()) {
+        const schedule = next++;
+        while (learned <= schedule - scheduleDistance && !isOver()) await once(explorer, 'learned');
+        if (isOver()) break;
+        const result = await this.#playSchedule(schedule, isOver);
+        if (result.failure === null && isOver()) break;
+        results[schedule] = result;
+        if (result.failure !== null) {
+          failed.push({ ...result, failure: result.failure, schedule });
+          this.#keepIfShortest({ ...result, failure: result.failure });
+          last = Math.min(last, schedule + furtherSchedules);
+        }
+        for (let done = results[learned]; done != null; done = results[learned]) {
+          this.#explorer.learn(learned, done.played);
+          results[learned++] = null;
+        }
+        explorer.emit('learned');
+        onSchedule(++finished);
+      }
+      explorer.emit('learned');
+    };
+    await Promise.all(
+      Array.from({ length: Math.min(clustersMax, clustersPerProcessor * availableParallelism()) }, work),
+    );
+    return failed
+      .filter(({ schedule }) => schedule <= last)
+      .sort((one, other) => one.played.length - other.played.length || one.schedule - other.schedule);
+  }
+
+  /**
+   * Plays the commands. Skips an impossible command, such as the delivery of a message that was never sent.
+   *
+   * Then delivers the remaining messages, oldest first, until `stepsMax` commands have been played in total. Stops as
+   * soon as the programs fail a check.
+   */
+  async replay(commands: readonly HuntCommand[], isFresh = true, stepsMax = 0): Promise<PlayedSchedule> {
+    const result = await this.#withCluster(isFresh, async (cluster) => {
+      const played: PlayedCommand[] = [];
+      for (const command of commands) {
+        const step = await cluster.perform(command);
+        if (step !== null) played.push(step);
+        if (cluster.failure !== null) break;
+      }
+      while (cluster.failure === null && played.length < stepsMax) {
+        const message = cluster.inFlight.find(({ to }) => cluster.isUp(to));
+        if (message === undefined) break;
+        const { from, to, words } = message;
+        const step = await cluster.perform({ type: 'deliver', from, to, words });
+        if (step !== null) played.push(step);
+      }
+      return resultOf(cluster, played);
+    });
+    return 'startProblem' in result ? startFailure(result.startProblem) : result;
+  }
+
+  /**
+   * Shrinks the shortest failing schedules: removes commands as long as the same property is still violated. Returns
+   * the shortest result.
+   */
+  async shrink(failed: readonly FailedSchedule[], onReplay: () => void): Promise<FailedSchedule> {
+    const shrunk = await Promise.all(
+      failed.slice(0, shrunkSchedulesMax).map((each) => this.#shrinkOne(each, onReplay)),
+    );
+    return shrunk.reduce((best, each) => (each.played.length < best.played.length ? each : best));
+  }
+
+  async #shrinkOne(first: FailedSchedule, onReplay: () => void): Promise<FailedSchedule> {
+    let best = first;
+    const replaceBy = async (commands: readonly HuntCommand[]): Promise<readonly HuntCommand[] | null> => {
+      const shorter = await this.#confirm(await this.replay(commands, false, best.played.length - 1));
+      if (this.#isClosed) return null;
+      const isFailing = hasFailed(shorter) && shorter.failure.property === first.failure.property;
+      if (isFailing) best = shorter;
+      this.#keepIfShortest(best);
+      onReplay();
+      return isFailing ? commandsOf(best) : null;
+    };
+    // Tries to remove the kills first. Restarting a killed program is slow, so fewer kills speed up all later replays.
+    const kills = commandsOf(first).filter(({ type }) => type === 'kill');
+    if (kills.length > 1) await replaceBy(commandsOf(best).filter(({ type }) => type !== 'kill'));
+    for (const kill of kills)
+      if (commandsOf(best).includes(kill)) await replaceBy(commandsOf(best).filter((command) => command !== kill));
+    const search = shorterLists(commandsOf(best));
+    for (let next = search.next(); next.done !== true; ) next = search.next(await replaceBy(next.value));
+    return best;
+  }
+
+  #keepIfShortest(failed: FailedSchedule): void {
+    // `close` kills the programs, so any later failure is our own doing and must not be reported.
+    if (!this.#isClosed && failed.played.length < (this.shortest?.played.length ?? Number.POSITIVE_INFINITY))
+      this.shortest = failed;
+  }
+
+  async #playSchedule(schedule: number, isOver: () => boolean): Promise<PlayedSchedule> {
+    const plan = this.#explorer.plan(schedule);
+    const isTimed = this.#program.longestPauseMs > 0;
+    const result = await this.#withCluster(false, async (cluster) =>
+      resultOf(cluster, await playRandomSchedule(cluster, plan, isTimed, isOver)),
+    );
+    return 'startProblem' in result ? startFailure(result.startProblem) : await this.#confirm(result);
+  }
+
+  /**
+   * If a schedule failed on reused processes, replays it on new processes to confirm the failure. If the replay passes,
+   * we conclude that the reused processes had kept state from an earlier schedule, and we stop reusing processes.
+   */
+  async #confirm(result: PlayedSchedule): Promise<PlayedSchedule> {
+    if (result.failure === null || result.isFresh) return result;
+    const again = await this.replay(commandsOf(result));
+    if (again.failure === null) this.#isReusable = false;
+    return again;
+  }
+
+  /** Calls `use` with a cluster. If `isFresh` is set, the cluster has new processes rather than reused ones. */
+  async #withCluster<Result>(
+    isFresh: boolean,
+    use: (cluster: HuntedCluster) => Promise<Result>,
+  ): Promise<Result | { readonly startProblem: string }> {
+    if (this.#isClosed) return { startProblem: 'the search was stopped' };
+    const folder = join(this.#program.folder, String(this.#clusterCount++));
+    const reused = this.#isReusable && !isFresh ? this.#idle.pop() : undefined;
+    const cluster = reused ?? new HuntedCluster(this.#program, folder);
+    this.#clusters.add(cluster);
+    const startProblem = await cluster.start();
+    try {
+      return startProblem === null ? await use(cluster) : { startProblem };
+    } finally {
+      const isNeeded = this.#isReusable && (!isFresh || this.#idle.length === 0);
+      if (isNeeded && cluster.failure?.property !== 'crash') this.#idle.push(cluster);
+      else {
+        await cluster.close();
+        this.#clusters.delete(cluster);
+      }
+    }
+  }
+}
+
+const resultOf = (cluster: HuntedCluster, played: readonly PlayedCommand[]): PlayedSchedule => ({
+  ...{ played, failure: cluster.failure, recording: cluster.recording(), isFresh: cluster.runCount === 1 },
+});
+
+const hasFailed = (result: PlayedSchedule): result is FailedSchedule => result.failure !== null;
+const commandsOf = ({ played }: PlayedSchedule): readonly HuntCommand[] => played.map(({ command }) => command);
+
+const startFailure = (text: string): FailedSchedule => ({
+  ...{ played: [], recording: [], isFresh: true },
+  failure: { property: 'crash', text, evidence: [] },
+});

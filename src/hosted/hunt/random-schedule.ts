@@ -1,0 +1,179 @@
+/**
+ * Plays a random schedule, choosing each command as it goes. A schedule has no clock: time is the number of commands
+ * (such as "deliver" or "kill") played so far. Each message gets a random delay, and the message that is due first is
+ * delivered next. Most delays are short and a few are very long, since many consensus bugs need a message that arrives
+ * very late.
+ */
+import type { Random } from '../../faults/random.js';
+import type { HostedWorkload } from '../clients/workloads.js';
+import type { HuntCommand, PlayedCommand } from './command.js';
+import type { HuntedCluster, InFlight } from './hunted-cluster.js';
+
+/** The optional faults of a random schedule. Messages are reordered in any case. */
+export const huntFaults = ['loss', 'kill'] as const;
+export type HuntFault = (typeof huntFaults)[number];
+
+export type SchedulePlan = {
+  readonly random: Random;
+  readonly workload: HostedWorkload;
+  readonly faults: readonly HuntFault[];
+  /** The commands to play first, taken from an earlier schedule. */
+  readonly beginning: readonly HuntCommand[];
+  /**
+   * The seed from which client requests are generated. A schedule that replays the beginning of an earlier one inherits
+   * this seed, so that the replayed requests are the same.
+   */
+  readonly requestSeed: number;
+  readonly requestsMax: number;
+};
+
+/**
+ * A client request or a node restart, planned for the time `due`. The function `command` builds the command at that
+ * time, or returns null if no client is free to send the request.
+ */
+type PlannedCommand = { readonly due: number; readonly command: () => HuntCommand | null };
+
+const spreadMax = 7;
+const commandsMax = 1_000;
+/** After a client request is refused, we play this many commands before we try again. */
+const retryAfterCommands = 8;
+/** Maximum number of times that a schedule waits for the timers of programs. */
+const waitsMax = 10;
+/**
+ * Wall-clock limit for one schedule, used only for programs with timers. Such programs send heartbeats forever, and
+ * waiting for each heartbeat takes real time.
+ */
+const timedScheduleMsMax = 5_000;
+
+/**
+ * Plays a random schedule. Set `isTimed` if the programs have timers: the schedule may then wait for them to send
+ * something. Returns early once `isOver` returns true, so that a slow schedule cannot overrun the search's time limit.
+ */
+export async function playRandomSchedule(
+  cluster: HuntedCluster,
+  { random, workload, faults, beginning, requestsMax }: SchedulePlan,
+  isTimed: boolean,
+  isOver = (): boolean => false,
+): Promise<readonly PlayedCommand[]> {
+  const played: PlayedCommand[] = [];
+  let refusedRequests = 0;
+  const play = async (command: HuntCommand): Promise<boolean> => {
+    const step = await cluster.perform(command);
+    if (step !== null) played.push(step);
+    for (const { client, request, answer } of cluster.answered.splice(0)) {
+      workload.observeAnswer(request, answer, client);
+      if (answer.type === 'error') refusedRequests++;
+    }
+    return step !== null;
+  };
+  for (const command of beginning) {
+    if (cluster.failure !== null || isOver()) return played;
+    await play(
+      command.type === 'ask' ? { ...command, body: workload.nextRequest(clientIndexOf(command.client)) } : command,
+    );
+  }
+
+  const names = cluster.nodes.map(({ name }) => name);
+  const anyNode = (): string => names[random.between(0, names.length - 1)] ?? '';
+  const isLucky = (one: number): boolean => random.between(1, one) === 1;
+  /**
+   * Some links are fast and others are slow. Each link gets a random number, its spread, for the whole schedule. On a
+   * link with spread n, a message is delayed by 2^(n-1) to 2^n commands. For example, spread 3 means 4 to 8 commands.
+   */
+  const spreads = new Map<string, number>();
+  const drawDelay = ({ from, to }: InFlight): number => {
+    const spread = spreads.get(`${from} ${to}`) ?? random.between(0, spreadMax);
+    spreads.set(`${from} ${to}`, spread);
+    return random.between((2 ** spread) >> 1, 2 ** spread);
+  };
+  const lossPercent = faults.includes('loss') && isLucky(4) ? random.between(1, 25) : 0;
+  const horizon = 2 ** random.between(1, 4);
+  const planned: PlannedCommand[] = [];
+  const planRequest = (due: number): void => {
+    const command = (): HuntCommand | null => {
+      const name = cluster.clients.find(({ pending }) => pending === null)?.name;
+      if (name === undefined) return null;
+      return { type: 'ask', client: name, node: anyNode(), body: workload.nextRequest(clientIndexOf(name)) };
+    };
+    planned.push({ due, command });
+  };
+  // At least half of the schedules have just two requests. Two are enough to expose most consensus bugs, and further
+  // requests can hide those bugs.
+  const requestCount = 2 + random.between(0, 1) * random.between(0, requestsMax - 2);
+  for (let count = 0, due = 0; count < requestCount; count++) {
+    // The first requests, one per client, come at about the same time. Each later request follows after a random gap.
+    due = count < cluster.clients.length ? random.between(0, horizon) : due + random.between(0, horizon);
+    planRequest(due);
+  }
+  // The commands taken over from an earlier schedule (`beginning`) may have killed a node without restarting it.
+  for (const node of names.filter((name) => !cluster.isUp(name))) await play({ type: 'restart', node });
+  const hasKill = faults.includes('kill') && isLucky(2);
+  /**
+   * Whether we avoid killing a node while it has an unanswered client request. True in three of four schedules: if we
+   * always allowed such kills, few clients would get an answer.
+   */
+  const sparesBusyNodes = !isLucky(4);
+  /**
+   * Called right after a node has sent a message. Sometimes kills the node, to expose a program that forgets what it
+   * has just promised or accepted. Also plans the node's restart, and new client requests to replace those lost in the
+   * kill.
+   */
+  const killAfterSending = async (node: string, now: number): Promise<void> => {
+    const lostRequests = cluster.clients.filter(({ pending }) => pending?.node === node).length;
+    if (lostRequests > 0 && sparesBusyNodes) return;
+    if (!isLucky(lostRequests === 0 ? 2 : 8) || !(await play({ type: 'kill', node }))) return;
+    const due = now + random.between(0, 1) * random.between(0, horizon);
+    planned.push({ due, command: () => ({ type: 'restart', node }) });
+    for (let count = 0; count < lostRequests; count++) planRequest(due + random.between(0, horizon));
+  };
+
+  const untilMs = isTimed ? performance.now() + timedScheduleMsMax : Number.POSITIVE_INFINITY;
+  const sent = new Map<InFlight, { readonly at: number; readonly due: number }>();
+  for (let now = 0, waits = 0; played.length < commandsMax && cluster.failure === null; now++) {
+    if (isOver()) return played;
+    if (performance.now() > untilMs) break;
+    for (const message of cluster.inFlight) {
+      if (!sent.has(message)) sent.set(message, { at: now, due: now + drawDelay(message) });
+    }
+    const message = firstDue(
+      cluster.inFlight.filter(({ to }) => cluster.isUp(to)),
+      (each) => sent.get(each)?.due ?? now,
+    );
+    const isWaiting = cluster.clients.some(({ pending }) => pending !== null);
+    // A program with timers may refuse a request because it needs more time, for example to elect a leader. So the
+    // refused requests are sent again later.
+    const isRefused = isTimed && refusedRequests > 0 && waits < waitsMax;
+    for (; isRefused && refusedRequests > 0; refusedRequests--) planRequest(now + retryAfterCommands);
+    // Ends the schedule if no client is waiting and nothing more is planned. Further deliveries could not change what
+    // the clients have observed.
+    if (!isWaiting && planned.length === 0) break;
+    if (message === undefined && isTimed && (isWaiting || isRefused) && waits < waitsMax) {
+      waits = (await play({ type: 'wait' })) ? waits + 1 : waitsMax;
+      if (cluster.inFlight.length > 0) continue;
+    }
+    const plan = firstDue(planned, ({ due }) => due);
+    if (plan !== undefined && (message === undefined || plan.due <= (sent.get(message)?.due ?? now))) {
+      planned.splice(planned.indexOf(plan), 1);
+      const command = plan.command();
+      if (command !== null) await play(command);
+      continue;
+    }
+    if (message === undefined) break;
+    const { from, to, words } = message;
+    const isLost = random.between(1, 100) <= lossPercent;
+    const inFlightBefore = cluster.inFlight.length;
+    await play({ type: isLost ? 'lose' : 'deliver', from, to, words });
+    const hasSent = cluster.inFlight.length >= inFlightBefore;
+    if (hasKill && hasSent) await killAfterSending(to, now);
+  }
+  if (workload.finalRead !== null && cluster.failure === null) await play({ type: 'read-all' });
+  return played;
+}
+
+const clientIndexOf = (name: string): number => Number(name.slice(1));
+
+const firstDue = <Item>(items: readonly Item[], dueOf: (item: Item) => number): Item | undefined =>
+  items.reduce<Item | undefined>(
+    (first, each) => (first === undefined || dueOf(each) < dueOf(first) ? each : first),
+    undefined,
+  );

@@ -1,0 +1,277 @@
+/**
+ * The parts common to all runs of hosted programs (the user's programs under test): the recording, notes for the user,
+ * timers and time limits. Timers are cancelled when the run ends. Time limits are extended while other software keeps
+ * the machine busy.
+ */
+import { randomBytes } from 'node:crypto';
+import type { OrphanGuard } from '../../cluster/run/guard.js';
+import type { JournalEntry } from '../../cluster/run/journal.js';
+import { RecordedRun } from '../../cluster/recorded-run.js';
+import type { RunFolder } from '../../cluster/run/run-folder.js';
+import type { Teardown } from '../../cluster/run/teardown.js';
+import type { Preset } from '../../schema/preset.js';
+import type { ProcessEvent, TraceRecord } from '../../schema/trace.js';
+import { type BusyTime, createProcessorReader, MachineLoad, type ProcessorTimes } from './machine-load.js';
+import type { Program } from './program.js';
+import { type NetworkParticipant, TraceReporter } from './trace-reports.js';
+
+export type HostedRunOptions = {
+  readonly guardPath: string;
+  readonly programVersion: string;
+  /** Reads the machine's CPU time counters. Tests replace this function. */
+  readonly readProcessorTimes?: () => ProcessorTimes | null;
+};
+
+/** How often we check whether a slow program is still starting up. */
+const slowStartPollIntervalMs = 1_000;
+const slowStartPollsMax = 60;
+/**
+ * If all CPUs are busy, a program gets extra time to start as long as its `processorTicks` grow by at least this much
+ * between two checks. One tick is 10 ms.
+ */
+const progressTicksMin = 5;
+
+/**
+ * Waits up to `limitMs` for a program's first answer. If all CPUs are busy, the program may be slow rather than stuck,
+ * so we keep waiting while `processorTicks` grows. The ticks count the time that the program spends running or waiting
+ * for a CPU.
+ */
+export async function waitForStart<Answer>(
+  limitMs: number,
+  {
+    waitForAnswer,
+    processorTicks,
+    isMachineFull,
+    onSlow,
+  }: {
+    readonly waitForAnswer: (ms: number) => Promise<Answer | 'late'>;
+    readonly processorTicks: () => number | null;
+    readonly isMachineFull: () => boolean;
+    readonly onSlow: () => void;
+  },
+): Promise<Answer | 'late'> {
+  let answer = await waitForAnswer(limitMs);
+  for (let looks = 0; answer === 'late' && looks < slowStartPollsMax && isMachineFull(); looks++) {
+    const before = processorTicks();
+    answer = await waitForAnswer(slowStartPollIntervalMs);
+    const after = processorTicks();
+    if (answer !== 'late') break;
+    if (before === null || after === null || after - before < progressTicksMin) break;
+    if (looks === 0) onSlow();
+  }
+  return answer;
+}
+
+/** Name of the environment variable that marks hosted programs and all processes that they start. */
+const markerEnvironmentVariable = 'PAXOS_TUI_HOSTED';
+const machineLoadIntervalMs = 1_000;
+const processorShortageTexts = {
+  ours: 'a request got no answer, perhaps because your nodes keep all CPUs of this machine busy',
+  theirs: 'a request got no answer, perhaps because other software keeps this machine busy',
+};
+const withdrawnWarningPrefix = 'no longer true: ';
+export const parseWithdrawnWarning = (note: string): string | null =>
+  note.startsWith(withdrawnWarningPrefix) ? note.slice(withdrawnWarningPrefix.length) : null;
+const pollIntervalMs = 50;
+const timeLimitExtensionsMax = 4;
+
+export class HostedRun {
+  readonly runId = randomBytes(8).toString('hex');
+  readonly traceReporter: TraceReporter;
+  /**
+   * Resolves with the time at which the test ended (see `finish`). The checker ignores later events. In a run without a
+   * time limit, this promise never resolves.
+   */
+  readonly finishedAtMs: Promise<number>;
+  endReason = 'the run was ended';
+  isClosed = false;
+  readonly #run: RecordedRun;
+  readonly #timers = new Set<NodeJS.Timeout>();
+  readonly #load: MachineLoad;
+  #resolveFinished: (atMs: number) => void = () => {};
+  #isShortageReported = false;
+  #isSlowStartReported = false;
+  #extensions = 0;
+
+  constructor(preset: Preset, options: HostedRunOptions, teardown: Teardown) {
+    this.#load = new MachineLoad(options.readProcessorTimes ?? createProcessorReader(), () => performance.now());
+    this.#run = new RecordedRun(options.guardPath, teardown, 'your programs might be left running');
+    this.guard.addEnvironmentMarker(`${markerEnvironmentVariable}=${this.runId}`);
+    this.traceReporter = new TraceReporter(this.#run.journal, () => this.nowMs());
+    this.finishedAtMs = new Promise((resolve) => {
+      this.#resolveFinished = resolve;
+    });
+    this.#run.recordRunStart({ program: options.programVersion, cluster: this.runId, preset, url: null });
+    this.#run.removeStaleFolders();
+    this.#watchMachineLoad();
+  }
+
+  get folder(): RunFolder {
+    return this.#run.folder;
+  }
+
+  get guard(): OrphanGuard {
+    return this.#run.guard;
+  }
+
+  get ended(): Promise<string> {
+    return this.#run.ended;
+  }
+
+  /** Returns the milliseconds since the run began. */
+  nowMs(): number {
+    return this.#run.nowMs();
+  }
+
+  /** Returns the time on a clock that slows down while the programs have to compete with other software for the CPU. */
+  loadAdjustedTimeMs(): number {
+    return this.#load.loadAdjustedTimeMs();
+  }
+
+  /**
+   * If all CPUs are busy, warns that this may be why a request got no answer. Warns at most once per run. Appends
+   * `advice` if the hosted programs themselves cause the load.
+   */
+  noteProcessorShortage(advice: string): void {
+    const { shortage } = this.#load;
+    if (shortage === null || this.#isShortageReported) return;
+    this.#isShortageReported = true;
+    this.note('warning', `${processorShortageTexts[shortage]}${shortage === 'ours' ? advice : ''}`);
+  }
+
+  /** Returns how long other software has kept the machine busy, or null if the system does not report CPU times. */
+  busyTime(): BusyTime | null {
+    return this.#load.busyTime();
+  }
+
+  /**
+   * Called when time is up and the run has no result yet. If other software has kept the machine busy, grants more
+   * time, up to `timeLimitExtensionsMax` times. Returns true if the run should continue.
+   */
+  extendTimeLimit(limitMs: number): boolean {
+    if ((this.busyTime()?.busyMs ?? 0) === 0 || this.#extensions === timeLimitExtensionsMax) return false;
+    this.#extensions++;
+    const why = 'the test has not finished in time, perhaps because other software is slowing this machine down';
+    this.note('info', `${why}: extending the run by ${limitMs / 1_000} s`);
+    return true;
+  }
+
+  environmentMarkerOf({ name, incarnation }: NetworkParticipant): string {
+    return `${markerEnvironmentVariable}=${this.runId}-${name}-${incarnation}`;
+  }
+
+  subscribe(listener: (records: readonly TraceRecord[]) => void): () => void {
+    return this.#run.subscribe(listener);
+  }
+
+  keepTrace(path: string | null): string {
+    return this.#run.keepTrace(path);
+  }
+
+  recordingProblem(): string | null {
+    return this.#run.journal.problem;
+  }
+
+  record(entry: JournalEntry): void {
+    this.traceReporter.flush();
+    this.#run.journal.add(entry);
+  }
+
+  recordProcessEvent(
+    { node: subject, incarnation: subjectIncarnation }: NetworkParticipant,
+    event: ProcessEvent,
+  ): void {
+    this.record({ kind: 'process', subject, subjectIncarnation, event });
+  }
+
+  /**
+   * Records that a program is ready. The disk id is a placeholder, since we cannot identify a hosted program's disk.
+   */
+  recordReady(participant: NetworkParticipant, port = 0): void {
+    this.recordProcessEvent(participant, { type: 'ready', port, disk: '0'.repeat(16), canVote: true });
+  }
+
+  note(level: 'info' | 'warning', text: string): void {
+    this.record({ kind: 'note', level, text });
+  }
+
+  /** Withdraws a warning that has proved wrong. */
+  withdrawWarning(warning: string): void {
+    this.note('info', `${withdrawnWarningPrefix}${warning}`);
+  }
+
+  /**
+   * Ends the test. From now on, a program's exit is not an error, since the checker ignores later events. `how` is the
+   * reason shown to the user, such as 'the time limit is reached'.
+   */
+  finish(how: string): void {
+    const atMs = this.nowMs();
+    this.endReason = how;
+    this.note('info', `${how}. The test is over`);
+    this.#resolveFinished(atMs);
+  }
+
+  /** Calls `act` after `ms`. The timer is cancelled when the run ends. */
+  schedule(ms: number, act: () => void): void {
+    const timer = setTimeout(() => {
+      this.#timers.delete(timer);
+      act();
+    }, ms);
+    this.#timers.add(timer);
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.schedule(ms, resolve));
+  }
+
+  async sleepLoadAdjusted(ms: number): Promise<void> {
+    const untilMs = this.loadAdjustedTimeMs() + ms;
+    for (let leftMs = ms; leftMs > 0; leftMs = untilMs - this.loadAdjustedTimeMs())
+      await this.sleep(Math.min(leftMs, pollIntervalMs));
+  }
+
+  /** Waits up to `limitMs` for a program's first answer, or longer on a busy machine (see `waitForStart`). */
+  waitForFirstAnswer<Answer>(limitMs: number, program: Program, answer: Promise<Answer>): Promise<Answer | 'late'> {
+    return waitForStart(limitMs, {
+      waitForAnswer: (ms) => this.#withLoadAdjustedTimeout(ms, answer),
+      processorTicks: () => program.processorTicks(),
+      isMachineFull: () => this.#load.shortage !== null,
+      onSlow: () => {
+        if (!this.#isSlowStartReported)
+          this.note('info', 'this machine is busy: programs that are still starting get more time');
+        this.#isSlowStartReported = true;
+      },
+    });
+  }
+
+  async #withLoadAdjustedTimeout<Result>(ms: number, result: Promise<Result>): Promise<Result | 'late'> {
+    let isSettled = false;
+    const late = async (): Promise<'late'> => {
+      for (const untilMs = this.loadAdjustedTimeMs() + ms; !isSettled && this.loadAdjustedTimeMs() < untilMs; )
+        await this.sleep(pollIntervalMs);
+      return 'late';
+    };
+    try {
+      return await Promise.race([result, late()]);
+    } finally {
+      isSettled = true;
+    }
+  }
+
+  /** Stops all timers of the run and sets `isClosed`. This is the first step at the end of a run. */
+  stopTimers(): void {
+    this.isClosed = true;
+    for (const timer of this.#timers) clearTimeout(timer);
+  }
+
+  #watchMachineLoad(): void {
+    this.schedule(machineLoadIntervalMs, () => {
+      this.#load.update();
+      this.#watchMachineLoad();
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.#run.close(() => this.endReason);
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * Parses a line that a hosted program printed on standard output. The result is a message, or the reason why the line
+ * is invalid.
+ */
+import { stringifyExactJson, parseExactJson } from '../../schema/exact-json.js';
+import type { MessageBody } from '../../paxos/settings/hosted.js';
+
+export type ParsedLine =
+  | {
+      readonly ok: true;
+      /** The sender's name. A program that forwards a client's request may write the name of the client here. */
+      readonly src: string;
+      readonly dest: string;
+      readonly body: MessageBody;
+      /** The body as JSON text, in the program's own formatting where possible (see `bodyTextOf`). */
+      readonly text: string;
+    }
+  | { readonly ok: false; readonly problem: string };
+
+/** Describes an invalid line. The result completes a sentence that begins like "n1 prints ...". */
+export const invalidLineText = (text: string, problem: string): string =>
+  `the line "${text}", which is not a valid message (${problem})`;
+
+export function parseProgramLine(text: string, isParticipant: (name: string) => boolean): ParsedLine {
+  let value: unknown;
+  try {
+    value = parseExactJson(text);
+  } catch {
+    const [first, second] = text.split(/(?<=\})(?=\{")/);
+    // `}{"` suggests two messages on one line, but could also occur inside a string. So we also check that the first
+    // part is valid JSON.
+    if (second !== undefined && isJson(first)) {
+      return invalidLine('two messages in one line, perhaps because two threads printed at the same time');
+    }
+    return invalidLine('not JSON');
+  }
+  if (!isObject(value)) return invalidLine('not a JSON object');
+  const { src, dest, body } = value;
+  if (typeof dest !== 'string') return invalidLine('no "dest"');
+  if (!isObject(body)) return invalidLine('"body" is not an object');
+  if (typeof src !== 'string') return invalidLine('no "src"');
+  if (!isParticipant(src)) return invalidLine(`"src" is ${JSON.stringify(src)}, but no node or client has that name`);
+  return { ok: true, src, dest, body, text: bodyTextOf(text, value) };
+}
+
+/**
+ * Returns the message body as JSON text. Most programs put the body last, so we can slice it out of the line. Otherwise
+ * we serialize the parsed body.
+ */
+function bodyTextOf(text: string, message: MessageBody): string {
+  const at = text.indexOf('"body"');
+  const isLast = Object.keys(message).at(-1) === 'body' && text.lastIndexOf('"body"') === at;
+  if (!isLast) return stringifyExactJson(message.body) ?? '{}';
+  return text.slice(text.indexOf(':', at) + 1, text.lastIndexOf('}')).trim();
+}
+
+function isJson(text = ''): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+const invalidLine = (problem: string): ParsedLine => ({ ok: false, problem });
+
+const isObject = (value: unknown): value is MessageBody =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,0 +1,90 @@
+/** Checks whether the operating system can execute a file. If not, tells the user how to fix the problem. */
+import { accessSync, closeSync, constants, openSync, readSync, statSync } from 'node:fs';
+import { formatList, shellQuoted } from '../../views/words/words.js';
+
+/** Returns the reason why the file cannot be started, or null. The reason begins with the name that the user gave. */
+export function programFileProblem(name: string, file: string): string | null {
+  const stats = statSync(file, { throwIfNoEntry: false });
+  if (stats === undefined) return `${name}: there is no such file`;
+  if (!stats.isFile()) return `${name}: expected a program, found a folder`;
+  if (!isExecutable(file)) return `${name}: the file is not executable; to fix this, run: ${chmodCommand([name])}`;
+  const problem = firstLineProblem(file);
+  return problem === null ? null : `${name}: ${problem}`;
+}
+
+export function isExecutable(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * The warning about files that lack execute permission, as often happens after unpacking an archive. paxos-tui runs
+ * these files anyway, but the user should know.
+ */
+export const notExecutableWarning = (names: readonly string[], files = names): string =>
+  `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} not executable, ` +
+  `but paxos-tui can still run ${names.length === 1 ? 'it' : 'them'}. ` +
+  `To get rid of this warning, run: ${chmodCommand(files)}`;
+
+const chmodCommand = (files: readonly string[]): string => `chmod +x ${shellQuoted(files)}`;
+
+type ScriptFirstLine = {
+  /**
+   * The interpreter from the `#!` line, and its argument if there is one. As on Linux, everything after the interpreter
+   * is a single argument.
+   */
+  readonly interpreterCommand: readonly string[];
+  readonly hasWindowsLineEnd: boolean;
+};
+
+/** Number of bytes that we read to find a script's `#!` line. Operating systems limit that line to less than this. */
+const fileHeadBytes = 512;
+
+/**
+ * Parses the shebang line of a script, such as `#!/usr/bin/env python3`. Returns 'no line' for a text file without a
+ * shebang, and null for a binary or unreadable file.
+ */
+export function readFirstLine(file: string): ScriptFirstLine | 'no line' | null {
+  const head = readFileHead(file);
+  if (head === null || head.includes('\0')) return null;
+  const [line = ''] = head.split('\n');
+  const [, interpreter, word = ''] = /^#!\s*(\S+)[ \t]*(.*?)\s*$/.exec(line) ?? [];
+  if (interpreter === undefined) return 'no line';
+  return {
+    interpreterCommand: word === '' ? [interpreter] : [interpreter, word],
+    hasWindowsLineEnd: line.endsWith('\r'),
+  };
+}
+
+const windowsLineEndsText =
+  'the file has Windows line endings, which break its #! line: save the file with Unix line endings (LF)';
+
+/**
+ * Checks a script's `#!` line for Windows line endings and for a missing interpreter. Returns the problem, worded to
+ * follow the file name in an error message, or null if there is no problem.
+ */
+export function firstLineProblem(file: string): string | null {
+  const line = readFirstLine(file);
+  if (line === null || line === 'no line') return null;
+  if (line.hasWindowsLineEnd) return windowsLineEndsText;
+  const [interpreter = ''] = line.interpreterCommand;
+  const isThere = !interpreter.startsWith('/') || statSync(interpreter, { throwIfNoEntry: false }) !== undefined;
+  return isThere ? null : `its first line (#!) asks for the interpreter ${interpreter}, which does not exist`;
+}
+
+function readFileHead(file: string): string | null {
+  let handle: number | null = null;
+  try {
+    handle = openSync(file, 'r');
+    const head = Buffer.alloc(fileHeadBytes);
+    return head.toString('latin1', 0, readSync(handle, head, 0, fileHeadBytes, 0));
+  } catch {
+    return null; // The file is unreadable. Any problem will show when the program is started.
+  } finally {
+    if (handle !== null) closeSync(handle);
+  }
+}

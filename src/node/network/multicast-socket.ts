@@ -1,0 +1,128 @@
+/**
+ * The two sockets of a node in an atomic broadcast. One receives from the multicast group of the node's role
+ * (acceptors, for example), and the other sends to any group. Both use the same network interface.
+ */
+import type { Socket } from 'node:dgram';
+import type { MulticastGroup, MulticastSettings } from '../../paxos/settings/groups.js';
+import { bindUdpSocket, createSocketDrain, raiseSocketBuffers, type ReceivedDatagram, type UdpSocket } from './udp.js';
+import { workerExitCodes, WorkerFailure } from '../process/exit-codes.js';
+import { errorReason } from '../../schema/system/system-reason.js';
+
+export type MulticastSocketOptions = {
+  /** The multicast group that this node listens to. */
+  readonly group: MulticastGroup;
+  readonly multicast: Pick<MulticastSettings, 'interface' | 'timeToLive'>;
+  readonly onDatagram: (arrival: ReceivedDatagram) => void;
+  /** Warns the user in one sentence about possible problems. */
+  readonly note: (sentence: string) => void;
+};
+
+export type MulticastSocket = UdpSocket & Required<Pick<UdpSocket, 'cast'>>;
+
+/** Minimum size of the receive buffer. A smaller buffer cannot hold a burst of thousands of small datagrams. */
+const receiveBufferBytesMin = 1024 * 1024;
+
+/**
+ * Opens a sending and a receiving socket. Rejects with a WorkerFailure if the interface has no multicast, or if the
+ * port is taken.
+ */
+export async function openMulticastSocket(options: MulticastSocketOptions): Promise<MulticastSocket> {
+  const { group, multicast, note } = options;
+  const place = `${group.address}:${group.port} on the interface ${multicast.interface}`;
+  const sender = await openSender(multicast).catch((error) => {
+    throw socketFailure(error, place);
+  });
+  const receiver = await openReceiver(group, multicast).catch((error) => {
+    sender.close();
+    throw socketFailure(error, place);
+  });
+  const { receiveBytes } = raiseSocketBuffers(receiver);
+  raiseSocketBuffers(sender);
+  if (receiveBytes < receiveBufferBytesMin) note(smallBufferText(receiveBytes));
+  let received = 0;
+  receiver.on('message', (bytes, from) => {
+    received++;
+    options.onDatagram({ bytes, sender: from });
+  });
+  receiver.on('error', () => {});
+  noteSendFailures(sender, note);
+  return {
+    port: group.port,
+    send: () => {
+      throw new Error(
+        'cannot send a message to just one node: in an atomic broadcast, a message goes to all nodes of a role',
+      );
+    },
+    cast: (bytes, { address, port }) => sender.send(bytes, port, address),
+    drain: createSocketDrain(() => received),
+    close() {
+      receiver.close();
+      sender.close();
+    },
+  };
+}
+
+async function openSender({ interface: address, timeToLive }: MulticastSocketOptions['multicast']): Promise<Socket> {
+  return bindUdpSocket({ port: 0, address }, {}, (socket) => {
+    socket.setMulticastInterface(address);
+    socket.setMulticastTTL(timeToLive);
+    socket.setMulticastLoopback(true);
+  });
+}
+
+/**
+ * Opens the socket that receives the group's multicasts. We bind to the group's address rather than 0.0.0.0, so that we
+ * get no datagrams for other groups on the same port.
+ */
+async function openReceiver(group: MulticastGroup, multicast: MulticastSocketOptions['multicast']): Promise<Socket> {
+  return bindUdpSocket(group, { reuseAddr: true }, (socket) =>
+    socket.addMembership(group.address, multicast.interface),
+  );
+}
+
+/** Reports the first failure of each kind. A datagram that cannot be sent counts as lost. */
+function noteSendFailures(sender: Socket, note: MulticastSocketOptions['note']): void {
+  const told = new Set<string>();
+  sender.on('error', (error) => {
+    const code = errorCodeOf(error);
+    if (told.has(code)) return;
+    told.add(code);
+    note(`a message could not be sent, so it is lost: ${errorReasons[code] ?? errorReason(error)}`);
+  });
+}
+
+const noInterfaceText =
+  'the chosen network interface does not exist or is switched off; choose another interface, or switch it on';
+const noRouteText = 'the network interface has no route to the multicast address';
+
+const errorReasons: { readonly [code: string]: string } = {
+  EADDRINUSE: 'another program has reserved this port for itself',
+  EADDRNOTAVAIL: noInterfaceText,
+  ENODEV: noInterfaceText,
+  EACCES: 'you have no permission to use this port or to send to this address',
+  EPERM: 'the firewall of this computer blocks the traffic',
+  EINVAL: 'the network interface cannot receive multicast messages for this address',
+  ENETUNREACH: noRouteText,
+  EHOSTUNREACH: noRouteText,
+  ENETDOWN: 'the network interface is switched off',
+  ENOBUFS: 'the network buffers of the operating system are full',
+  EOPNOTSUPP: 'the network interface does not support multicast',
+  ENOPROTOOPT: 'this system does not support multicast',
+};
+
+function socketFailure(error: unknown, place: string): WorkerFailure {
+  const code = errorCodeOf(error);
+  const sentence = `the multicast address ${place} cannot be used: ${errorReasons[code] ?? errorReason(error)}`;
+  return new WorkerFailure(workerExitCodes.noPort, sentence, { cause: error });
+}
+
+const errorCodeOf = (error: unknown): string =>
+  error instanceof Error && 'code' in error ? String(error.code) : String(error);
+
+function smallBufferText(bytes: number): string {
+  const granted = `the buffer for incoming messages holds only ${Math.floor(bytes / 1024)} KiB`;
+  return (
+    `${granted}. If the buffer overflows, messages are lost and must be sent again. For a larger buffer on Linux, ` +
+    'raise the kernel setting net.core.rmem_max'
+  );
+}

@@ -1,0 +1,204 @@
+/**
+ * The scheduler of a worker: a queue of timers and delayed datagrams, ordered by time. If the user changes the speed
+ * (pace), the remaining waits are rescaled.
+ *
+ * After the process was paused or starved of CPU, we read the socket before firing the overdue timers. This keeps a
+ * node from starting an election while the leader's heartbeats sit unread in its socket.
+ */
+import type { Pace } from '../../faults/pace.js';
+import { machineClockMs } from '../../schema/system/machine-clock.js';
+
+/** The clock of a scheduler. A worker has a real clock, and a test has a virtual clock. */
+export type Clock = {
+  /** Returns the time of a monotonic clock, which keeps running while the process is paused. */
+  nowMs(): number;
+  /** Schedules one call of `ring`, at `atMs` or later. Replaces the previous alarm. */
+  setAlarm(atMs: number, ring: () => void): void;
+  clearAlarm(): void;
+};
+
+export type Scheduler = {
+  /** Starts a timer. `delayMs` is the delay at full speed. In slow motion, the timer takes proportionally longer. */
+  setTimer(delayMs: number, expire: () => void): void;
+  /** Delays a datagram by `delayAt(pace)`, which is computed again whenever the pace (the speed setting) changes. */
+  hold(delayAt: (pace: Pace) => number, deliver: () => void): void;
+  /**
+   * Stretches or shrinks the remaining waits in proportion to the new pace (the speed setting). If a datagram has no
+   * delay at the new pace, it is delivered at once.
+   */
+  setPace(pace: Pace): void;
+  readonly pace: Pace;
+  /** Cancels all timers and datagrams. */
+  close(): void;
+};
+
+type ScheduledWait = {
+  readonly kind: 'timer' | 'datagram';
+  /** Returns the total length of the wait, in milliseconds, at the given speed setting (`pace`). */
+  readonly durationMs: (pace: Pace) => number;
+  readonly onDue: () => void;
+  dueAtMs: number;
+  /**
+   * Whether this overdue timer was already postponed to let received datagrams go first. We postpone a timer only once,
+   * since on an overloaded machine it might otherwise never fire.
+   */
+  wasPostponed: boolean;
+};
+
+/**
+ * If a timer is late by more than this, we assume that the process was paused or starved of CPU. We then read the
+ * socket first, since the reply that the timer waits for may have arrived. Smaller delays are normal in an event loop.
+ */
+export const eventLoopLagMaxMs = 20;
+
+export function createScheduler(options: {
+  readonly pace: Pace;
+  readonly clock: Clock;
+  /** Reads everything that the socket holds, and then calls `drained`. */
+  readonly drain: (drained: () => void) => void;
+}): Scheduler {
+  const { clock, drain } = options;
+  const waits = createWaitQueue();
+  let pace = options.pace;
+  let isDraining = false;
+
+  const add = (kind: ScheduledWait['kind'], durationMs: ScheduledWait['durationMs'], onDue: () => void): void => {
+    waits.add({ kind, durationMs, onDue, dueAtMs: clock.nowMs() + durationMs(pace), wasPostponed: false });
+    setAlarm();
+  };
+
+  const setAlarm = (): void => {
+    const dueAtMs = waits.firstDueAtMs();
+    if (dueAtMs === null || isDraining) clock.clearAlarm();
+    else clock.setAlarm(dueAtMs, ring);
+  };
+
+  const ring = (): void => {
+    const dueAtMs = waits.firstDueAtMs();
+    if (dueAtMs === null) return;
+    if (clock.nowMs() - dueAtMs < eventLoopLagMaxMs) {
+      endDue();
+      return;
+    }
+    isDraining = true;
+    drain(() => {
+      isDraining = false;
+      putOffLateTimers();
+      endDue();
+    });
+  };
+
+  /**
+   * Prevents false timeouts in slow motion, after the process has stalled.
+   *
+   * After a stall, timers are overdue, and the replies that they wait for have only just been read. In slow motion, we
+   * hold each message for up to `baseDelayMaxMs` after reading it. The overdue timers would fire during that delay. So
+   * we postpone each of them by `baseDelayMaxMs`. No timer is postponed twice.
+   */
+  const putOffLateTimers = (): void => {
+    if (pace.baseDelayMaxMs === 0) return;
+    const nowMs = clock.nowMs();
+    for (const wait of waits.takeDue(nowMs)) {
+      const givesWay = wait.kind === 'timer' && !wait.wasPostponed;
+      waits.add(givesWay ? { ...wait, dueAtMs: nowMs + pace.baseDelayMaxMs, wasPostponed: true } : wait);
+    }
+  };
+
+  /** Fires all due timers and delivers all due datagrams, in time order. On a tie, the datagram comes first. */
+  const endDue = (): void => {
+    for (const wait of waits.takeDue(clock.nowMs())) wait.onDue();
+    setAlarm();
+  };
+
+  return {
+    setTimer: (delayMs, expire) => add('timer', ({ timeScale }) => delayMs * timeScale, expire),
+    hold: (delayAt, deliver) => add('datagram', delayAt, deliver),
+    setPace(next) {
+      const nowMs = clock.nowMs();
+      for (const wait of waits.takeAll()) {
+        waits.add({ ...wait, dueAtMs: nowMs + remainingWaitMs(wait, nowMs, pace, next) });
+      }
+      pace = next;
+      setAlarm();
+    },
+    get pace() {
+      return pace;
+    },
+    close() {
+      waits.takeAll();
+      clock.clearAlarm();
+    },
+  };
+}
+
+function remainingWaitMs(wait: ScheduledWait, nowMs: number, before: Pace, after: Pace): number {
+  const wholeBeforeMs = wait.durationMs(before);
+  const leftBeforeMs = Math.max(0, wait.dueAtMs - nowMs);
+  return wholeBeforeMs === 0 ? leftBeforeMs : (leftBeforeMs / wholeBeforeMs) * wait.durationMs(after);
+}
+
+/**
+ * A queue ordered by time. If a datagram and a timer are due at the same time, the datagram comes first. Other ties go
+ * to the item that was added first.
+ */
+function createWaitQueue() {
+  let waits: ScheduledWait[] = [];
+  return {
+    add(wait: ScheduledWait): void {
+      let low = 0;
+      let high = waits.length;
+      while (low < high) {
+        const middle = (low + high) >>> 1;
+        if (isDueBefore(wait, waits[middle])) high = middle;
+        else low = middle + 1;
+      }
+      waits.splice(low, 0, wait);
+    },
+    firstDueAtMs: (): number | null => waits[0]?.dueAtMs ?? null,
+    takeDue(nowMs: number): readonly ScheduledWait[] {
+      const firstLater = waits.findIndex((wait) => wait.dueAtMs > nowMs);
+      return waits.splice(0, firstLater === -1 ? waits.length : firstLater);
+    },
+    takeAll(): readonly ScheduledWait[] {
+      const all = waits;
+      waits = [];
+      return all;
+    },
+  };
+}
+
+function isDueBefore(wait: ScheduledWait, other: ScheduledWait | undefined): boolean {
+  if (other === undefined) return true;
+  if (wait.dueAtMs !== other.dueAtMs) return wait.dueAtMs < other.dueAtMs;
+  return wait.kind === 'datagram' && other.kind === 'timer';
+}
+
+// The real clock of a worker's scheduler. It uses a single `setTimeout`, set for the earliest timer or delayed
+// datagram.
+
+export function createRealClock(): Clock {
+  let alarm: NodeJS.Timeout | null = null;
+  let alarmAtMs = Number.POSITIVE_INFINITY;
+  const clearAlarm = (): void => {
+    if (alarm !== null) clearTimeout(alarm);
+    alarm = null;
+    alarmAtMs = Number.POSITIVE_INFINITY;
+  };
+  return {
+    nowMs: machineClockMs,
+    clearAlarm,
+    setAlarm(atMs, ring) {
+      // Often `atMs` is unchanged: it is the earliest due time in the scheduler's queue, and most new entries are due
+      // later.
+      if (alarm !== null && alarmAtMs === atMs) return;
+      clearAlarm();
+      alarmAtMs = atMs;
+      const ringInTime = (): void => {
+        clearAlarm();
+        ring();
+      };
+      // The delay is rounded up, since the event loop ignores fractions and would fire too early.
+      alarm = setTimeout(ringInTime, Math.max(1, Math.ceil(atMs - machineClockMs())));
+    },
+  };
+}

@@ -1,0 +1,92 @@
+/** Storage for the records that a node persists: a disk, or memory, which is lost when the process exits. */
+import { type PersistRecord, diskWriteOf } from '../../paxos/effect.js';
+import { randomBytes } from '../process/files.js';
+
+export type SyncStats = { readonly records: number; readonly durationUs: number };
+
+export type Storage = {
+  /** The id of the disk: 16 random hexadecimal digits, chosen when the storage was created. */
+  readonly diskId: string;
+  /** The records that the storage contained when it was opened, in order. */
+  readonly recoveredRecords: readonly PersistRecord[];
+  /**
+   * Stores records, and calls `durable` once they are all durable. The callback gets statistics about the sync, or null
+   * if nothing went to disk. Wait for the callback before calling `append` again.
+   */
+  append(records: readonly PersistRecord[], durable: (sync: SyncStats | null) => void): void;
+  /**
+   * Simulates a power failure in the middle of a write: only part of `records` reaches the disk. The process must exit
+   * immediately afterwards.
+   */
+  writeTornBatch(records: readonly PersistRecord[]): void;
+};
+
+/**
+ * Creates storage in memory. A restart loses the node's Paxos promises, so each start gets a new disk id. Other nodes
+ * can then tell the new process from the previous one.
+ */
+export function createMemoryStorage(): Storage {
+  return {
+    diskId: randomBytes(8).toString('hex'),
+    recoveredRecords: [],
+    append: (_records, durable) => durable(null),
+    writeTornBatch: () => {},
+  };
+}
+
+// Fault injection: a disk that can be told to lie. While lying, it reports writes as durable but keeps them only in
+// memory, like a write cache without a battery. These writes are lost if the process exits. When told to stop lying,
+// the disk first writes them for real.
+
+export type LyingDisk = Storage & { setLying(lies: boolean): void };
+
+export function createLyingDisk(disk: Storage): LyingDisk {
+  let lies = false;
+  let owed: PersistRecord[] = [];
+  let isPaying = false;
+  /**
+   * When the simulated fault ends, `pay` writes the records in `owed` to the real disk. An `append` that arrives during
+   * that write has to wait, and is stored here. One variable is enough, since the node waits for each `append` to
+   * finish.
+   */
+  let waiting: (() => void) | null = null;
+
+  const pay = (): void => {
+    if (owed.length === 0 || isPaying) return;
+    const debts = owed;
+    owed = [];
+    isPaying = true;
+    disk.append(debts, () => {
+      isPaying = false;
+      const next = waiting;
+      waiting = null;
+      next?.();
+    });
+  };
+
+  const append: Storage['append'] = (records, durable) => {
+    if (isPaying) waiting = () => append(records, durable);
+    else if (lies) {
+      const writing = diskWriteOf(records);
+      // The simulated fault is on, so we report success without writing. We keep the records in `owed`, and write them
+      // when the fault ends. A checkpoint replaces all earlier records, so `owed` stays short.
+      owed = writing.replacesAllRecords ? [...records] : [...owed, ...records];
+      durable({ records: records.length, durationUs: 0 });
+    } else disk.append(records, durable);
+  };
+
+  return {
+    diskId: disk.diskId,
+    recoveredRecords: disk.recoveredRecords,
+    append,
+    writeTornBatch: (records) => {
+      // While the simulated fault is on (`lies`), nothing may reach the real disk, not even a torn batch. We also skip
+      // the torn batch while `pay` is writing (`isPaying`), because both writes would go to the same file offset.
+      if (!lies && !isPaying) disk.writeTornBatch(records);
+    },
+    setLying(next) {
+      lies = next;
+      if (!lies) pay();
+    },
+  };
+}

@@ -1,0 +1,158 @@
+/** The keys that presets of all protocols share. */
+import * as v from 'valibot';
+import { paceNames } from '../../faults/pace.js';
+import { crashShape, faultRuleShape, type NodeNaming, partitionShape, plannedFaultShape } from './preset-faults.js';
+import { traceLevels } from '../../schema/preset.js';
+import {
+  describe,
+  durationShape,
+  expectedMessage,
+  singleLineShape,
+  oneOfShape,
+  ratioShape,
+  sectionShape,
+  slowedDownNote,
+  wholeNumberShape,
+} from './quantities.js';
+import { bugNames } from '../../paxos/bugs.js';
+import { didYouMean } from '../../views/words/nearest.js';
+import { quote } from './problem.js';
+
+const portShape = wholeNumberShape(1, 65_535);
+
+const bugNameShape = v.picklist(bugNames, ({ input }) => {
+  const guess = typeof input === 'string' ? didYouMean(input, bugNames) : '';
+  return `expected a broken version of Paxos ("paxos-tui gallery" lists them), found ${quote(input)}${guess}`;
+});
+
+/** The schemas of the keys that describe a preset to the user. They come first in a preset file. */
+export const titleFieldShapes = {
+  title: describe(
+    singleLineShape('a title on one line, at most 200 characters'),
+    'Shown beside the name of the preset.',
+  ),
+  teaches: describe(
+    singleLineShape('one line of at most 200 characters'),
+    'What this preset teaches, in one sentence.',
+  ),
+  lesson: v.optional(
+    describe(
+      wholeNumberShape(1, 999),
+      'Position in the list of presets: lower numbers come first. Presets without this setting come last.',
+    ),
+  ),
+};
+
+/** The preset keys for nodes that communicate over UDP. */
+export const udpTransportFieldShapes = {
+  transport: v.optional(
+    describe(
+      sectionShape({
+        type: v.optional(
+          describe(oneOfShape(['udp']), 'The nodes send UDP messages, which never leave this computer.'),
+          'udp',
+        ),
+        ports: v.optional(
+          describe(
+            v.union(
+              [portShape, v.array(portShape, expectedMessage('a list of ports'))],
+              expectedMessage('a port number (the first of a range), or a list of ports'),
+            ),
+            'The UDP ports of the nodes and clients. List one port for each, or give only the first port: ' +
+              '10000 means 10000, 10001 and so on. Default: any free ports.',
+          ),
+        ),
+      }),
+      'How nodes send messages.',
+    ),
+    {},
+  ),
+};
+
+/**
+ * The schemas of the general settings of a run, such as `storage`. In a preset file, they come just before `expect`.
+ */
+export const runSettingFieldShapes = (naming: NodeNaming) => ({
+  storage: v.optional(
+    describe(
+      oneOfShape(['memory', 'disk']),
+      'Where nodes store their promises and votes. With "memory", a node forgets them when it stops or crashes.',
+    ),
+    'disk',
+  ),
+  pace: v.optional(
+    describe(
+      oneOfShape(paceNames),
+      'Speed of the run in the dashboard. "full" is real time. The other speeds are slower, so that you can follow.',
+    ),
+    'normal',
+  ),
+  headless: v.optional(
+    describe(
+      oneOfShape(paceNames),
+      'Speed of a run without the dashboard (--headless). The choices are the same as for "pace". At another ' +
+        'speed, a planned fault may hit a different step of Paxos.',
+    ),
+    'full',
+  ),
+  seed: v.optional(
+    describe(
+      wholeNumberShape(0, 4_294_967_295),
+      'Seed of the random number generator for faults and timeouts. Default: a new seed for each run.',
+    ),
+  ),
+  loss: v.optional(ratioShape('Probability that a message between any two nodes is lost, such as 0.2 or 20%.'), 0),
+  rules: v.optional(
+    describe(
+      v.array(faultRuleShape(naming), expectedMessage('a list of rules')),
+      'Message faults, such as loss and delay, that apply from the start of the run.',
+    ),
+    [],
+  ),
+  partition: v.optional(
+    partitionShape(naming, 'Splits the network from the start of the run: messages between groups are lost.'),
+  ),
+  crashes: v.optional(
+    describe(
+      v.array(crashShape(naming), expectedMessage('a list of crashes')),
+      'Planned crashes. Each makes a node crash at the step of the protocol that you specify.',
+    ),
+    [],
+  ),
+  faults: v.optional(
+    describe(
+      v.array(plannedFaultShape(naming), expectedMessage('a list of faults')),
+      'Faults that happen at a given time.',
+    ),
+    [],
+  ),
+  quirks: v.optional(
+    describe(
+      v.array(bugNameShape, expectedMessage('a list of names of broken versions of Paxos')),
+      'Makes all nodes run a broken version of Paxos. List one or more names from "paxos-tui gallery". Write each ' +
+        'name in the "title" of this preset too. The title then warns users that Paxos is broken on purpose.',
+    ),
+    [],
+  ),
+});
+
+/**
+ * The `trace` key, which sets how much detail is recorded. Only replicated logs and atomic broadcasts have this key,
+ * since their runs can be long.
+ */
+export const traceLevelFieldShape = {
+  trace: v.optional(
+    describe(
+      oneOfShape(traceLevels),
+      'How much of the run is recorded. "steps" records everything that each node does. "decisions" records ' +
+        'the decisions and the events that lead to them, such as promises and votes. "counters" records only ' +
+        'counts, and events such as the start or crash of a node.',
+    ),
+    'steps',
+  ),
+};
+
+export const runTimeLimitShape = v.optional(
+  durationShape(`Time limit of a run without the dashboard (--headless). ${slowedDownNote}`),
+  '10s',
+);

@@ -1,0 +1,159 @@
+/**
+ * Schemas ("shapes") of the simple values in a preset: durations, ratios, ids, client values. Each value is checked,
+ * and then converted to a number or text.
+ *
+ * The parameter `about` is the help text that an editor shows. Put it before the conversion in `v.pipe(...)`, since the
+ * JSON Schema generator stops reading at the conversion.
+ */
+import * as v from 'valibot';
+import { quote } from './problem.js';
+import { didYouMean } from '../../views/words/nearest.js';
+
+/** Creates the error text "expected ..., found ...". The location in the file and the key's path are added later. */
+export const expectedMessage = (what: string) => (issue: { readonly input: unknown }) =>
+  `expected ${what}, found ${quote(issue.input)}`;
+
+const durationPattern = /^(\d+(?:\.\d+)?)(ms|s|m)$/;
+const msPerUnit: { readonly [unit: string]: number } = { ms: 1, s: 1000, m: 60_000 };
+const durationMaxMs = 3_600_000;
+
+/** Parses a duration of at most an hour into whole milliseconds. Returns null if the text is invalid. */
+function parseDuration(text: string): number | null {
+  const [, digits, unit] = durationPattern.exec(text) ?? [];
+  if (digits === undefined || unit === undefined) return null;
+  const ms = Math.round(Number(digits) * (msPerUnit[unit] ?? Number.NaN));
+  return ms <= durationMaxMs ? ms : null;
+}
+
+/** A sentence to append to the help text of every duration that slow motion stretches. */
+export const slowedDownNote = 'If the run is slowed down, this duration gets longer too.';
+
+/** The shape of a duration, such as `500ms`, `2s`, `1.5s` or `1m`. The result is in milliseconds. */
+export function durationShape(about: string) {
+  const message = expectedMessage('a duration such as 500ms or 2s');
+  return v.pipe(
+    v.string(message),
+    v.description(about),
+    v.regex(durationPattern, message),
+    v.check((text) => parseDuration(text) !== null, expectedMessage('a duration of at most an hour')),
+    v.transform((text) => parseDuration(text) ?? Number.NaN),
+  );
+}
+
+const delayPattern = /^(\d+(?:\.\d+)?(?:ms|s|m))(?:-(\d+(?:\.\d+)?(?:ms|s|m)))?$/;
+
+/** The shape of a delay: `90ms`, or `80ms-120ms` for a random delay in this range for each message. */
+export function delayShape(about: string) {
+  const message = expectedMessage('a delay such as 90ms or 80ms-120ms');
+  return v.pipe(
+    v.string(message),
+    v.description(about),
+    v.regex(delayPattern, message),
+    v.transform((text) => {
+      const [, least, most] = delayPattern.exec(text) ?? [];
+      const minMs = parseDuration(least ?? '');
+      const maxMs = parseDuration(most ?? least ?? '');
+      return minMs === null || maxMs === null || minMs > maxMs ? null : { minMs, maxMs };
+    }),
+    v.check(
+      (range) => range !== null,
+      'expected a delay of at most an hour. In a range, write the shorter time first, as in 80ms-120ms',
+    ),
+    v.transform((range) => range ?? { minMs: 0, maxMs: 0 }),
+  );
+}
+
+const ratioPattern = /^(?:(?:100(?:\.0+)?|\d{1,2}(?:\.\d+)?)%|0(?:\.\d+)?|1(?:\.0+)?)$/;
+
+/**
+ * The shape of a ratio from 0 to 1, such as `0.2` or `20%`. A number above 1 without a percent sign is ambiguous, so it
+ * is refused.
+ */
+export function ratioShape(about: string) {
+  const message = expectedMessage('a number from 0 to 1 (such as 0.2) or a percentage (such as 20%)');
+  return v.pipe(
+    v.union(
+      [
+        v.pipe(v.number(message), v.minValue(0, message), v.maxValue(1, message)),
+        v.pipe(v.string(message), v.regex(ratioPattern, message)),
+      ],
+      message,
+    ),
+    v.description(about),
+    v.transform((given) => {
+      if (typeof given === 'number') return given;
+      return given.endsWith('%') ? Number(given.slice(0, -1)) / 100 : Number(given);
+    }),
+  );
+}
+
+export function wholeNumberShape(min: number, max: number) {
+  const message = expectedMessage(`a whole number from ${min} to ${max}`);
+  return v.pipe(v.number(message), v.integer(message), v.minValue(min, message), v.maxValue(max, message));
+}
+
+export function singleLineShape(what: string) {
+  const message = expectedMessage(what);
+  return v.pipe(
+    v.string((issue) =>
+      typeof issue.input === 'number'
+        ? `expected ${what}, found the number ${issue.input}. To use the number as text, put it in quotes`
+        : message(issue),
+    ),
+    v.trim(),
+    v.nonEmpty(message),
+    v.maxLength(200, message),
+    v.regex(/^[^\n]*$/, message),
+  );
+}
+
+/** The shape of a client's value. A number is kept as text, exactly as the user wrote it. */
+export function clientValueShape() {
+  const message = expectedMessage('a value of 1 to 1000 characters, or null (then you type the value during the run)');
+  return v.nullable(
+    v.pipe(
+      v.union([v.string(message), v.number(message), v.boolean(message)], message),
+      v.transform(String),
+      v.nonEmpty(message),
+      v.maxLength(1000, message),
+    ),
+  );
+}
+
+export function oneOfShape<const Names extends readonly string[]>(names: Names) {
+  return v.picklist(names, expectedMessage(`one of ${names.join(', ')}`));
+}
+
+// Sections of a preset file: mappings with known keys. Editors show the help text of each key.
+
+export const describe = <Schema extends v.GenericSchema>(schema: Schema, text: string) =>
+  v.pipe(schema, v.description(text));
+
+/** A schema for a mapping. Unknown keys are errors. If a key is missing, the error describes the expected value. */
+export function sectionShape<const Entries extends v.ObjectEntries>(entries: Entries) {
+  const names = Object.keys(entries);
+  return v.strictObject(entries, (issue) => {
+    const mapping = `expected "key: value" pairs (the keys are ${names.join(', ')}), found `;
+    const last = issue.path?.at(-1);
+    if (Array.isArray(last?.input)) return mapping + quote(last.input);
+    const key = String(last?.key ?? '');
+    if (issue.expected === 'never') {
+      const section = names.find((name) => hasKey(entries[name], key));
+      if (section !== undefined) return `unknown key; did you mean ${section}.${key}?`;
+      return `unknown key${didYouMean(key, names) || ` (known: ${names.join(', ')})`}`;
+    }
+    const entry = entries[key];
+    const isMissingKey = issue.input === undefined && entry !== undefined && issue.expected === `"${key}"`;
+    if (isMissingKey) {
+      const wish = String(v.safeParse(entry as v.GenericSchema, undefined).issues?.[0].message);
+      return `is missing; ${wish.replace(/, found nothing$/, '')}`;
+    }
+    return mapping + quote(issue.input);
+  });
+}
+
+/** Whether the schema, which may be optional, describes a mapping with this key. */
+function hasKey(schema: unknown, key: string): boolean {
+  const { wrapped, entries = {} } = schema as { readonly wrapped?: unknown; readonly entries?: object };
+  return wrapped === undefined ? Object.hasOwn(entries, key) : hasKey(wrapped, key);
+}

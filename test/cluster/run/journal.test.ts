@@ -1,0 +1,61 @@
+/** Every listener of a journal receives all records, even if it subscribes just before the end. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, expect, test, vi } from 'vitest';
+import { Journal } from '../../../src/cluster/run/journal.js';
+import { machineClockMs } from '../../../src/schema/system/machine-clock.js';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+test('a listener that subscribes just before the end has all records when close() returns', async () => {
+  const journal = new Journal(path.join(folder, 'trace'), machineClockMs());
+  journal.note('info', 'before');
+  const heard: string[] = [];
+  journal.subscribe((batch) => {
+    heard.push(...batch.records().map(({ kind }) => kind));
+  });
+  journal.add({ kind: 'end', reason: 'over' });
+  await journal.close();
+  expect(heard).toEqual(['note', 'end']);
+});
+
+test('close() waits for a slow listener as long as it makes progress', async () => {
+  const journal = new Journal(path.join(folder, 'slow'), machineClockMs());
+  const parts = 5;
+  for (let part = 0; part < parts; part++) journal.note('info', 'x'.repeat(300_000)); // Longer than one read.
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  try {
+    let heard = 0;
+    journal.subscribe(({ lines }) => {
+      heard += lines.length;
+      vi.advanceTimersByTime(900); // Each batch takes the listener 900 ms.
+    });
+    await journal.close();
+    expect(heard).toBe(parts);
+  } finally {
+    vi.useRealTimers();
+  }
+});
+
+test('close() does not wait for a listener that hangs', async () => {
+  const journal = new Journal(path.join(folder, 'stalled'), machineClockMs());
+  journal.note('info', 'before');
+  let asked = 0;
+  journal.subscribe(() => {
+    asked++;
+    return new Promise<never>(() => {});
+  });
+  await journal.close();
+  expect(asked).toBe(1);
+});
+
+test('the journal stops writing at the limit that readers of a recording accept', async () => {
+  const file = path.join(folder, 'long');
+  const journal = new Journal(file, machineClockMs(), { bytes: 1_000, records: 3 });
+  for (const text of ['1', '2', '3', '4', '5']) journal.note('info', text);
+  await journal.close();
+  const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
+  expect(lines.map((line) => JSON.parse(line).text)).toEqual(['1', '2', '3']);
+});

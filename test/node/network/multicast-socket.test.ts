@@ -1,0 +1,102 @@
+/** Multicast sockets on the loopback interface. */
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { afterEach, expect, test } from 'vitest';
+import { type MulticastSocket, openMulticastSocket } from '../../../src/node/network/multicast-socket.js';
+import type { MulticastGroup } from '../../../src/paxos/settings/groups.js';
+import { datagramBytesMax } from '../../../src/schema/wire/datagram.js';
+import { freeGroup } from '../fixtures/free-group.js';
+
+const open: { close(): void }[] = [];
+afterEach(() => {
+  for (const socket of open.splice(0)) socket.close();
+});
+
+const loopback = { interface: '127.0.0.1', timeToLive: 0 };
+
+type Heard = { readonly socket: MulticastSocket; readonly next: () => Promise<string>; readonly all: string[] };
+
+async function hear(group: MulticastGroup, notes: string[] = []): Promise<Heard> {
+  const all: string[] = [];
+  let waiting: (() => void) | null = null;
+  const socket = await openMulticastSocket({
+    group,
+    multicast: loopback,
+    onDatagram: ({ bytes }) => {
+      all.push(Buffer.from(bytes).toString());
+      waiting?.();
+    },
+    note: (sentence) => notes.push(sentence),
+  });
+  open.push(socket);
+  let read = 0;
+  const next = async (): Promise<string> => {
+    while (all.length <= read) {
+      await new Promise<void>((resolve) => {
+        waiting = resolve;
+      });
+    }
+    return all[read++] ?? '';
+  };
+  return { socket, next, all };
+}
+
+test('a datagram reaches all members of its group, including the sender, and no other group', async () => {
+  const group = await freeGroup();
+  const other = { address: '239.255.77.2', port: group.port };
+  const [first, second, stranger] = [await hear(group), await hear(group), await hear(other)];
+  first.socket.cast(Buffer.from('one'), group);
+  expect([await first.next(), await second.next()]).toEqual(['one', 'one']);
+  first.socket.cast(Buffer.from('two'), other);
+  expect(await stranger.next()).toBe('two');
+  expect(first.all).toEqual(['one']);
+});
+
+test('the longest datagram arrives whole', async () => {
+  const group = await freeGroup();
+  const { socket, next } = await hear(group);
+  socket.cast(Buffer.alloc(datagramBytesMax, 'x'), group);
+  expect((await next()).length).toBe(datagramBytesMax);
+});
+
+test('draining reads a burst of thousands', async () => {
+  const group = await freeGroup();
+  const { socket, all } = await hear(group);
+  for (let index = 0; index < 2_000; index++) socket.cast(Buffer.from(`${index}`), group);
+  expect(all.length).toBe(0);
+  await new Promise<void>((resolve) => socket.drain(resolve));
+  expect(all.length).toBe(2_000);
+});
+
+const refused = (group: MulticastGroup, of: string) =>
+  openMulticastSocket({
+    group,
+    multicast: { ...loopback, interface: of },
+    onDatagram: () => {},
+    note: () => {},
+  }).then(
+    (socket) => {
+      open.push(socket);
+      return 'no refusal';
+    },
+    (error: Error) => error.message,
+  );
+
+test('a missing interface is reported in one sentence', async () => {
+  const { port } = await freeGroup();
+  expect(await refused({ address: '239.255.77.1', port }, '192.0.2.1')).toBe(
+    `the multicast address 239.255.77.1:${port} on the interface 192.0.2.1 cannot be used: ` +
+      'the chosen network interface does not exist or is switched off; choose another interface, or switch it on',
+  );
+});
+
+test('a port that another socket has bound exclusively is reported in one sentence', async () => {
+  const { address, port } = await freeGroup();
+  const taken = createSocket('udp4').bind({ port, address: '0.0.0.0', exclusive: true });
+  await once(taken, 'listening');
+  open.push(taken);
+  expect(await refused({ address, port }, '127.0.0.1')).toBe(
+    `the multicast address ${address}:${port} on the interface 127.0.0.1 cannot be used: ` +
+      'another program has reserved this port for itself',
+  );
+});

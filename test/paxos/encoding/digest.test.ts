@@ -1,0 +1,57 @@
+/** The digest and the cached properties of a text, compared with simple reference implementations. */
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import {
+  utf8LengthBound,
+  digestOfText,
+  isAsciiWithoutQuotes,
+  cacheTextDigest,
+} from '../../../src/paxos/encoding/digest.js';
+
+/** Reference implementation of FNV-1a, character by character. */
+function plainDigest(text: string): number {
+  let hash = 0x811c9dc5;
+  for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
+  return hash >>> 0;
+}
+
+/** Long and short texts, because only the properties of long texts are cached. */
+const text = fc
+  .tuple(
+    fc.constantFrom('', 'x'.repeat(250), 'x'.repeat(2_000)),
+    fc.string({ unit: 'binary', maxLength: 20 }),
+    fc.nat(),
+  )
+  .map(([long, some, cut]) => long.slice(0, cut % 2_000) + some + long);
+
+describe.each([
+  ['not cached in advance', () => {}],
+  [
+    'cached from its bytes',
+    (each: string) => {
+      const bytes = new TextEncoder().encode(`?${each}?`);
+      cacheTextDigest(each, bytes, 1, bytes.length - 1);
+    },
+  ],
+] as const)('a text that is %s', (_name, note) => {
+  test('has the right digest, ASCII check and UTF-8 length bound', () => {
+    fc.assert(
+      fc.property(text, (each) => {
+        note(each);
+        expect(digestOfText(each)).toBe(plainDigest(each));
+        expect(isAsciiWithoutQuotes(each)).toBe(/^[ !#-~]*$/.test(each));
+        expect(utf8LengthBound(each)).toBe(/^[\0-\x7f]*$/.test(each) ? each.length : 3 * each.length);
+      }),
+    );
+  });
+
+  test.each(['\x00', '\t', '\n', '\x1f', ' ', '!', '"', '#', '@', '`', '~', '\x7f', '\x80', 'é', '€'])(
+    'passes or fails isAsciiWithoutQuotes() depending only on the character %j',
+    (character) => {
+      const long = `${'x'.repeat(500)}${character}${'y'.repeat(500)}`;
+      note(long);
+      expect(isAsciiWithoutQuotes(long)).toBe(/^[ !#-~]$/.test(character));
+      expect(isAsciiWithoutQuotes(character)).toBe(isAsciiWithoutQuotes(long));
+    },
+  );
+});
