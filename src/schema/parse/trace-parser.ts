@@ -26,9 +26,8 @@ import type { TraceRecord } from '../trace.js';
 import type { PersistRecord } from '../../paxos/effect.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { Message } from '../../paxos/message.js';
-import type { Encoding, RecordedShape } from '../wire/codec.js';
+import { type Encoding, encodings, type RecordedShape } from '../wire/codec.js';
 import { diskRecordTable, logRecordTable } from '../wire/disk-records.js';
-import { encodings } from '../wire/encodings.js';
 import { messageTable } from '../wire/messages.js';
 
 // Shapes of messages and disk records in recordings. These shapes are created from the same tables as the binary

@@ -17,8 +17,7 @@ import {
   writeUint32,
   writeUint8,
 } from './bytes.js';
-import { createCodec, type Encoding, type LayoutTable } from './codec.js';
-import { encodings } from './encodings.js';
+import { createCodec, type Encoding, encodings, type LayoutTable } from './codec.js';
 import { configurations, decreeProposal } from './messages.js';
 
 const { uint32, slot, disk, batch, ballot, slotProposal, listOf } = encodings;

@@ -8,8 +8,7 @@ import type { MemberConfiguration } from '../../paxos/members.js';
 import type { Message, Pvalue, RoleLists } from '../../paxos/message.js';
 import type { Proposal } from '../../paxos/ballot.js';
 import { type ByteReader, type ByteWriter, readUint8, recordFault, writeUint8 } from './bytes.js';
-import { createCodec, type Encoding, type LayoutTable, objectOf } from './codec.js';
-import { encodings, utf8BytesPerCodeUnit } from './encodings.js';
+import { createCodec, type Encoding, encodings, type LayoutTable, objectOf, utf8BytesPerCodeUnit } from './codec.js';
 
 const { uint16, uint32, node, slot, flag, disk, batch, ballot, slotProposal, configuration } = encodings;
 const { textUpTo, nullable, listOf } = encodings;
