@@ -1,6 +1,8 @@
-/** All messages between nodes. Names follow Paxos Made Simple and Chang & Roberts. src/schema encodes them. */
+/**
+ * All messages between nodes, and what they mean. Names follow Paxos Made Simple and Chang & Roberts. The table in
+ * src/schema/wire/messages.ts has each message's encoding, senders and receivers.
+ */
 import type { Ballot, Decree, NodeId, Proposal, Slot } from './ballot.js';
-import type { Protocol, Role } from './configuration.js';
 import type { HostedMessage } from './settings/hosted.js';
 import type { MemberConfiguration } from './members.js';
 
@@ -305,143 +307,50 @@ export type Message = PaxosMessage | HostedMessage;
 export type MessageType = Message['type'];
 export type PaxosMessageType = PaxosMessage['type'];
 
-// The roles that send and receive each type of message. The UI lists the types in this order. Their wire codes are in
-// src/schema/wire/messages.ts.
+// The replica and the fault injection come before src/schema in the import order, so they cannot read the table of
+// messages. They use these two sets instead. The compiler checks that each set matches its union type.
 
-/** The roles that send and receive a type of message. */
-export type MessageRoles = {
-  readonly from: readonly Role[];
-  readonly to: readonly Role[];
-  /** True for background traffic, such as periodic messages and acknowledgements. Diagrams and lists leave it out. */
-  readonly isRoutine?: true;
+const electionMessageTypes: { readonly [Type in ElectionMessage['type']]: true } = {
+  token: true,
+  'token-ack': true,
+  role: true,
+  'role-ack': true,
+  start: true,
+  'start-ack': true,
+  'start-query': true,
 };
 
-const routine = (roles: MessageRoles): MessageRoles => ({ ...roles, isRoutine: true });
-
-const nonClientRoles: readonly Role[] = ['proposer', 'acceptor', 'learner'];
-const allRoles: readonly Role[] = [...nonClientRoles, 'client'];
-const nonClientToAll: MessageRoles = { from: nonClientRoles, to: allRoles };
-const allToNonClient: MessageRoles = { from: allRoles, to: nonClientRoles };
-const nonClientToNonClient: MessageRoles = { from: nonClientRoles, to: nonClientRoles };
-const proposerToAcceptor: MessageRoles = { from: ['proposer'], to: ['acceptor'] };
-const acceptorToProposer: MessageRoles = { from: ['acceptor'], to: ['proposer'] };
-const acceptorToProposerAndLearner: MessageRoles = { from: ['acceptor'], to: ['proposer', 'learner'] };
-const replicaToReplica: MessageRoles = { from: ['replica'], to: ['replica'] };
-const clientToReplica: MessageRoles = { from: ['client'], to: ['replica'] };
-const replicaToClient: MessageRoles = { from: ['replica'], to: ['client'] };
-
-const electionMessages: { readonly [type in ElectionMessage['type']]: MessageRoles } = {
-  token: nonClientToNonClient,
-  'token-ack': routine(nonClientToNonClient),
-  role: nonClientToAll,
-  'role-ack': routine(allToNonClient),
-  start: nonClientToAll,
-  'start-ack': routine(allToNonClient),
-  'start-query': allToNonClient,
+const logMessageTypes: { readonly [Type in LogMessage['type']]: true } = {
+  'client-request': true,
+  read: true,
+  'client-reply': true,
+  redirect: true,
+  'slot-prepare': true,
+  'slot-promise': true,
+  'slot-accept': true,
+  'slot-accepted': true,
+  'slot-rejected': true,
+  heartbeat: true,
+  'replica-status': true,
+  'pre-vote': true,
+  'pre-vote-reply': true,
+  'catch-up': true,
+  decisions: true,
+  'snapshot-request': true,
+  snapshot: true,
+  join: true,
+  'join-reply': true,
+  'bootstrap-probe': true,
+  'bootstrap-empty': true,
 };
 
-const singleDecreeMessages: { readonly [type in SingleDecreeMessage['type']]: MessageRoles } = {
-  request: { from: ['client'], to: ['proposer'] },
-  prepare: proposerToAcceptor,
-  promise: acceptorToProposer,
-  accept: proposerToAcceptor,
-  accepted: acceptorToProposerAndLearner,
-  rejected: acceptorToProposer,
-  decision: { from: ['proposer', 'learner'], to: ['proposer', 'learner', 'client'] },
-  'decision-ack': routine({ from: ['proposer', 'learner', 'client'], to: ['proposer', 'learner'] }),
-  query: { from: ['proposer', 'learner', 'client'], to: nonClientRoles },
-};
-
-const logMessages: { readonly [type in LogMessage['type']]: MessageRoles } = {
-  'client-request': clientToReplica,
-  read: clientToReplica,
-  'client-reply': replicaToClient,
-  redirect: replicaToClient,
-  'slot-prepare': replicaToReplica,
-  'slot-promise': replicaToReplica,
-  'slot-accept': replicaToReplica,
-  'slot-accepted': replicaToReplica,
-  'slot-rejected': replicaToReplica,
-  heartbeat: routine(replicaToReplica),
-  'replica-status': routine(replicaToReplica),
-  'pre-vote': replicaToReplica,
-  'pre-vote-reply': replicaToReplica,
-  'catch-up': replicaToReplica,
-  decisions: replicaToReplica,
-  'snapshot-request': replicaToReplica,
-  snapshot: replicaToReplica,
-  join: replicaToReplica,
-  'join-reply': replicaToReplica,
-  'bootstrap-probe': replicaToReplica,
-  'bootstrap-empty': replicaToReplica,
-};
-
-const broadcastMessages: { readonly [type in BroadcastMessage['type']]: MessageRoles } = {
-  submit: { from: ['client', 'proposer'], to: ['proposer'] },
-  'submit-ack': routine({ from: ['proposer'], to: ['client', 'proposer'] }),
-  'acceptor-probe': { from: ['proposer', 'learner'], to: ['acceptor'] },
-  'acceptor-status': routine(acceptorToProposerAndLearner),
-  'broadcast-accepted': acceptorToProposerAndLearner,
-};
-
-/**
- * The atomic broadcast reuses these messages of the replicated log. This table lists the roles that send and receive
- * them in a broadcast.
- */
-const logMessagesOfBroadcast: { readonly [type in LogMessage['type']]?: MessageRoles } = {
-  'slot-prepare': proposerToAcceptor,
-  'slot-promise': acceptorToProposer,
-  'slot-accept': { from: ['proposer'], to: ['acceptor', 'learner'] },
-  'slot-rejected': acceptorToProposer,
-  heartbeat: proposerToAcceptor,
-  'catch-up': { from: ['acceptor', 'learner'], to: ['acceptor'] },
-  decisions: { from: ['acceptor'], to: ['acceptor', 'learner'] },
-};
-
-export const messageRolesByProtocol: {
-  readonly [Name in Protocol]: { readonly [type in MessageType]?: MessageRoles };
-} = {
-  decrees: { ...electionMessages, ...singleDecreeMessages },
-  log: logMessages,
-  broadcast: { ...broadcastMessages, ...logMessagesOfBroadcast },
-  guests: {},
-  course: {},
-};
-
-const paxosMessages: { readonly [type in PaxosMessageType]: MessageRoles } = {
-  ...electionMessages,
-  ...singleDecreeMessages,
-  ...logMessages,
-  ...broadcastMessages,
-};
-export const messageTypes = Object.keys(paxosMessages) as readonly PaxosMessageType[];
-
-export const isRoutineMessageType = (type: MessageType): boolean =>
-  type !== 'json' && paxosMessages[type].isRoutine === true;
-
-const createTypeTest = <Type extends MessageType>(messages: { readonly [type in Type]: MessageRoles }) => {
-  const types: ReadonlySet<string> = new Set(Object.keys(messages));
-  return <Name extends string>(type: Name): type is Name & Type => types.has(type);
-};
 /** Whether a message of this type belongs to the ring election. */
-export const isElectionMessage = createTypeTest(electionMessages);
-const isLogMessageType = createTypeTest(logMessages);
-const isBroadcastMessageType = createTypeTest(broadcastMessages);
-export const isLogMessage = (message: { readonly type: string }): message is LogMessage =>
-  isLogMessageType(message.type);
-export const isBroadcastMessage = (message: { readonly type: string }): message is BroadcastMessage =>
-  isBroadcastMessageType(message.type);
+export const isElectionMessage = (type: string): boolean => Object.hasOwn(electionMessageTypes, type);
+
+export const isLogMessage = (message: Message): message is LogMessage => Object.hasOwn(logMessageTypes, message.type);
 
 /** Returns the message's `ballot`. If it has none, returns its `promised` ballot, or null. */
 export function ballotOf(message: Message): Ballot | null {
   if ('ballot' in message) return message.ballot;
   return 'promised' in message ? message.promised : null;
-}
-
-/**
- * Whether the message type belongs to phase 1 or 2 of single-decree Paxos. A node that has lost its disk has forgotten
- * its ballots, promises and votes. So other nodes ignore its messages of these types.
- */
-export function countsAsVote(type: MessageType): boolean {
-  return type === 'prepare' || type === 'promise' || type === 'accept' || type === 'accepted' || type === 'rejected';
 }

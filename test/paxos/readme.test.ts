@@ -1,7 +1,7 @@
 /** The tables in src/paxos/README.md name functions that exist, and have a row for each message. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { messageTypes } from '../../src/paxos/message.js';
+import { messageTypes } from '../../src/schema/wire/messages.js';
 
 type Row = { readonly types: readonly string[]; readonly path: string; readonly functionName: string };
 

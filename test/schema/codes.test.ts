@@ -6,10 +6,10 @@
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../src/paxos/effect.js';
-import { type Message, messageTypes } from '../../src/paxos/message.js';
+import { isLogMessage, type Message } from '../../src/paxos/message.js';
 import { decodeHeader, decodeMessage, encodeDatagram, messageTypeOffset } from '../../src/schema/wire/datagram.js';
 import { decodeDiskRecord, diskRecordTable, encodeDiskRecord } from '../../src/schema/wire/disk-records.js';
-import { messageTable } from '../../src/schema/wire/messages.js';
+import { messageTable, messageTraits, messageTypes } from '../../src/schema/wire/messages.js';
 
 const header = {
   cluster: '0123456789abcdef',
@@ -214,14 +214,22 @@ describe('messages and disk records keep their released encoding', () => {
   );
 
   test('each message type has a code', () => {
-    expect(new Set(Object.keys(messageTable))).toEqual(new Set(messageTypes));
+    expect(new Set(messages.map(([, { type }]) => type))).toEqual(new Set(messageTypes));
+  });
+
+  test('each message has senders and receivers in its protocol', () => {
+    for (const [, message] of messages) {
+      const { decrees, log, broadcast } = messageTraits(message.type);
+      expect(decrees ?? log ?? broadcast, message.type).toBeDefined();
+      expect(log !== undefined, message.type).toBe(isLogMessage(message));
+    }
   });
 
   test.each([
     { table: messageTable, stored: messages },
     { table: diskRecordTable, stored: records },
   ])('no code is left out, and none is used twice', ({ table, stored }) => {
-    const codes = Object.values(table).flatMap((layouts) => Object.keys(layouts).map(Number));
+    const codes = Object.values(table).flatMap((row) => Object.keys(row.codes).map(Number));
     expect(codes.sort((a, b) => a - b)).toEqual([...stored.keys()]);
   });
 });

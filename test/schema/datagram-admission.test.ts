@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { nodeIdForGroup, nodeInGroup } from '../../src/paxos/settings/groups.js';
-import { messageTypes, countsAsVote } from '../../src/paxos/message.js';
+import { messageTypes, messageTraits } from '../../src/schema/wire/messages.js';
 import { type DatagramHeader, datagramRefusalReason, unknownDiskId } from '../../src/schema/wire/datagram.js';
 import type { PeerAddress } from '../../src/schema/control.js';
 
@@ -51,7 +51,7 @@ describe('admission', () => {
 
   test.each(messageTypes)('a %s from a replaced disk is refused only if it counts as a vote', (type) => {
     const refusal = datagramRefusalReason({ ...plain, type, disk: newDisk }, me, peers);
-    expect(refusal).toBe(countsAsVote(type) ? 'not the disk of that seat' : null);
+    expect(refusal).toBe(messageTraits(type).countsAsVote ? 'not the disk of that seat' : null);
   });
 
   describe('of a datagram to the group of this node', () => {

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
-import { type Message, messageTypes } from '../../src/paxos/message.js';
+import type { Message } from '../../src/paxos/message.js';
 import {
   batchLengthMax,
   messageLengthMax,
@@ -16,7 +16,7 @@ import {
   decodeMessage,
   encodeDatagram,
 } from '../../src/schema/wire/datagram.js';
-import { valueBytesMax } from '../../src/schema/wire/messages.js';
+import { valueBytesMax, messageTypes } from '../../src/schema/wire/messages.js';
 import { anyHeader, anyMessage, messageOf } from './arbitraries.js';
 
 const header = {

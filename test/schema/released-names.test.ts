@@ -3,7 +3,7 @@
  * renames them.
  */
 import { expect, test } from 'vitest';
-import { messageTypes } from '../../src/paxos/message.js';
+import { messageTypes } from '../../src/schema/wire/messages.js';
 import {
   currentMessageType,
   toCurrentRecord,

@@ -1,7 +1,7 @@
 /** Random faults of all kinds for a cluster of seven nodes. */
 import fc from 'fast-check';
 import type { NodeId } from '../../src/paxos/ballot.js';
-import { messageTypes } from '../../src/paxos/message.js';
+import { messageTypes } from '../../src/schema/wire/messages.js';
 import { crashPoints } from '../../src/paxos/node-runner.js';
 import { messageName } from '../../src/views/words/message-words.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';

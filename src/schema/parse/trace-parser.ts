@@ -50,8 +50,8 @@ type Layouts = { readonly [code: number]: { readonly [name: string]: Encoding<un
  * were added in later versions are optional.
  */
 function schemasOf(kind: 'message' | 'record', table: object): readonly v.GenericSchema[] {
-  return Object.entries(table as { readonly [type: string]: Layouts }).map(([type, layoutsByCode]) => {
-    const layouts = Object.values(layoutsByCode);
+  return Object.entries(table as { readonly [type: string]: { readonly codes: Layouts } }).map(([type, { codes }]) => {
+    const layouts = Object.values(codes);
     const released = releasedNamesOf(kind, type);
     const fields = Object.entries(layouts.at(-1) ?? {}).map(([name, { shape }]) => [
       released.fields.get(name) ?? name,

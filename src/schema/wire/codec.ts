@@ -185,16 +185,22 @@ export const encodings = {
 type WithType = { readonly type: string };
 
 /**
- * The field layouts of each type, keyed by the numeric code that is written before the fields. Existing disks and other
- * versions of this program depend on these codes. So never change or remove an entry, and never reuse a code.
+ * A table of messages or disk records, with one row for each type. `Traits` adds further columns.
+ *
+ * `codes` has the type's field layouts, keyed by the numeric code that is written before the fields. Existing disks and
+ * other versions of this program depend on these codes. So never change or remove an entry, and never reuse a code.
  * - For a new type, take the next free code in the table.
  * - To add a field to a type, copy the type's latest layout to the next free code, and append the field to the copy.
  *   Make the field optional. A value without the field is still written with the old code.
  *
  * test/schema/codes.test.ts lists the bytes of each code in order, and fails if a code is missing or its bytes changed.
  */
-export type LayoutTable<Value extends WithType> = {
-  readonly [Type in Value['type']]: { readonly [code: number]: FieldLayout<Extract<Value, { readonly type: Type }>> };
+export type LayoutTable<Value extends WithType, Traits = unknown> = {
+  readonly [Each in Value as Each['type']]: Traits & {
+    readonly codes: { readonly [code: number]: FieldLayout<Each> };
+    /** The names that recordings use for the `type` and for fields, if they differ (see released-names.ts). */
+    readonly released?: { readonly [Name in keyof Each]?: string };
+  };
 };
 
 type LayoutWithCode<Value extends WithType> = ObjectEncoding<Value> & {
@@ -215,8 +221,8 @@ export type Codec<Value extends WithType> = {
 export function createCodec<Value extends WithType>(table: LayoutTable<Value>): Codec<Value> {
   const byCode: LayoutWithCode<Value>[] = [];
   const byType = new Map<string, LayoutWithCode<Value>[]>();
-  for (const [type, layouts] of layoutEntries(table)) {
-    const ofType = Object.entries(layouts).map(([code, layout], index) => {
+  for (const [type, { codes }] of rowsOf(table)) {
+    const ofType = Object.entries(codes).map(([code, layout], index) => {
       const { write, read } = createObjectEncoding(layout, type);
       const newFieldName = index === 0 ? null : (Object.keys(layout).at(-1) ?? null);
       return { write, read, type, code: Number(code), newFieldName };
@@ -236,5 +242,5 @@ export function createCodec<Value extends WithType>(table: LayoutTable<Value>): 
   };
 }
 
-const layoutEntries = <Value extends WithType>(table: LayoutTable<Value>) =>
-  Object.entries(table) as readonly [type: string, layouts: { readonly [code: number]: FieldLayout<Value> }][];
+const rowsOf = <Value extends WithType>(table: LayoutTable<Value>) =>
+  Object.entries(table) as readonly [string, { readonly codes: { [code: number]: FieldLayout<Value> } }][];

@@ -3,7 +3,7 @@
  * parsing is strict and never throws. Refused datagrams are counted and shown.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { countsAsVote, type Message, type MessageType } from '../../paxos/message.js';
+import type { Message, MessageType } from '../../paxos/message.js';
 import {
   type ByteFault,
   type ByteWriter,
@@ -18,12 +18,14 @@ import {
   readUint16,
   readUint32,
   readUint8,
+  recordFault,
   writeHex64,
   writeUint16,
   writeUint32,
   writeUint8,
 } from './bytes.js';
-import { messageTypeOf, readMessage, writeMessage } from './messages.js';
+import { createCodec } from './codec.js';
+import { type DatagramMessage, messageTable, messageTraits } from './messages.js';
 import { groupOf } from '../../paxos/settings/groups.js';
 import type { Bugs } from '../../paxos/bugs.js';
 import type { PeerAddress } from '../control.js';
@@ -72,6 +74,12 @@ const headerBytes = 52;
 const messageKeyOffset = headerBytes - 9;
 export const messageTypeOffset = headerBytes - 1;
 
+const codec = createCodec<DatagramMessage>(messageTable);
+
+type MultipartMessage = Extract<DatagramMessage, { readonly parts: number }>;
+const isPartOutOfRange = (message: DatagramMessage): message is MultipartMessage =>
+  (message.type === 'slot-promise' || message.type === 'snapshot') && message.part >= message.parts;
+
 /** Encodes a datagram. If the message does not fit, throws a RangeError that gives its size and the limit. */
 export function encodeDatagram(header: Omit<DatagramHeader, 'type'>, message: Message): Uint8Array {
   const writer = createByteWriter();
@@ -97,7 +105,13 @@ function writeHeaderStart(writer: ByteWriter, header: Omit<DatagramHeader, 'type
 
 /** Writes the type and the message. Throws a RangeError if the message does not fit into a datagram. */
 function writeDatagramBody(writer: ByteWriter, message: Message): void {
-  writeMessage(writer, message);
+  if (message.type === 'json')
+    throw new Error('cannot send a JSON message as a datagram: a datagram can carry only the built-in Paxos messages');
+  if (isPartOutOfRange(message))
+    throw new RangeError(`a message of ${message.parts} parts (numbered from 0) cannot have a part ${message.part}`);
+  const layout = codec.layoutOf(message);
+  writeUint8(writer, layout.code);
+  layout.write(writer, message);
   if (writer.length > datagramBytesMax) {
     throw new RangeError(
       `the ${message.type} message has ${writer.length} bytes, but a datagram holds only ${datagramBytesMax}`,
@@ -132,7 +146,7 @@ export function decodeHeader(
   const step = readUint32(reader);
   const part = readUint32(reader);
   const code = readUint8(reader);
-  const type = messageTypeOf(code);
+  const type = codec.byCode[code]?.type ?? null;
   const fault = faultSoFar(reader);
   if (fault !== null) return { ok: false, reason: fault };
   if (type === null) return { ok: false, reason: 'other version', found: `message ${code}` };
@@ -143,8 +157,9 @@ export function decodeHeader(
 export function decodeMessage(bytes: Uint8Array): { ok: true; message: Message } | { ok: false; reason: ByteFault } {
   if (bytes.length > datagramBytesMax) return { ok: false, reason: 'over-long' };
   const reader = createByteReader(bytes, messageTypeOffset);
-  const message = readMessage(reader);
-  if (message === null) return { ok: false, reason: 'garbage' };
+  const message = codec.byCode[readUint8(reader)]?.read(reader);
+  if (message === undefined) return { ok: false, reason: 'garbage' };
+  if (isPartOutOfRange(message)) recordFault(reader, 'garbage');
   const fault = faultAtEnd(reader);
   return fault === null ? { ok: true, message } : { ok: false, reason: fault };
 }
@@ -226,6 +241,6 @@ export function datagramRefusalReason(
   if (header.to !== receiver.node || isForOtherDisk) return 'not for this disk';
   // A node that has lost its original disk has forgotten its promises, so its votes must not count.
   const isOtherDisk = header.disk !== sender.seatDisk && receiver.bugs?.has('wiped-disk-votes') !== true;
-  if (countsAsVote(header.type) && isOtherDisk) return 'not the disk of that seat';
+  if (isOtherDisk && messageTraits(header.type).countsAsVote) return 'not the disk of that seat';
   return null;
 }

@@ -1,6 +1,6 @@
 /**
- * The binary encoding of disk records, used by real and simulated nodes. One table lists the type code and the fields
- * of every record.
+ * The binary encoding of disk records, used by real and simulated nodes. One table lists the type code, the fields
+ * and the released names of every record.
  */
 import type { NonCheckpointRecord, PersistRecord } from '../../paxos/effect.js';
 import {
@@ -30,18 +30,21 @@ const snapshotText: Encoding<string> = {
   shape: 'snapshot',
 };
 
-export const logRecordTable: LayoutTable<NonCheckpointRecord> = {
-  'log-round': { 4: { round: uint32 } },
-  'log-promised': { 5: { ballot }, 12: { ballot, to: disk } },
-  'log-accepted': { 6: { ballot, first: slot, values: listOf(batch) } },
-  'log-decided': { 7: { first: slot, proposals: listOf(slotProposal) } },
-  'log-known': { 8: { decided: slot } },
-  'log-members': { 9: { configurations } },
+export const logRecordTable = {
+  'log-round': { codes: { 4: { round: uint32 } } },
+  'log-promised': { codes: { 5: { ballot }, 12: { ballot, to: disk } } },
+  'log-accepted': { codes: { 6: { ballot, first: slot, values: listOf(batch) } } },
+  'log-decided': { codes: { 7: { first: slot, proposals: listOf(slotProposal) } } },
+  'log-known': { codes: { 8: { decided: slot } } },
+  'log-members': { codes: { 9: { configurations } } },
   'log-snapshot': {
-    10: { slot, digest: uint32, text: snapshotText },
-    13: { slot, digest: uint32, text: snapshotText, compactedBelow: slot },
+    codes: {
+      10: { slot, digest: uint32, text: snapshotText },
+      13: { slot, digest: uint32, text: snapshotText, compactedBelow: slot },
+    },
+    released: { compactedBelow: 'mark' },
   },
-};
+} as const satisfies LayoutTable<NonCheckpointRecord>;
 const logRecordCodec = createCodec<NonCheckpointRecord>(logRecordTable);
 
 /**
@@ -71,14 +74,14 @@ const logRecords: Encoding<readonly NonCheckpointRecord[]> = {
   shape: 'log-records',
 };
 
-export const diskRecordTable: LayoutTable<PersistRecord> = {
-  round: { 0: { decree: slot, round: uint32 } },
-  promised: { 1: { decree: slot, ballot } },
-  accepted: { 2: { decree: slot, proposal: decreeProposal } },
-  decided: { 3: { decree: slot, proposal: decreeProposal } },
+export const diskRecordTable = {
+  round: { codes: { 0: { decree: slot, round: uint32 } } },
+  promised: { codes: { 1: { decree: slot, ballot } } },
+  accepted: { codes: { 2: { decree: slot, proposal: decreeProposal } } },
+  decided: { codes: { 3: { decree: slot, proposal: decreeProposal } } },
   ...logRecordTable,
-  checkpoint: { 11: { records: logRecords } },
-};
+  checkpoint: { codes: { 11: { records: logRecords } } },
+} as const satisfies LayoutTable<PersistRecord>;
 const codec = createCodec<PersistRecord>(diskRecordTable);
 
 /** Returns the type of a record, or null for an unknown code. */

@@ -1,14 +1,22 @@
 /**
- * The binary encoding of messages. The encoder and the decoder are both generated from one table of type codes and
- * fields.
+ * The table of messages, with one row for each. The binary encoding, the validation of recordings, the names on the
+ * screen and in recordings, and the senders and receivers all come from it. paxos/message.ts says what each one means.
  */
 import { operationLengthMax } from '../../paxos/encoding/command.js';
 import type { HostedMessage } from '../../paxos/settings/hosted.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
-import type { Message, Pvalue, RoleLists } from '../../paxos/message.js';
+import type {
+  BroadcastMessage,
+  Message,
+  MessageType,
+  PaxosMessageType,
+  Pvalue,
+  RoleLists,
+  SlotMessage,
+} from '../../paxos/message.js';
 import type { Proposal } from '../../paxos/ballot.js';
-import { type ByteReader, type ByteWriter, readUint8, recordFault, writeUint8 } from './bytes.js';
-import { createCodec, type Encoding, encodings, type LayoutTable, objectOf, utf8BytesPerCodeUnit } from './codec.js';
+import type { Protocol, Role } from '../../paxos/configuration.js';
+import { type Encoding, encodings, type LayoutTable, objectOf, utf8BytesPerCodeUnit } from './codec.js';
 
 const { uint16, uint32, node, slot, flag, disk, batch, ballot, slotProposal, configuration } = encodings;
 const { textUpTo, nullable, listOf } = encodings;
@@ -43,116 +51,291 @@ const configurationOrNull: Encoding<MemberConfiguration | null> = {
   shape: { nullable: configuration.shape },
 };
 
-/** Messages that can be in a datagram. Messages of hosted programs are never in a datagram. */
-type DatagramMessage = Exclude<Message, HostedMessage>;
+/** The roles that send and receive a type of message. */
+type MessageRoles = { readonly from: readonly Role[]; readonly to: readonly Role[] };
 
-export const messageTable: LayoutTable<DatagramMessage> = {
-  token: { 0: { election: uint32, candidate: node, hops: uint32 } },
-  'token-ack': { 1: { election: uint32, candidate: node } },
-  role: { 2: { election: uint32, leader: node, roles } },
-  'role-ack': { 3: { election: uint32 } },
-  start: { 4: { election: uint32, leader: node, roles } },
-  'start-ack': { 5: { election: uint32 } },
-  'start-query': { 6: {} },
-
-  request: { 7: { decree: slot, session: uint32, sequence: uint32, value } },
-  prepare: { 8: { decree: slot, ballot } },
-  promise: { 9: { decree: slot, ballot, accepted: nullable(decreeProposal) } },
-  accept: { 10: { decree: slot, proposal: decreeProposal } },
-  accepted: { 11: { decree: slot, proposal: decreeProposal } },
-  rejected: { 12: { decree: slot, ballot, promised: ballot } },
-  decision: { 13: { decree: slot, proposal: decreeProposal } },
-  'decision-ack': { 14: { decree: slot } },
-  query: { 15: { decree: slot } },
-
-  'client-request': { 16: { session: uint32, commands: batch } },
-  read: { 17: { session: uint32, sequence: uint32, operation: textUpTo(utf8BytesPerCodeUnit * operationLengthMax) } },
-  'client-reply': { 18: { session: uint32, answers: textUpTo(partBytesMax) } },
-  redirect: { 19: { session: uint32, leader: nullable(node) } },
-  'slot-prepare': { 20: { ballot, from: slot }, 40: { ballot, from: slot, configuration } },
-  'slot-promise': {
-    21: {
-      ballot,
-      from: slot,
-      compactedBelow: slot,
-      stateVersion: uint32,
-      part: uint16,
-      parts: uint16,
-      pvalues: listOf(pvalue),
-    },
-    41: {
-      ballot,
-      from: slot,
-      compactedBelow: slot,
-      stateVersion: uint32,
-      part: uint16,
-      parts: uint16,
-      pvalues: listOf(pvalue),
-      to: disk,
-    },
-  },
-  'slot-accept': { 22: { ballot, first: slot, decided: slot, values: listOf(batch) } },
-  'slot-accepted': { 23: { ballot, first: slot, count: uint16 } },
-  'slot-rejected': { 24: { ballot, promised: ballot, slot } },
-  heartbeat: { 25: { ballot, nonce: uint32, decided: slot } },
-  'replica-status': {
-    26: { ballot, nonce: uint32, applied: slot, durable: slot, endSlot: slot },
-    44: { ballot, nonce: uint32, applied: slot, durable: slot, endSlot: slot, history: uint32 },
-  },
-  'pre-vote': { 27: { nonce: uint32 } },
-  'pre-vote-reply': { 28: { nonce: uint32, hearsLeader: flag, promised: nullable(ballot) } },
-  'catch-up': { 29: { from: slot } },
-  decisions: { 30: { first: slot, endSlot: slot, proposals: listOf(slotProposal) } },
-  'snapshot-request': { 31: { slot, part: uint16, digest: nullable(uint32) } },
-  snapshot: { 32: { slot, digest: uint32, part: uint16, parts: uint16, text: textUpTo(partBytesMax) } },
-  join: { 33: {} },
-  'join-reply': { 34: { applied: slot, configurations } },
-  'bootstrap-probe': { 42: { start: uint32, round: uint32 } },
-  'bootstrap-empty': { 43: { start: uint32, round: uint32 } },
-
-  submit: { 35: { session: uint32, first: uint32, count: uint16, commands: batch } },
-  'submit-ack': { 36: { session: uint32, acknowledgedUpTo: uint32, above: listOf(uint32) } },
-  'acceptor-probe': { 37: { nonce: uint32, configuration: configurationOrNull, isActive: flag } },
-  'acceptor-status': {
-    38: {
-      nonce: uint32,
-      hearsLeader: flag,
-      promised: nullable(ballot),
-      decidedBelow: slot,
-      endSlot: slot,
-      configuration: configurationOrNull,
-      isActive: flag,
-    },
-  },
-  'broadcast-accepted': { 39: { ballot, first: slot, digests: listOf(uint32) } },
-};
-
-const codec = createCodec<DatagramMessage>(messageTable);
-
-/** Returns the type of a message, or null for an unknown code. */
-export const messageTypeOf = (code: number): DatagramMessage['type'] | null => codec.byCode[code]?.type ?? null;
-
-/** Writes a message's type code and fields. Throws a RangeError if the message exceeds the limits of the format. */
-export function writeMessage(writer: ByteWriter, message: Message): void {
-  if (message.type === 'json')
-    throw new Error('cannot send a JSON message as a datagram: a datagram can carry only the built-in Paxos messages');
-  if (isPartOutOfRange(message))
-    throw new RangeError(`a message of ${message.parts} parts (numbered from 0) cannot have a part ${message.part}`);
-  const layout = codec.layoutOf(message);
-  writeUint8(writer, layout.code);
-  layout.write(writer, message);
-}
+const nonClientRoles: readonly Role[] = ['proposer', 'acceptor', 'learner'];
+const allRoles: readonly Role[] = [...nonClientRoles, 'client'];
+const nonClientToAll: MessageRoles = { from: nonClientRoles, to: allRoles };
+const allToNonClient: MessageRoles = { from: allRoles, to: nonClientRoles };
+const nonClientToNonClient: MessageRoles = { from: nonClientRoles, to: nonClientRoles };
+const proposerToAcceptor: MessageRoles = { from: ['proposer'], to: ['acceptor'] };
+const acceptorToProposer: MessageRoles = { from: ['acceptor'], to: ['proposer'] };
+const acceptorToProposerAndLearner: MessageRoles = { from: ['acceptor'], to: ['proposer', 'learner'] };
+const replicaToReplica: MessageRoles = { from: ['replica'], to: ['replica'] };
+const clientToReplica: MessageRoles = { from: ['client'], to: ['replica'] };
+const replicaToClient: MessageRoles = { from: ['replica'], to: ['client'] };
 
 /**
- * Reads a message. Returns null for an unknown type code. Never throws: malformed bytes are recorded as a fault in
- * `reader`. The caller must check for a fault, and ignore the message if there is one.
+ * The columns of a row, besides `codes` and `released` (see `LayoutTable`). Each protocol that uses the message has a
+ * column with its senders and receivers.
  */
-export function readMessage(reader: ByteReader): DatagramMessage | null {
-  const message = codec.byCode[readUint8(reader)]?.read(reader) ?? null;
-  if (message !== null && isPartOutOfRange(message)) recordFault(reader, 'garbage');
-  return message;
+type MessageTraits = { readonly [Name in Protocol]?: MessageRoles } & {
+  /** Marks background traffic, such as periodic messages and acknowledgements. Diagrams and lists leave it out. */
+  readonly isRoutine?: true;
+  /**
+   * Marks phases 1 and 2 of single-decree Paxos. A node that has lost its disk has forgotten its ballots, promises and
+   * votes. So other nodes ignore its messages of these types.
+   */
+  readonly countsAsVote?: true;
+  /** The name on the screen and in commands, if it differs from the type. */
+  readonly shownAs?: string;
+};
+
+/** Messages that can be in a datagram. Messages of hosted programs are never in a datagram. */
+export type DatagramMessage = Exclude<Message, HostedMessage>;
+
+export const messageTable = {
+  // The ring election:
+  token: { codes: { 0: { election: uint32, candidate: node, hops: uint32 } }, decrees: nonClientToNonClient },
+  'token-ack': { codes: { 1: { election: uint32, candidate: node } }, decrees: nonClientToNonClient, isRoutine: true },
+  role: {
+    codes: { 2: { election: uint32, leader: node, roles } },
+    decrees: nonClientToAll,
+    released: { roles: 'seats' },
+  },
+  'role-ack': { codes: { 3: { election: uint32 } }, decrees: allToNonClient, isRoutine: true },
+  start: {
+    codes: { 4: { election: uint32, leader: node, roles } },
+    decrees: nonClientToAll,
+    released: { roles: 'seats' },
+  },
+  'start-ack': { codes: { 5: { election: uint32 } }, decrees: allToNonClient, isRoutine: true },
+  'start-query': { codes: { 6: {} }, decrees: allToNonClient },
+
+  // Single decrees:
+  request: {
+    codes: { 7: { decree: slot, session: uint32, sequence: uint32, value } },
+    decrees: { from: ['client'], to: ['proposer'] },
+  },
+  prepare: { codes: { 8: { decree: slot, ballot } }, decrees: proposerToAcceptor, countsAsVote: true },
+  promise: {
+    codes: { 9: { decree: slot, ballot, accepted: nullable(decreeProposal) } },
+    decrees: acceptorToProposer,
+    countsAsVote: true,
+  },
+  accept: {
+    codes: { 10: { decree: slot, proposal: decreeProposal } },
+    decrees: proposerToAcceptor,
+    countsAsVote: true,
+  },
+  accepted: {
+    codes: { 11: { decree: slot, proposal: decreeProposal } },
+    decrees: acceptorToProposerAndLearner,
+    countsAsVote: true,
+  },
+  rejected: {
+    codes: { 12: { decree: slot, ballot, promised: ballot } },
+    decrees: acceptorToProposer,
+    countsAsVote: true,
+  },
+  decision: {
+    codes: { 13: { decree: slot, proposal: decreeProposal } },
+    decrees: { from: ['proposer', 'learner'], to: ['proposer', 'learner', 'client'] },
+  },
+  'decision-ack': {
+    codes: { 14: { decree: slot } },
+    decrees: { from: ['proposer', 'learner', 'client'], to: ['proposer', 'learner'] },
+    isRoutine: true,
+  },
+  query: { codes: { 15: { decree: slot } }, decrees: { from: ['proposer', 'learner', 'client'], to: nonClientRoles } },
+
+  // The replicated log. The atomic broadcast reuses some of these messages:
+  'client-request': {
+    codes: { 16: { session: uint32, commands: batch } },
+    log: clientToReplica,
+    released: { type: 'invoke' },
+  },
+  read: {
+    codes: {
+      17: { session: uint32, sequence: uint32, operation: textUpTo(utf8BytesPerCodeUnit * operationLengthMax) },
+    },
+    log: clientToReplica,
+  },
+  'client-reply': {
+    codes: { 18: { session: uint32, answers: textUpTo(partBytesMax) } },
+    log: replicaToClient,
+    released: { type: 'invoked' },
+  },
+  redirect: {
+    codes: { 19: { session: uint32, leader: nullable(node) } },
+    log: replicaToClient,
+    released: { type: 'leader-is' },
+  },
+  'slot-prepare': {
+    codes: { 20: { ballot, from: slot }, 40: { ballot, from: slot, configuration } },
+    log: replicaToReplica,
+    broadcast: proposerToAcceptor,
+    shownAs: 'prepare',
+    released: { type: 'p1a', configuration: 'seats' },
+  },
+  'slot-promise': {
+    codes: {
+      21: {
+        ballot,
+        from: slot,
+        compactedBelow: slot,
+        stateVersion: uint32,
+        part: uint16,
+        parts: uint16,
+        pvalues: listOf(pvalue),
+      },
+      41: {
+        ballot,
+        from: slot,
+        compactedBelow: slot,
+        stateVersion: uint32,
+        part: uint16,
+        parts: uint16,
+        pvalues: listOf(pvalue),
+        to: disk,
+      },
+    },
+    log: replicaToReplica,
+    broadcast: acceptorToProposer,
+    shownAs: 'promise',
+    released: { type: 'p1b', compactedBelow: 'mark', stateVersion: 'cut' },
+  },
+  'slot-accept': {
+    codes: { 22: { ballot, first: slot, decided: slot, values: listOf(batch) } },
+    log: replicaToReplica,
+    broadcast: { from: ['proposer'], to: ['acceptor', 'learner'] },
+    shownAs: 'accept',
+    released: { type: 'p2a' },
+  },
+  'slot-accepted': {
+    codes: { 23: { ballot, first: slot, count: uint16 } },
+    log: replicaToReplica,
+    shownAs: 'accepted',
+    released: { type: 'p2b' },
+  },
+  'slot-rejected': {
+    codes: { 24: { ballot, promised: ballot, slot } },
+    log: replicaToReplica,
+    broadcast: acceptorToProposer,
+    shownAs: 'rejected',
+    released: { type: 'preempted' },
+  },
+  heartbeat: {
+    codes: { 25: { ballot, nonce: uint32, decided: slot } },
+    log: replicaToReplica,
+    broadcast: proposerToAcceptor,
+    isRoutine: true,
+  },
+  'replica-status': {
+    codes: {
+      26: { ballot, nonce: uint32, applied: slot, durable: slot, endSlot: slot },
+      44: { ballot, nonce: uint32, applied: slot, durable: slot, endSlot: slot, history: uint32 },
+    },
+    log: replicaToReplica,
+    isRoutine: true,
+    shownAs: 'status',
+    released: { type: 'heard', endSlot: 'top' },
+  },
+  'pre-vote': { codes: { 27: { nonce: uint32 } }, log: replicaToReplica, released: { type: 'canvass' } },
+  'pre-vote-reply': {
+    codes: { 28: { nonce: uint32, hearsLeader: flag, promised: nullable(ballot) } },
+    log: replicaToReplica,
+    released: { type: 'canvassed' },
+  },
+  'catch-up': {
+    codes: { 29: { from: slot } },
+    log: replicaToReplica,
+    broadcast: { from: ['acceptor', 'learner'], to: ['acceptor'] },
+  },
+  decisions: {
+    codes: { 30: { first: slot, endSlot: slot, proposals: listOf(slotProposal) } },
+    log: replicaToReplica,
+    broadcast: { from: ['acceptor'], to: ['acceptor', 'learner'] },
+    released: { endSlot: 'top' },
+  },
+  'snapshot-request': {
+    codes: { 31: { slot, part: uint16, digest: nullable(uint32) } },
+    log: replicaToReplica,
+    released: { type: 'snapshot-query' },
+  },
+  snapshot: {
+    codes: { 32: { slot, digest: uint32, part: uint16, parts: uint16, text: textUpTo(partBytesMax) } },
+    log: replicaToReplica,
+  },
+  join: { codes: { 33: {} }, log: replicaToReplica },
+  'join-reply': {
+    codes: { 34: { applied: slot, configurations } },
+    log: replicaToReplica,
+    released: { type: 'welcome' },
+  },
+  'bootstrap-probe': {
+    codes: { 42: { start: uint32, round: uint32 } },
+    log: replicaToReplica,
+    released: { type: 'census' },
+  },
+  'bootstrap-empty': {
+    codes: { 43: { start: uint32, round: uint32 } },
+    log: replicaToReplica,
+    released: { type: 'memberless' },
+  },
+
+  // The atomic broadcast:
+  submit: {
+    codes: { 35: { session: uint32, first: uint32, count: uint16, commands: batch } },
+    broadcast: { from: ['client', 'proposer'], to: ['proposer'] },
+  },
+  'submit-ack': {
+    codes: { 36: { session: uint32, acknowledgedUpTo: uint32, above: listOf(uint32) } },
+    broadcast: { from: ['proposer'], to: ['client', 'proposer'] },
+    isRoutine: true,
+    released: { type: 'submitted', acknowledgedUpTo: 'mark' },
+  },
+  'acceptor-probe': {
+    codes: { 37: { nonce: uint32, configuration: configurationOrNull, isActive: flag } },
+    broadcast: { from: ['proposer', 'learner'], to: ['acceptor'] },
+    released: { type: 'roll', configuration: 'seats', isActive: 'isInForce' },
+  },
+  'acceptor-status': {
+    codes: {
+      38: {
+        nonce: uint32,
+        hearsLeader: flag,
+        promised: nullable(ballot),
+        decidedBelow: slot,
+        endSlot: slot,
+        configuration: configurationOrNull,
+        isActive: flag,
+      },
+    },
+    broadcast: acceptorToProposerAndLearner,
+    isRoutine: true,
+    shownAs: 'status',
+    released: {
+      type: 'present',
+      decidedBelow: 'known',
+      endSlot: 'top',
+      configuration: 'seats',
+      isActive: 'isInForce',
+    },
+  },
+  'broadcast-accepted': {
+    codes: { 39: { ballot, first: slot, digests: listOf(uint32) } },
+    broadcast: acceptorToProposerAndLearner,
+    shownAs: 'accepted',
+    released: { type: 'voted' },
+  },
+} as const satisfies LayoutTable<DatagramMessage, MessageTraits>;
+
+/** All types of the table, in the order in which the screens list them. */
+export const messageTypes = Object.keys(messageTable) as readonly PaxosMessageType[];
+
+const traitsByType: { readonly [Type in MessageType]?: MessageTraits } = messageTable;
+
+/** Returns the row of a message type. The messages of hosted programs have an empty row. */
+export const messageTraits = (type: MessageType): MessageTraits => traitsByType[type] ?? {};
+
+/** Whether the message belongs to the replicated log or to the atomic broadcast. */
+export function isSlotMessage(message: Message): message is SlotMessage {
+  const { log, broadcast } = messageTraits(message.type);
+  return log !== undefined || broadcast !== undefined;
 }
 
-type MultipartMessage = Extract<DatagramMessage, { readonly parts: number }>;
-const isPartOutOfRange = (message: DatagramMessage): message is MultipartMessage =>
-  (message.type === 'slot-promise' || message.type === 'snapshot') && message.part >= message.parts;
+/** Whether only the atomic broadcast uses the message. */
+export const isBroadcastMessage = (message: Message): message is BroadcastMessage =>
+  isSlotMessage(message) && messageTraits(message.type).log === undefined;

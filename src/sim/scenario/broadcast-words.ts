@@ -4,7 +4,8 @@
  */
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import { groupOf, idInGroup } from '../../paxos/settings/groups.js';
-import { isBroadcastMessage, type Message } from '../../paxos/message.js';
+import type { Message } from '../../paxos/message.js';
+import { isBroadcastMessage } from '../../schema/wire/messages.js';
 import { isSameConfiguration, hasOtherDisk, noDisk } from '../../paxos/broadcast/configurations.js';
 import type { Effect, PersistRecord } from '../../paxos/effect.js';
 import type { TraceRecord } from '../../schema/trace.js';

@@ -35,7 +35,7 @@ import {
 } from './manual-command.js';
 import { byScriptProtocol, presetOfScript, type ShrinkScript } from './script.js';
 import type { Timer } from '../../paxos/effect.js';
-import { isBroadcastMessage, isLogMessage } from '../../paxos/message.js';
+import { isSlotMessage } from '../../schema/wire/messages.js';
 
 export type PlayedScript = {
   /** The commands that were carried out, up to the one that caused the violation. */
@@ -264,8 +264,7 @@ function matchingDatagram(inFlight: readonly Datagram[], { from, to, message }: 
   const isAlike = (datagram: Datagram): boolean => formatMessage(datagram.message) === words;
   // Several messages match. In a replicated log or an atomic broadcast, a node resends a request until it gets an
   // answer. The node ignores replies to earlier attempts, so an older message would be useless. We pick the newest.
-  if (isLogMessage(message) || isBroadcastMessage(message))
-    return candidates.findLast(isAlike) ?? candidates.at(-1) ?? null;
+  if (isSlotMessage(message)) return candidates.findLast(isAlike) ?? candidates.at(-1) ?? null;
   return candidates.find(isAlike) ?? candidates[0] ?? null;
 }
 

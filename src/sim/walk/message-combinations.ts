@@ -6,7 +6,8 @@
 import { type Ballot, compareBallots, decreeNumber, type Proposal, type Slot } from '../../paxos/ballot.js';
 import { groupOf } from '../../paxos/settings/groups.js';
 import type { Effect } from '../../paxos/effect.js';
-import { ballotOf, type Message, type MessageType, messageTypes } from '../../paxos/message.js';
+import { ballotOf, type Message, type MessageType } from '../../paxos/message.js';
+import { messageTypes } from '../../schema/wire/messages.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { type PaxosProtocol, paxosProtocolOf } from '../../paxos/configuration.js';

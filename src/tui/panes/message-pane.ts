@@ -2,7 +2,8 @@
 import { formatBallotIn } from '../../views/cluster/node-cells.js';
 import type { BallotFormatter } from '../../paxos/ballot.js';
 import { unreachable } from '../../paxos/effect.js';
-import { isBroadcastMessage, isLogMessage, type Message } from '../../paxos/message.js';
+import type { Message } from '../../paxos/message.js';
+import { isSlotMessage } from '../../schema/wire/messages.js';
 import { slotMessageParts, messageName, isRoutineMessage } from '../../views/words/message-words.js';
 import { hostedMessageParts } from '../../views/words/hosted-words.js';
 import { slotWords } from '../../views/words/log-words.js';
@@ -219,8 +220,7 @@ type MessageCells = { readonly type: string; readonly ballot: string; readonly v
 
 function messageCellsOf(message: Message, ballotText: BallotFormatter): MessageCells {
   const { type } = message;
-  if (isBroadcastMessage(message) || isLogMessage(message))
-    return { type: messageName(type), ...slotMessageParts(message, ballotText) };
+  if (isSlotMessage(message)) return { type: messageName(type), ...slotMessageParts(message, ballotText) };
   switch (message.type) {
     case 'json': {
       const { type: name, otherFields } = hostedMessageParts(message.body);

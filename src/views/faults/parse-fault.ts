@@ -4,7 +4,7 @@
  */
 import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { messageTypes } from '../../paxos/message.js';
+import { messageTypes } from '../../schema/wire/messages.js';
 import { ruleTypeName } from '../words/message-words.js';
 import { didYouMean } from '../words/nearest.js';
 import { type Fault, type FaultEffect, type LinkFault, isLinkCut, coversAllLinks } from './fault.js';

@@ -16,13 +16,12 @@ import {
 } from '../../paxos/configuration.js';
 import type { SessionRequest } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { messageRolesByProtocol, messageTypes } from '../../paxos/message.js';
 import type { Crash } from '../../paxos/node-runner.js';
 import { messageName } from '../words/message-words.js';
 import { formatList } from '../words/words.js';
 import { bytesOfText } from '../../paxos/broadcast/value-bytes.js';
 import { operationLengthMax } from '../../paxos/encoding/command.js';
-import { valueBytesMax } from '../../schema/wire/messages.js';
+import { valueBytesMax, messageTraits, messageTypes } from '../../schema/wire/messages.js';
 
 export type NetworkRequest = Extract<SessionRequest, { type: 'loss' | 'partition' | 'cut' | 'faults' }>;
 
@@ -102,7 +101,7 @@ export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash
       'after it'
     );
   const roles = rolesOf(configuration, node);
-  const { from, to } = messageRolesByProtocol[protocolOf(configuration)][on] ?? { from: [], to: [] };
+  const { from, to } = messageTraits(on)[protocolOf(configuration)] ?? { from: [], to: [] };
   const able = point === 'before-send' ? from : to;
   const label = labelOf(configuration, node);
   const verb = point === 'before-send' ? 'sends' : 'gets';
@@ -127,10 +126,9 @@ export function messageNamesForCrash(
   node: NodeId | null,
   point: Crash['point'],
 ): string[] {
-  const rolesByType = messageRolesByProtocol[protocolOf(configuration)];
   const types = messageTypes.filter((type) =>
     node === null
-      ? rolesByType[type] !== undefined
+      ? messageTraits(type)[protocolOf(configuration)] !== undefined
       : problemOfCrash(configuration, node, { point, on: type, nth: 1 }) === null,
   );
   return types.map(messageName);

@@ -16,7 +16,8 @@ import {
   unreachable,
   type SendEffect,
 } from '../../paxos/effect.js';
-import { isBroadcastMessage, isLogMessage, type Message, type RoleLists } from '../../paxos/message.js';
+import type { Message, RoleLists } from '../../paxos/message.js';
+import { isSlotMessage } from '../../schema/wire/messages.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { findSentMessage, hasEffect, persistsRecord } from '../trace/step.js';
 import { type Sentence, type SentenceContext, debug, info, warning } from './sentence.js';
@@ -294,8 +295,7 @@ function unansweredMessageSentence(
 function sendSentence({ to, message }: SendEffect, record: StepRecord, context: SentenceContext): Sentence | null {
   const { label, ballotText } = context;
   const { node, input } = record;
-  if (isLogMessage(message) || isBroadcastMessage(message))
-    return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
+  if (isSlotMessage(message)) return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
   switch (message.type) {
     case 'token':
       return (isFirstForward(message.candidate, record) ? info : debug)(

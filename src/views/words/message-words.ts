@@ -7,18 +7,8 @@ import { answersOf } from '../../paxos/encoding/command.js';
 import type { Protocol } from '../../paxos/configuration.js';
 import { unreachable, type BroadcastTimer } from '../../paxos/effect.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
-import {
-  ballotOf,
-  isBroadcastMessage,
-  isLogMessage,
-  isRoutineMessageType,
-  type Message,
-  type MessageType,
-  messageRolesByProtocol,
-  messageTypes,
-  type PaxosMessageType,
-  type SlotMessage,
-} from '../../paxos/message.js';
+import { ballotOf, type Message, type PaxosMessageType, type SlotMessage } from '../../paxos/message.js';
+import { isSlotMessage, messageTraits, messageTypes } from '../../schema/wire/messages.js';
 import type { RuleMessageType } from '../../faults/settings.js';
 import { currentMessageType } from '../../schema/released-names.js';
 import type { DatagramRefusalReason, RefusedDatagramRecord } from '../../schema/trace.js';
@@ -27,25 +17,14 @@ import { batchWords, formatSlots, resultWords, shortOperation, slotWords } from 
 import { plainIgnoredReason } from './recorded-words.js';
 import { formatProposal } from './words.js';
 
-const messageNames: { readonly [type in MessageType]?: string } = {
-  'slot-prepare': 'prepare',
-  'slot-promise': 'promise',
-  'slot-accept': 'accept',
-  'slot-accepted': 'accepted',
-  'broadcast-accepted': 'accepted',
-  'slot-rejected': 'rejected',
-  'replica-status': 'status',
-  'acceptor-status': 'status',
-};
-
-export const messageName = (type: Message['type']): string => messageNames[type] ?? type;
+export const messageName = (type: Message['type']): string => messageTraits(type).shownAs ?? type;
 
 /** Returns the name of a message type in a fault rule. */
 export const ruleTypeName = (type: RuleMessageType): string =>
   type.startsWith('json:') ? type.slice('json:'.length) : messageName(type as PaxosMessageType);
 
 const isUsedByProtocol = (type: PaxosMessageType, protocol: Protocol): boolean =>
-  type in messageRolesByProtocol[protocol];
+  messageTraits(type)[protocol] !== undefined;
 
 /**
  * Finds a message type by name. Accepts the name shown on the screen, the internal name, and the old name from the
@@ -97,14 +76,14 @@ export const isHeartbeat = ({ type }: Message): boolean => type === 'heartbeat' 
 
 /** Whether the message is an acknowledgement, a heartbeat, or a repeated announcement. */
 export const isRoutineMessage = (message: Message): boolean =>
-  isRoutineMessageType(message.type) ||
+  messageTraits(message.type).isRoutine === true ||
   (message.type === 'acceptor-probe' && (message.configuration === null || message.isActive));
 
 // Descriptions of a message's content.
 
 /** Describes a message in a few words, such as "accept 1.r0 slot 3: put a 1". */
 export function messageWords(message: Message, ballotText: BallotFormatter): string {
-  if (isBroadcastMessage(message) || isLogMessage(message)) {
+  if (isSlotMessage(message)) {
     const { ballot, value } = slotMessageParts(message, ballotText);
     return [messageName(message.type), ballot, value].filter((word) => word !== '').join(' ');
   }
