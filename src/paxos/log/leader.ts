@@ -8,19 +8,9 @@ import { type Effect, send, setTimer } from '../effect.js';
 import { deferChange, takeReadyChange } from './membership/membership-change.js';
 import { batchLengthMax, countFittingBatches, noOp } from '../encoding/command.js';
 import { configurationAt } from './membership/membership.js';
-import {
-  type Commander,
-  type CommandQueue,
-  type Leader,
-  memberInConfiguration,
-  type Replica,
-  type Scout,
-  hasPromisesFor,
-  recordDecision,
-} from './state.js';
+import { type Commander, type CommandQueue, type Leader, type Replica, type Scout, hasPromisesFor } from './state.js';
 import { resentDatagramsMax, smallBatchesInFlightMax } from '../settings/timing.js';
 import type { MemberConfiguration } from '../members.js';
-import type { LogMessage } from '../message.js';
 import { logTimerWaits } from './timing.js';
 import { update } from '../update.js';
 
@@ -169,8 +159,8 @@ export function fillHole(replica: Replica, effects: Effect[]): void {
   startCommanders(replica, leader, [{ slot, value, adoptedFrom: null, configuration }], effects);
 }
 
-// Commanders: each runs phase 2 of one slot at one ballot. The commander counts votes from the members of that slot's
-// configuration, and resends the accept only to members that have not voted.
+// Commanders: each runs phase 2 of one slot at one ballot. The commander holds the votes from the members of that
+// slot's configuration (learner.ts counts them), and resends the accept only to members that have not voted.
 
 type SlotProposal = {
   readonly slot: Slot;
@@ -199,31 +189,6 @@ function startCommanders(
   if (leader.isResending) return;
   leader.isResending = true;
   effects.push(setTimer({ type: 'commander-resend', ballot, attempt: 0 }, logTimerWaits.commanderResend, 0));
-}
-
-/** Counts votes. Returns true if a slot was decided. */
-export function countVotes(
-  replica: Replica,
-  leader: Leader,
-  from: NodeId,
-  disk: string,
-  { first, count }: LogMessage & { type: 'slot-accepted' },
-  effects: Effect[],
-): boolean {
-  const { commanders, ballot } = leader;
-  let decides = false;
-  for (let slot = first; slot < first + count; slot = slotPlus(slot, 1)) {
-    const commander = commanders.get(slot);
-    if (commander === undefined) continue; // This slot is already decided.
-    const { configuration, voters, value } = commander;
-    const member = memberInConfiguration(replica, configuration, from, disk);
-    if (member === null) continue; // The sender is not a member for this slot.
-    voters.add(member.seat);
-    if (voters.size < configuration.quorums.phase2) continue;
-    commanders.delete(slot);
-    decides = recordDecision(replica, slot, { ballot, value }, true, effects) || decides;
-  }
-  return decides;
 }
 
 /**

@@ -24,7 +24,15 @@ import {
   takeSnapshotIfDue,
   sendSnapshotOffer,
 } from './snapshots/snapshots.js';
-import { type Replica, recordDecision, hasMembers, knownLeader } from './state.js';
+import {
+  type Leader,
+  type Replica,
+  hasMembers,
+  ignoreMessage,
+  knownLeader,
+  memberInConfiguration,
+  stopReplica,
+} from './state.js';
 import { digestOfText, extendHistoryHash } from '../encoding/digest.js';
 import { chatLinesOf, executeBatch, addAnswer, type AnswersBySession, sendAnswers } from './state-machine.js';
 import { answerChangeWhenSafe, completeChanges } from './membership/membership-change.js';
@@ -34,6 +42,56 @@ import { stepDownIfDecisionsPreempt } from './election.js';
 import type { LogMessage } from '../message.js';
 import { logTimerWaits } from './timing.js';
 import { countFittingBatches } from '../encoding/command.js';
+
+/** Records a decision. Returns true if it is new. */
+function recordDecision(
+  replica: Replica,
+  slot: Slot,
+  proposal: Proposal,
+  counted: boolean,
+  effects: Effect[],
+): boolean {
+  const { learner } = replica;
+  learner.endSlot = maxSlot(learner.endSlot, slotPlus(slot, 1));
+  const known = learner.decided.get(slot);
+  if (known !== undefined && known.value !== proposal.value) {
+    const reason = `a new decision for slot ${slot} contradicts the earlier decision`;
+    if (counted) stopReplica(replica, reason, effects);
+    else ignoreMessage(effects, replica.self, reason);
+  }
+  if (known !== undefined || slot < learner.appliedBelow) return false;
+  learner.decided.set(slot, proposal);
+  // The slot is decided, so stop its phase 2. Waiting for the remaining votes could take forever: a member that has
+  // already compacted the slot never votes on it.
+  replica.leader?.commanders.delete(slot);
+  effects.push({ type: 'decide', decree: slot, proposal, counted });
+  return true;
+}
+
+/** Counts the votes that the leader receives. Returns true if a slot was decided. */
+export function countVotes(
+  replica: Replica,
+  leader: Leader,
+  from: NodeId,
+  disk: string,
+  { first, count }: LogMessage & { type: 'slot-accepted' },
+  effects: Effect[],
+): boolean {
+  const { commanders, ballot } = leader;
+  let decides = false;
+  for (let slot = first; slot < first + count; slot = slotPlus(slot, 1)) {
+    const commander = commanders.get(slot);
+    if (commander === undefined) continue; // This slot is already decided.
+    const { configuration, voters, value } = commander;
+    const member = memberInConfiguration(replica, configuration, from, disk);
+    if (member === null) continue; // The sender is not a member for this slot.
+    voters.add(member.seat);
+    if (voters.size < configuration.quorums.phase2) continue;
+    commanders.delete(slot);
+    decides = recordDecision(replica, slot, { ballot, value }, true, effects) || decides;
+  }
+  return decides;
+}
 
 // Decisions that the leader reports.
 

@@ -9,6 +9,7 @@ import { type Bugs, noBugs } from '../bugs.js';
 import {
   handleCatchUpTimer,
   applyDecided,
+  countVotes,
   reportChatLines,
   handleDecisions,
   requestCatchUpIfBehind,
@@ -18,7 +19,7 @@ import {
   persistDecidedBelow,
 } from './learner.js';
 import { createLogClient, stepLogClient, pendingWorkOfClient } from './client/client.js';
-import { fillHole, resendAccepts, countVotes, proposeNext } from './leader.js';
+import { fillHole, resendAccepts, proposeNext } from './leader.js';
 import {
   createBootstrap,
   handleJoinTimer,

@@ -1,8 +1,8 @@
 /**
  * The state of a replica: plain data that changes only when the replica takes a step. This file also has the helpers
- * that several roles share: who may vote, which slots the promises cover, and what is decided.
+ * that several roles share: who may vote, which slots the promises cover, and who leads.
  */
-import { type Ballot, decreeNumber, type NodeId, type Proposal, type Slot, maxSlot, slotPlus } from '../ballot.js';
+import { type Ballot, decreeNumber, type NodeId, type Proposal, type Slot } from '../ballot.js';
 import type { Effect } from '../effect.js';
 import type { Bugs } from '../bugs.js';
 import { type Member, type MemberConfiguration, nodeOfMemberId } from '../members.js';
@@ -513,7 +513,7 @@ export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: st
   return true;
 }
 
-// Promises, leaders and decisions.
+// Promises, leaders and stopping.
 
 /** Whether a phase-1 quorum of this configuration has promised for this slot. */
 export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration, slot: Slot): boolean {
@@ -535,31 +535,6 @@ export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration,
 /** Returns the node that this replica follows as leader, or null. */
 export function knownLeader({ leadership }: Replica): NodeId | null {
   return leadership.leaderBallot === null ? null : nodeOfMemberId(leadership.leaderBallot.node);
-}
-
-/** Records a decision. Returns true if it is new. */
-export function recordDecision(
-  replica: Replica,
-  slot: Slot,
-  proposal: Proposal,
-  counted: boolean,
-  effects: Effect[],
-): boolean {
-  const { learner } = replica;
-  learner.endSlot = maxSlot(learner.endSlot, slotPlus(slot, 1));
-  const known = learner.decided.get(slot);
-  if (known !== undefined && known.value !== proposal.value) {
-    const reason = `a new decision for slot ${slot} contradicts the earlier decision`;
-    if (counted) stopReplica(replica, reason, effects);
-    else ignoreMessage(effects, replica.self, reason);
-  }
-  if (known !== undefined || slot < learner.appliedBelow) return false;
-  learner.decided.set(slot, proposal);
-  // The slot is decided, so stop its phase 2. Waiting for the remaining votes could take forever: a member that has
-  // already compacted the slot never votes on it.
-  replica.leader?.commanders.delete(slot);
-  effects.push({ type: 'decide', decree: slot, proposal, counted });
-  return true;
 }
 
 /**
