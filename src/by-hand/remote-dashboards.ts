@@ -37,22 +37,22 @@ export async function announceDashboard(options: DashboardAnnouncement): Promise
     hosts,
     ownIndex: null,
     ownPort: 0,
-    onDatagram({ refusal, sender }) {
-      if (refused.has(sender.address)) return;
-      if (refusal !== 'other key' && refusal !== 'other version') return;
-      refused.add(sender.address);
-      note(
-        refusal === 'other key'
-          ? `${sender.address} uses a different key: start all nodes and dashboards with the same --key`
-          : `${sender.address} runs a different paxos-tui version: use the same version for all nodes and dashboards`,
-      );
-    },
     onNotice(bytes) {
       const other = decodeNotice(bytes, notice.cluster);
       if (other === null || hasRival || other.startedAtMs >= notice.startedAtMs) return;
       hasRival = true;
       note(`the nodes send their events to another dashboard (on ${other.address}), which was started first`);
     },
+  });
+  socket.listen(({ refusal, sender }) => {
+    if (refused.has(sender.address)) return;
+    if (refusal !== 'other key' && refusal !== 'other version') return;
+    refused.add(sender.address);
+    note(
+      refusal === 'other key'
+        ? `${sender.address} uses a different key: start all nodes and dashboards with the same --key`
+        : `${sender.address} runs a different paxos-tui version: use the same version for all nodes and dashboards`,
+    );
   });
   const bytes = encodeNotice(notice);
   const tell = (): void => {
@@ -85,7 +85,10 @@ export async function findWatchingDashboard(
     hear = resolve;
   });
   const socket = await openSealedSocket({
-    ...{ key, hosts, ownIndex: null, ownPort: 0, onDatagram: () => {} },
+    key,
+    hosts,
+    ownIndex: null,
+    ownPort: 0,
     onNotice(bytes) {
       const notice = decodeNotice(bytes, cluster);
       if (notice !== null) hear(notice);

@@ -10,7 +10,6 @@ import { firstDecree } from '../schema/preset.js';
 import { openMulticastSocket } from '../node/network/multicast-socket.js';
 import { createMemoryStorage } from '../node/storage/storage.js';
 import { createStandaloneWorker, type StandaloneOptions } from './standalone-worker.js';
-import type { Worker } from '../node/worker.js';
 
 export type BroadcastNodeOptions = StandaloneOptions & {
   readonly configuration: ClusterLayout & { readonly multicast: MulticastSettings };
@@ -49,17 +48,9 @@ export async function startStandaloneBroadcastNode(start: BroadcastNodeOptions):
   const { multicast } = configuration;
   const group = groupOf(node);
   if (group === null) throw new Error(`node ${node} is not a client, proposer, acceptor or learner`);
-  let worker: Worker | null = null;
-  const udp = await openMulticastSocket({
-    group: multicast.groups[group],
-    multicast,
-    note,
-    onDatagram: (arrival) => {
-      if (start.acceptsDatagrams()) worker?.receive(arrival);
-    },
-  });
+  const udp = await openMulticastSocket({ group: multicast.groups[group], multicast, note });
   const incarnation = nextIncarnation(cluster, node);
-  const { worker: runs, dashboardReporting } = createStandaloneWorker({
+  const { worker, dashboardReporting } = createStandaloneWorker({
     ...start,
     incarnation,
     udp,
@@ -69,18 +60,20 @@ export async function startStandaloneBroadcastNode(start: BroadcastNodeOptions):
   // If a dashboard is already open, connect to it first, so that it receives this node's start record.
   await dashboardReporting.initialDashboardSearch;
   dashboardReporting.markStarted();
-  worker = runs;
-  runs.handleFrame({ type: 'faults', settings: { seed, rules, groups: [] } });
-  runs.handleFrame({ type: 'peers', peers: [], decree: firstDecree, seated: true });
+  udp.listen((datagram) => {
+    if (start.acceptsDatagrams()) worker.receiver.receive(datagram);
+  });
+  worker.handleFrame({ type: 'faults', settings: { seed, rules, groups: [] } });
+  worker.handleFrame({ type: 'peers', peers: [], decree: firstDecree, seated: true });
   return {
     submitValues(values, requestId) {
       const value = values.join('\n'); // No value contains a newline, so newlines separate the values.
       const marked = requestId === undefined ? {} : { requestId };
       if (values.length > 0)
-        runs.handleFrame({ type: 'propose', decree: firstDecree, value, proposer: null, ...marked });
+        worker.handleFrame({ type: 'propose', decree: firstDecree, value, proposer: null, ...marked });
     },
     close() {
-      runs.close();
+      worker.close();
       udp.close();
       return dashboardReporting.close();
     },

@@ -40,7 +40,7 @@ export type StandaloneNodeOptions = StandaloneOptions & {
   /** The port of a client. If it is absent or 0, the system chooses a free one. */
   readonly ownPort?: number;
   /** Opens the socket. Tests can replace the real socket. */
-  readonly openSocket?: (onDatagram: (arrival: ReceivedDatagram) => void) => UdpSocket;
+  readonly openSocket?: () => UdpSocket;
   /** The folder of the disk; null if the storage is memory. */
   readonly diskFolder: string | null;
   /** The folder in which a replica of the chat app writes the chat to a file; null for all other nodes. */
@@ -131,19 +131,16 @@ export async function startStandaloneNode(start: StandaloneNodeOptions): Promise
   });
   // The port doubles as a lock on the disk, so we bind the port first. A second process for the same replica then fails
   // before it touches the disk.
-  const onDatagram = (arrival: ReceivedDatagram): void => {
-    if (arrival.refusal === undefined) peers.learnAddress(arrival);
-    worker?.receive(arrival);
-  };
   const remoteDashboards =
     multiHostSettings === null ? undefined : new RemoteDashboards(cluster, multiHostSettings.key);
-  const between =
-    multiHostSettings === null ? null : await openHostSocket(start, multiHostSettings, onDatagram, remoteDashboards);
+  const between = multiHostSettings === null ? null : await openHostSocket(start, multiHostSettings, remoteDashboards);
   const udp =
-    start.openSocket?.(onDatagram) ??
-    between?.socket ??
-    (await openUdpSocket({ port: ownPortOf(start), isPortRequired: true, onDatagram }));
+    start.openSocket?.() ?? between?.socket ?? (await openUdpSocket({ port: ownPortOf(start), isPortRequired: true }));
   post = udp.send;
+  udp.listen((datagram) => {
+    if (datagram.refusal === undefined) peers.learnAddress(datagram);
+    worker?.receiver.receive(datagram);
+  });
   const node = createNodeWorker(start, cluster, udp, remoteDashboards);
   // If a dashboard is already open, connect to it first, so that it receives this node's start record.
   await node.watched.initialDashboardSearch;
@@ -177,7 +174,6 @@ type HostSocket = { readonly socket: SealedSocket; readonly listenAddress: strin
 async function openHostSocket(
   { node, logSettings, ports, ownPort = 0, note }: StandaloneNodeOptions,
   { hosts, key }: MultiHostSettings,
-  onDatagram: (arrival: ReceivedDatagram) => void,
   remoteDashboards: RemoteDashboards | undefined,
 ): Promise<HostSocket> {
   const index = ports.findIndex((replica) => replica.node === node);
@@ -189,7 +185,7 @@ async function openHostSocket(
   const address = ownIndex === null ? null : (places.addresses[ownIndex] ?? null);
   const isStray = address !== null && !isLocalAddress(address);
   const opened: Promise<SealedSocket> = openSealedSocket({
-    ...{ key, hosts: places.hosts, ownIndex, ownPort, onDatagram, pathMtuTo: places.pathMtuTo },
+    ...{ key, hosts: places.hosts, ownIndex, ownPort, pathMtuTo: places.pathMtuTo },
     async onNotice(bytes, sender, senderIndex) {
       const through = await opened;
       duplicateIdCheck?.handleNotice(bytes, senderIndex, through);

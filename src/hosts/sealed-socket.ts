@@ -44,7 +44,6 @@ export type SealedSocketOptions = {
   readonly ownIndex: number | null;
   /** The port that a client binds. Ignored for a replica, which binds its entry in `hosts`. */
   readonly ownPort: number;
-  readonly onDatagram: (arrival: ReceivedDatagram) => void;
   /** Returns the maximum length of a datagram that reaches an address unfragmented. */
   readonly pathMtuTo?: (address: string | null) => number;
   /**
@@ -96,7 +95,8 @@ type Peer = {
 
 /** Opens the socket. Rejects with a WorkerFailure if the address or port is not available on this host. */
 export async function openSealedSocket(options: SealedSocketOptions): Promise<SealedSocket> {
-  const { hosts, ownIndex, onDatagram, pathMtuTo = createPathMtuLookup([]) } = options;
+  const { hosts, ownIndex, pathMtuTo = createPathMtuLookup([]) } = options;
+  let onDatagram: (datagram: ReceivedDatagram) => void = () => {};
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
@@ -231,6 +231,9 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   return {
     address,
     port,
+    listen(listener) {
+      onDatagram = listener;
+    },
     send(bytes, place) {
       const peer = peers[place];
       if (peer === undefined) return;

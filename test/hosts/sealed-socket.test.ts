@@ -28,11 +28,11 @@ async function side(ownIndex: 0 | 1, ports: readonly [number, number], sealedWit
     ownIndex,
     ownPort: 0,
     pathMtuTo: () => 1_472,
-    onDatagram: (arrival) => {
-      const next = waiting.shift();
-      if (next === undefined) heard.push(arrival);
-      else next(arrival);
-    },
+  });
+  socket.listen((arrival) => {
+    const next = waiting.shift();
+    if (next === undefined) heard.push(arrival);
+    else next(arrival);
   });
   open.push(socket);
   const next = async (): Promise<ReceivedDatagram> =>

@@ -1,10 +1,6 @@
 /** Refused datagrams are reported one by one if there are few, and summarized if there is a flood. */
 import { expect, test } from 'vitest';
-import {
-  type RefusalSummary,
-  createRefusalCounter,
-  separateRefusalReportsMax,
-} from '../../src/node/network/datagram-receiver.js';
+import { type RefusalSummary, createRefusalCounter, separateRefusalReportsMax } from '../../src/node/network/udp.js';
 import type { DatagramRefusalReason } from '../../src/schema/trace.js';
 
 function start() {

@@ -19,6 +19,16 @@ function readRows(): readonly Row[] {
   return rows;
 }
 
+it('the way of one command has at most ten files, and names functions that are in them', () => {
+  const rows = [...readFileSync(new URL('README.md', folder), 'utf8').matchAll(/^\| `(\S+\.ts)` \| `(.+?)` \|/gm)];
+  expect(rows.length).toBeGreaterThan(0);
+  expect(rows.length).toBeLessThanOrEqual(10);
+  for (const [, path = '', names = ''] of rows) {
+    const source = readFileSync(new URL(path, folder), 'utf8');
+    for (const name of names.split('`, `')) expect(source).toMatch(new RegExp(`(function|const|class) ${name}\\b`));
+  }
+});
+
 describe('the tables of messages in src/paxos/README.md', () => {
   const rows = readRows();
 

@@ -120,7 +120,7 @@ async function startHostedReplica(
     diskFolder: disk === null ? null : path.resolve(disk, self),
     seed: randomInt(2 ** 32),
     report: () => {},
-    openSocket: (onDatagram) => sockets.open(place + 1, onDatagram),
+    openSocket: () => sockets.open(place + 1),
   });
   return startVirtualClient(place, shared, sockets, replica);
 }
@@ -178,7 +178,7 @@ async function startVirtualClient(
         }
       }
     },
-    openSocket: (onDatagram) => sockets.open(firstVirtualClientPort + place + 1, onDatagram),
+    openSocket: () => sockets.open(firstVirtualClientPort + place + 1),
   });
   return {
     handleMessage(message) {

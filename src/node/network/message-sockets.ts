@@ -4,10 +4,10 @@
  * JSON message has the same `type` as the protocol message inside, so that a dashboard can show that type.
  */
 import { decodeHeader } from '../../schema/wire/datagram.js';
-import { createSocketDrain, type ReceivedDatagram, type UdpSocket } from './udp.js';
+import { createSocketDrain, type UdpSocket } from './udp.js';
 
 export type TunneledSockets = {
-  open(port: number, onDatagram: (arrival: ReceivedDatagram) => void): UdpSocket;
+  open(port: number): UdpSocket;
   /** Extracts the datagram from a JSON message body and delivers it. Returns false if the body contains no datagram. */
   handleDatagramBody(body: { readonly [field: string]: unknown }): boolean;
 };
@@ -19,14 +19,16 @@ export type TunneledSockets = {
 export function createTunneledSockets(send: (port: number, body: object) => void): TunneledSockets {
   const open = new Map<number, (bytes: Uint8Array, from: number) => void>();
   return {
-    open(port, onDatagram) {
+    open(port) {
       let received = 0;
-      open.set(port, (bytes, from) => {
-        received++;
-        onDatagram({ bytes, sender: { address: '', port: from } });
-      });
       return {
         port,
+        listen(onDatagram) {
+          open.set(port, (bytes, from) => {
+            received++;
+            onDatagram({ bytes, sender: { address: '', port: from } });
+          });
+        },
         send(bytes, to) {
           const here = open.get(to);
           // The datagram is delivered later, so that it never arrives during the step that sends it.

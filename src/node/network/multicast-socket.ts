@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:dgram';
 import type { MulticastGroup, MulticastSettings } from '../../paxos/settings/groups.js';
-import { bindUdpSocket, createSocketDrain, raiseSocketBuffers, type ReceivedDatagram, type UdpSocket } from './udp.js';
+import { bindUdpSocket, createSocketDrain, raiseSocketBuffers, type UdpSocket } from './udp.js';
 import { workerExitCodes, WorkerFailure } from '../process/exit-codes.js';
 import { errorReason } from '../../schema/system/system-reason.js';
 
@@ -12,7 +12,6 @@ export type MulticastSocketOptions = {
   /** The multicast group that this node listens to. */
   readonly group: MulticastGroup;
   readonly multicast: Pick<MulticastSettings, 'interface' | 'timeToLive'>;
-  readonly onDatagram: (arrival: ReceivedDatagram) => void;
   /** Warns the user in one sentence about possible problems. */
   readonly note: (sentence: string) => void;
 };
@@ -40,14 +39,16 @@ export async function openMulticastSocket(options: MulticastSocketOptions): Prom
   raiseSocketBuffers(sender);
   if (receiveBytes < receiveBufferBytesMin) note(smallBufferText(receiveBytes));
   let received = 0;
-  receiver.on('message', (bytes, from) => {
-    received++;
-    options.onDatagram({ bytes, sender: from });
-  });
   receiver.on('error', () => {});
   noteSendFailures(sender, note);
   return {
     port: group.port,
+    listen(onDatagram) {
+      receiver.on('message', (bytes, from) => {
+        received++;
+        onDatagram({ bytes, sender: from });
+      });
+    },
     send: () => {
       throw new Error(
         'cannot send a message to just one node: in an atomic broadcast, a message goes to all nodes of a role',

@@ -1,10 +1,32 @@
-/** The UDP socket of a worker. It is bound to loopback. */
+/**
+ * A node's end of the network. This file has three sections: the UDP socket, which is bound to loopback; the receiver,
+ * which turns the datagrams of any socket into inputs for the node; and the counter of refused datagrams.
+ */
 import { createSocket, type Socket, type SocketOptions } from 'node:dgram';
 import type { MulticastGroup } from '../../paxos/settings/groups.js';
-import type { DatagramRefusalReason } from '../../schema/trace.js';
 import { workerExitCodes, WorkerFailure } from '../process/exit-codes.js';
 import { errorReason } from '../../schema/system/system-reason.js';
-import { datagramBytesMax } from '../../schema/wire/datagram.js';
+import { createBurstLossTracker, deliveryFaultOf, drawDeliveryDelays, oneUndelayedCopy } from '../../faults/fate.js';
+import { createHeldMessages, type ReleaseAction } from '../../faults/held-messages.js';
+import { isHeldByRule, type MessageCopy } from '../../faults/rules.js';
+import type { FaultSettings } from '../../faults/settings.js';
+import type { MessageKey, NodeRunner } from '../../paxos/node-runner.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import type { GroupSubscription } from './group-subscription.js';
+import type { Bugs } from '../../paxos/bugs.js';
+import {
+  datagramBytesMax,
+  type DatagramHeader,
+  decodeHeader,
+  decodeMessage,
+  datagramRefusalReason,
+} from '../../schema/wire/datagram.js';
+import type { PeerAddress } from '../../schema/control.js';
+import type { DatagramRefusalReason, RefusedDatagramRecord } from '../../schema/trace.js';
+import type { NodeObservation } from '../../schema/trace-level.js';
+import type { Scheduler } from '../process/scheduler.js';
+
+// The socket.
 
 export type ReceivedDatagram = {
   readonly bytes: Uint8Array;
@@ -23,6 +45,8 @@ export type ReceivedDatagram = {
 
 export type UdpSocket = {
   readonly port: number;
+  /** Passes every datagram to `onDatagram`. Call it once. Datagrams that arrive before the call are dropped. */
+  listen(onDatagram: (datagram: ReceivedDatagram) => void): void;
   /**
    * Sends a datagram without retrying; the protocol's timers resend lost messages. In a cluster on several hosts,
    * `port` is not a UDP port but an index into the socket's list of addresses.
@@ -46,21 +70,22 @@ const loopbackAddress = '127.0.0.1';
 export async function openUdpSocket(options: {
   readonly port: number;
   readonly isPortRequired: boolean;
-  readonly onDatagram: (arrival: ReceivedDatagram) => void;
 }): Promise<UdpSocket> {
   const socket = await bindFirstFreePort(
     options.isPortRequired || options.port === 0 ? [options.port] : [options.port, 0],
   );
   raiseSocketBuffers(socket);
   let received = 0;
-  socket.on('message', (bytes, sender) => {
-    received++;
-    options.onDatagram({ bytes, sender });
-  });
   // An error means that a datagram could not be sent. The protocol treats it like any lost datagram.
   socket.on('error', () => {});
   return {
     port: socket.address().port,
+    listen(onDatagram) {
+      socket.on('message', (bytes, sender) => {
+        received++;
+        onDatagram({ bytes, sender });
+      });
+    },
     send: (bytes, port) => socket.send(bytes, port, loopbackAddress),
     drain: createSocketDrain(() => received),
     close: () => socket.close(),
@@ -175,4 +200,197 @@ function raiseBufferSize(set: (bytes: number) => void, get: () => number): numbe
     }
   }
   return get();
+}
+
+// The receiver. It injects network faults on a datagram's way to the node runner. There are three stages: check the
+// header, decide at random whether to lose or delay the message, and decode the message. Errors are reported, never
+// thrown.
+
+type ReceiverIdentity = {
+  readonly node: NodeId;
+  readonly disk: string;
+  readonly cluster: string;
+  readonly configurationDigest: number;
+  readonly bugs: Bugs;
+  /**
+   * Whether to pass the sender's disk id to the protocol with each message, as a replicated log requires. A disk id is
+   * a random id that changes when a node loses its storage.
+   */
+  readonly needsSenderDisk: boolean;
+  /** The multicast group of a node in an atomic broadcast; null if the cluster uses unicast. */
+  readonly subscription: GroupSubscription | null;
+};
+
+/** A datagram that passed all checks. `senderDisk` is the disk id of its sender. */
+type AdmittedDatagram = { readonly datagram: ReceivedDatagram; readonly senderDisk: string };
+
+export type DatagramReceiver = {
+  /** Handles a datagram. Before `start` it queues the datagram, and after `close` it ignores the datagram. */
+  readonly receive: (datagram: ReceivedDatagram) => void;
+  /** Handles the queued datagrams. Call it when the protocol has booted. */
+  start(): void;
+  /** Delivers or drops one copy of a message that a fault rule is holding back. Does nothing if no copy is held. */
+  release(key: MessageKey, how: ReleaseAction): void;
+  /** Stops receiving, and reports the refusals that have only been counted. */
+  close(): void;
+};
+
+/**
+ * Maximum number of datagrams to queue while this node waits for the addresses of its peers. Further datagrams are
+ * dropped.
+ */
+const earlyDatagramsMax = 1_000;
+
+export function createDatagramReceiver(options: {
+  readonly identity: ReceiverIdentity;
+  readonly peers: () => ReadonlyMap<NodeId, PeerAddress>;
+  readonly faultSettings: () => FaultSettings;
+  readonly scheduler: Scheduler;
+  readonly runner: NodeRunner<NodeObservation>;
+}): DatagramReceiver {
+  const { identity, scheduler, runner } = options;
+  const { subscription } = identity;
+  const addressee = subscription === null ? identity : { ...identity, group: subscription.groupNodeId };
+  const links = createBurstLossTracker();
+  const refusals = createRefusalCounter({
+    report: (refused) => runner.observe(refused),
+    schedule: (delayMs, call) => void setTimeout(call, delayMs),
+  });
+  let phase: 'waiting' | 'started' | 'closed' = 'waiting';
+  const early: ReceivedDatagram[] = [];
+
+  const refuse = (
+    { bytes, sender }: ReceivedDatagram,
+    why: { readonly reason: DatagramRefusalReason; readonly found?: string },
+    message: MessageKey | null,
+  ): void => {
+    const address = `${sender.address}:${sender.port}`;
+    const { reason, found } = why;
+    const what = found === undefined ? {} : { found };
+    refusals.add({ kind: 'refused', reason, ...what, bytes: bytes.length, address, message });
+  };
+
+  const deliver = ({ datagram, senderDisk }: AdmittedDatagram, key: MessageKey): void => {
+    const decoded = decodeMessage(datagram.bytes);
+    const { from } = key;
+    if (!decoded.ok) refuse(datagram, decoded, key);
+    else if (identity.needsSenderDisk)
+      runner.handleInput({ type: 'message', from, message: decoded.message, disk: senderDisk }, key);
+    else runner.handleInput({ type: 'message', from, message: decoded.message }, key);
+  };
+
+  const held = createHeldMessages<AdmittedDatagram>({
+    deliver,
+    reportHeldOrLost: (message, told) => runner.observe({ kind: 'fate', message, fate: told, delayMs: 0 }),
+  });
+
+  const carry = (admitted: AdmittedDatagram, copy: MessageCopy): void => {
+    const { key } = copy;
+    const settings = options.faultSettings();
+    const bad = links.updateLinkBursts(settings, copy);
+    const delaysMs = drawDeliveryDelays(settings, scheduler.pace, copy, bad);
+    if (delaysMs === oneUndelayedCopy) {
+      deliver(admitted, key);
+      return;
+    }
+    if (delaysMs.length > 0 && isHeldByRule(settings, copy)) {
+      const isKept = delaysMs.map(() => held.add(key, admitted)).some(Boolean);
+      if (!isKept) runner.observe({ kind: 'fate', message: key, fate: 'lost', delayMs: 0 });
+      return;
+    }
+    const named = deliveryFaultOf(delaysMs, scheduler.pace);
+    if (named !== null) runner.observe({ kind: 'fate', message: key, ...named });
+    for (const [index, delayMs] of delaysMs.entries()) {
+      if (delayMs === 0) deliver(admitted, key);
+      // If the user changes the speed (`pace`) while the message waits, the scheduler calls this function to get the
+      // new delay. `drawDeliveryDelays` reuses the same random numbers, so the second call cannot decide to drop the
+      // message.
+      else
+        scheduler.hold(
+          (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,
+          () => deliver(admitted, key),
+        );
+    }
+  };
+
+  const receive = (datagram: ReceivedDatagram): void => {
+    if (phase === 'waiting' && early.length < earlyDatagramsMax) early.push(datagram);
+    if (phase !== 'started') return;
+    if (datagram.refusal !== undefined) {
+      refuse(datagram, { reason: datagram.refusal }, null);
+      return;
+    }
+    const decoded = decodeHeader(datagram.bytes);
+    if (!decoded.ok) {
+      refuse(datagram, decoded, null);
+      return;
+    }
+    const { header } = decoded;
+    if (subscription !== null && isFromSelf(header, identity)) return;
+    const { from, incarnation, step, type } = header;
+    const part = subscription === null ? header.part : header.part + subscription.placeAmongReceiversOf(from);
+    const key = { from, incarnation, step, part };
+    const refusal = datagramRefusalReason(header, addressee, options.peers());
+    if (refusal !== null) refuse(datagram, { reason: refusal }, key);
+    else carry({ datagram, senderDisk: header.disk }, { key, to: identity.node, type });
+  };
+
+  return {
+    receive,
+    start() {
+      phase = 'started';
+      for (const datagram of early.splice(0)) receive(datagram);
+    },
+    release: (key, how) => held.release(key, how),
+    close() {
+      phase = 'closed';
+      refusals.flush();
+    },
+  };
+}
+
+/** Whether the datagram is this node's own multicast, looped back to it. */
+const isFromSelf = (header: DatagramHeader, me: ReceiverIdentity): boolean =>
+  header.from === me.node && header.disk === me.disk;
+
+// Rate-limits the trace records about refused datagrams, so that a flood of invalid datagrams cannot fill the trace. In
+// each time window, the first few refusals get a record each. The rest are summed up by reason when the window ends.
+
+type RefusedDatagram = Omit<RefusedDatagramRecord, 'node' | 'incarnation' | 'sequence' | 'atMs' | 'datagrams'>;
+export type RefusalSummary = RefusedDatagram & Pick<RefusedDatagramRecord, 'datagrams'>;
+
+type RefusalCounter = {
+  add(refused: RefusedDatagram): void;
+  /** Reports the refusals that have been counted but not yet reported. */
+  flush(): void;
+};
+
+/** Number of refusals that are reported separately in each time window. Further refusals are counted together. */
+export const separateRefusalReportsMax = 20;
+const refusalWindowMs = 250;
+
+export function createRefusalCounter(options: {
+  readonly report: (refused: RefusalSummary) => void;
+  readonly schedule: (delayMs: number, call: () => void) => void;
+}): RefusalCounter {
+  const bundles = new Map<DatagramRefusalReason, RefusalSummary>();
+  let told = 0;
+  const flush = (): void => {
+    for (const bundle of bundles.values()) options.report(bundle);
+    bundles.clear();
+  };
+  return {
+    add(refused) {
+      if (told === 0) {
+        options.schedule(refusalWindowMs, () => {
+          told = 0;
+          flush();
+        });
+      }
+      told++;
+      if (told <= separateRefusalReportsMax) options.report({ ...refused, datagrams: 1 });
+      else bundles.set(refused.reason, { ...refused, datagrams: (bundles.get(refused.reason)?.datagrams ?? 0) + 1 });
+    },
+    flush,
+  };
 }

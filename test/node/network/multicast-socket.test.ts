@@ -22,11 +22,11 @@ async function hear(group: MulticastGroup, notes: string[] = []): Promise<Heard>
   const socket = await openMulticastSocket({
     group,
     multicast: loopback,
-    onDatagram: ({ bytes }) => {
-      all.push(Buffer.from(bytes).toString());
-      waiting?.();
-    },
     note: (sentence) => notes.push(sentence),
+  });
+  socket.listen(({ bytes }) => {
+    all.push(Buffer.from(bytes).toString());
+    waiting?.();
   });
   open.push(socket);
   let read = 0;
@@ -72,7 +72,6 @@ const refused = (group: MulticastGroup, of: string) =>
   openMulticastSocket({
     group,
     multicast: { ...loopback, interface: of },
-    onDatagram: () => {},
     note: () => {},
   }).then(
     (socket) => {

@@ -12,7 +12,8 @@ afterEach(() => {
 });
 
 async function openSocket(onBytes: (bytes: Uint8Array) => void): Promise<UdpSocket> {
-  const socket = await openUdpSocket({ port: 0, isPortRequired: false, onDatagram: ({ bytes }) => onBytes(bytes) });
+  const socket = await openUdpSocket({ port: 0, isPortRequired: false });
+  socket.listen(({ bytes }) => onBytes(bytes));
   open.push(socket);
   return socket;
 }
@@ -50,10 +51,9 @@ test('a preferred port that is in use is replaced by a free one, but a required 
   const taken = createSocket('udp4').bind(0, '127.0.0.1');
   await once(taken, 'listening');
   const { port } = taken.address();
-  const onDatagram = (): void => {};
-  const socket = await openUdpSocket({ port, isPortRequired: false, onDatagram });
+  const socket = await openUdpSocket({ port, isPortRequired: false });
   open.push(socket);
   expect(socket.port).not.toBe(port);
-  await expect(openUdpSocket({ port, isPortRequired: true, onDatagram })).rejects.toThrow(/in use/);
+  await expect(openUdpSocket({ port, isPortRequired: true })).rejects.toThrow(/in use/);
   taken.close();
 });
