@@ -6,7 +6,7 @@ import type { FaultRule } from '../faults/settings.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { type GroupName, nodeInGroup } from '../paxos/settings/groups.js';
 import type { Preset } from '../schema/preset.js';
-import type { NemesisName } from '../hosted/nemesis.js';
+import type { NemesisName } from '../schema/hosted-settings.js';
 import type { ProgramConventions } from './conf.js';
 
 export type PlannedKill = {

@@ -2,9 +2,7 @@
 import type { Random } from '../faults/random.js';
 import type { NodeId } from '../paxos/ballot.js';
 import type { SessionRequest } from '../schema/session.js';
-
-export const nemesisNames = ['partition', 'kill', 'pause'] as const;
-export type NemesisName = (typeof nemesisNames)[number];
+import type { NemesisName } from '../schema/hosted-settings.js';
 
 export type Nemesis = {
   /**

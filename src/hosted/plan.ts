@@ -4,12 +4,17 @@
  */
 import type { FaultRule } from '../faults/settings.js';
 import type { NodeId } from '../paxos/ballot.js';
-import type { ConsistencyModel, HostedWorkloadName } from '../paxos/settings/hosted.js';
+import type {
+  ConsistencyModel,
+  HostedSettings,
+  HostedWorkloadName,
+  NemesisName,
+  TopologyName,
+  WorkloadSizes,
+} from '../schema/hosted-settings.js';
 import type { Preset } from '../schema/preset.js';
 import { formatQuantity } from '../views/words/words.js';
-import type { NemesisName } from './nemesis.js';
 import { serviceNames } from './clients/services.js';
-import type { WorkloadSizes } from './clients/workloads.js';
 
 export type HostedRunPlan = {
   /** The program to run, exactly as the user typed it. Messages to the user call the program by this name. */
@@ -70,7 +75,7 @@ export function presetOfPlan(plan: HostedRunPlan): Preset {
       learners: [],
       clients,
       names: [...names, ...serviceNames],
-      guests: { workload: plan.workload, nodes, services, ...asked },
+      guests: { workload: plan.workload, nodes, services, ...asked } satisfies HostedSettings,
     },
     clients: clients.map((node) => ({ node, value: null, proposerIndex: 0, afterMs: 0 })),
     ports: [],
@@ -84,12 +89,6 @@ export function presetOfPlan(plan: HostedRunPlan): Preset {
     expect: { outcome: 'answered', withinMs: plan.timeLimitMs ?? 0 },
   };
 }
-
-export const latencyDistributions = ['constant', 'uniform', 'exponential'] as const;
-export type LatencyDistribution = (typeof latencyDistributions)[number];
-
-export const topologyNames = ['grid', 'line', 'total', 'tree', 'tree2', 'tree3', 'tree4'] as const;
-export type TopologyName = (typeof topologyNames)[number];
 
 /**
  * Returns the neighbours of each node. In the `broadcast` workload, programs get this map in a `topology` message, and

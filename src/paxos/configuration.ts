@@ -4,7 +4,6 @@
  */
 import type { BallotFormatter, NodeId } from './ballot.js';
 import { digestOfText } from './encoding/digest.js';
-import type { HostedSettings } from './settings/hosted.js';
 import { type GroupName, groupOf, idInGroup, type MulticastSettings } from './settings/groups.js';
 import { formatLogBallot } from './members.js';
 import { majorityQuorums, type QuorumSizes } from './quorum.js';
@@ -41,12 +40,31 @@ export type ClusterLayout = {
    * Settings for nodes that run a user's own programs. Such nodes have no Paxos roles, so the lists of proposers,
    * acceptors and learners above are empty. Absent if the nodes run the protocols of this repository.
    */
-  readonly guests?: HostedSettings;
+  readonly guests?: HostedLayout;
   /**
    * Settings for nodes that run students' atomic broadcast programs (docs/multicast.md). If present, `proposers`,
    * `acceptors`, `learners` and `clients` are all filled. Node ids are assigned as in groups.ts.
    */
   readonly course?: MulticastCourseSettings;
+};
+
+/**
+ * The nodes of a cluster of other people's programs, and how they are judged. The core does not interpret the names of
+ * workloads and models: src/schema/hosted-settings.ts lists them.
+ */
+export type HostedLayout = {
+  readonly nodes: readonly NodeId[];
+  /** Services that the programs may use, such as `lin-kv` or `lin-tso`. */
+  readonly services: readonly NodeId[];
+  /** The workload of the clients. */
+  readonly workload: string;
+  /**
+   * The fraction of requests, from 0 to 1, that must succeed even under faults. Without this setting, the only
+   * requirement is that some requests succeed.
+   */
+  readonly availability?: number;
+  /** The model that transactions are judged by. If absent: `strict-serializable`. */
+  readonly consistencyModel?: string;
 };
 
 /**
@@ -78,7 +96,7 @@ type ByPaxosProtocol<Result> = {
   broadcast(log: LogSettings, multicast: MulticastSettings): Result;
 };
 type ByProtocol<Result> = ByPaxosProtocol<Result> & {
-  guests(guests: HostedSettings): Result;
+  guests(guests: HostedLayout): Result;
   course(course: MulticastCourseSettings): Result;
 };
 

@@ -3,7 +3,6 @@
  * src/schema/wire/messages.ts has each message's encoding, senders and receivers.
  */
 import type { Ballot, Decree, NodeId, Proposal, Slot } from './ballot.js';
-import type { HostedMessage } from './settings/hosted.js';
 import type { MemberConfiguration } from './members.js';
 
 // Messages of the replicated log. Names follow Paxos Made Moderately Complex (van Renesse & Altinbuken) and Raft.
@@ -301,7 +300,10 @@ export type SingleDecreeMessage =
 /** Messages of the replicated log and of the atomic broadcast. */
 export type SlotMessage = LogMessage | BroadcastMessage;
 
-/** The messages of paxos-tui's own protocols. `HostedMessage` covers nodes that other people wrote. */
+/** A message of a program that other people wrote. The program defines the fields of the JSON text in `body`. */
+export type HostedMessage = { readonly type: 'json'; readonly body: string };
+
+/** The messages of paxos-tui's own protocols. */
 type PaxosMessage = ElectionMessage | SingleDecreeMessage | SlotMessage;
 export type Message = PaxosMessage | HostedMessage;
 export type MessageType = Message['type'];

@@ -1,6 +1,6 @@
 /** Parses the requests that a user types for hosted programs, and refuses invalid ones. */
 import { expect, test } from 'vitest';
-import type { HostedWorkloadName } from '../../src/paxos/settings/hosted.js';
+import type { HostedWorkloadName } from '../../src/schema/hosted-settings.js';
 import { parseRequest } from '../../src/views/words/hosted-words.js';
 
 test.each<[HostedWorkloadName, string, object]>([

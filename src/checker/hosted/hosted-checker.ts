@@ -2,7 +2,7 @@
  * Judges hosted programs by the answers that their clients get, and by the form of the messages that the programs
  * print. The workload determines which properties are checked, and each workload has its own checker.
  */
-import type { HostedSettings } from '../../paxos/settings/hosted.js';
+import type { HostedSettings } from '../../schema/hosted-settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Effect } from '../../paxos/effect.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';

@@ -6,7 +6,7 @@ import type { StepRecord } from '../../schema/trace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { parseExactJson, stringifyExactJson } from '../../schema/exact-json.js';
 import { type EvidenceRecord, shortenedText } from '../verdict/violations.js';
-import type { HostedSettings, MessageBody } from '../../paxos/settings/hosted.js';
+import type { HostedSettings, MessageBody } from '../../schema/hosted-settings.js';
 
 export type HostedOperation = {
   readonly client: NodeId;

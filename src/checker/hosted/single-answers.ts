@@ -11,7 +11,7 @@ import {
   type EvidenceRecord,
 } from '../verdict/violations.js';
 import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
-import { brokenInvariantPrefix } from '../../paxos/settings/hosted.js';
+import { brokenInvariantPrefix } from '../../schema/hosted-settings.js';
 import type { StepRecord } from '../../schema/trace.js';
 
 type AnsweredOperation = HostedOperation & { readonly completion: NonNullable<HostedOperation['completion']> };

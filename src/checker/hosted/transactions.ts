@@ -4,7 +4,7 @@
  * Reading a list also shows the order of the appends. For a register, the order of two writes is known only if the
  * later transaction read the register before writing it.
  */
-import { type ConsistencyModel, consistencyModels, type HostedSettings } from '../../paxos/settings/hosted.js';
+import { type ConsistencyModel, consistencyModels, type HostedSettings } from '../../schema/hosted-settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { formatQuantity } from '../../views/words/words.js';
 import { type EvidenceRecord, evidence, shortenedText, type Violations } from '../verdict/violations.js';

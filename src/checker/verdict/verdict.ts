@@ -11,7 +11,7 @@ import {
   paperLabelText,
 } from './log-property-names.js';
 import type { GlossaryTerm } from '../../views/words/glossary.js';
-import { consistencyModels, type HostedSettings } from '../../paxos/settings/hosted.js';
+import { consistencyModels, type HostedSettings } from '../../schema/hosted-settings.js';
 
 export type PropertyName =
   | 'agreement'

@@ -1,6 +1,6 @@
 /** The command `grade`, which runs the same tests on many submissions. */
 import { type Command, Option } from 'commander';
-import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../paxos/settings/hosted.js';
+import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../schema/hosted-settings.js';
 import { createConsistencyOption, parseNodeCount } from '../host/host-command.js';
 import type { Installation } from '../basics/installation.js';
 import { parseSeconds } from '../basics/option-parsers.js';

@@ -12,7 +12,7 @@ import {
 } from '../../hosted/programs/program-file.js';
 import { hostPrograms } from '../../hosted/hosted-session.js';
 import type { HostedRunPlan } from '../../hosted/plan.js';
-import type { ConsistencyModel, HostedWorkloadName } from '../../paxos/settings/hosted.js';
+import type { ConsistencyModel, HostedWorkloadName } from '../../schema/hosted-settings.js';
 import type { Installation } from '../basics/installation.js';
 import type { Attempt, SubmissionKind } from './attempt.js';
 

@@ -1,9 +1,15 @@
 /** The command `host`, which runs and judges programs that implement a distributed algorithm. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { type ConsistencyModel, consistencyModels, hostedWorkloads } from '../../paxos/settings/hosted.js';
-import { type NemesisName, nemesisNames } from '../../hosted/nemesis.js';
-import { latencyDistributions, topologyNames } from '../../hosted/plan.js';
-import { defaultWorkloadSizes } from '../../hosted/clients/workloads.js';
+import {
+  type ConsistencyModel,
+  consistencyModels,
+  defaultWorkloadSizes,
+  hostedWorkloads,
+  latencyDistributions,
+  type NemesisName,
+  nemesisNames,
+  topologyNames,
+} from '../../schema/hosted-settings.js';
 import type { Concurrency, HostOptions } from './host.js';
 import type { HostCourseOptions } from './host-course.js';
 import type { Installation } from '../basics/installation.js';

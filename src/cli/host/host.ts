@@ -7,10 +7,15 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { noFault } from '../../faults/settings.js';
 import { hostPrograms } from '../../hosted/hosted-session.js';
-import type { NemesisName } from '../../hosted/nemesis.js';
-import type { HostedRunPlan, LatencyDistribution, TopologyName } from '../../hosted/plan.js';
+import type {
+  ConsistencyModel,
+  HostedWorkloadName,
+  LatencyDistribution,
+  NemesisName,
+  TopologyName,
+} from '../../schema/hosted-settings.js';
+import type { HostedRunPlan } from '../../hosted/plan.js';
 import { programFileProblem } from '../../hosted/programs/program-file.js';
-import type { ConsistencyModel, HostedWorkloadName } from '../../paxos/settings/hosted.js';
 import type { Installation } from '../basics/installation.js';
 import { isHeadless } from '../basics/output-mode.js';
 import type { RunOptions } from '../basics/run-options.js';

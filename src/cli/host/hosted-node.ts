@@ -17,7 +17,7 @@ import { WorkerFailure } from '../../node/process/exit-codes.js';
 import { exitProcess } from '../basics/fatal-error.js';
 import { createTunneledSockets, type TunneledSockets } from '../../node/network/message-sockets.js';
 import { nodeId } from '../../paxos/ballot.js';
-import type { MessageBody } from '../../paxos/settings/hosted.js';
+import type { MessageBody } from '../../schema/hosted-settings.js';
 import { createMachine } from '../../paxos/machine.js';
 import { parseWords, quoteWord } from '../../paxos/log/apps/words.js';
 import { createLogClient, stepLogClient } from '../../paxos/log/client/client.js';

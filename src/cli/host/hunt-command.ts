@@ -3,8 +3,7 @@
  * fail, or replays such a schedule.
  */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { type HuntFault, huntFaults } from '../../hosted/hunt/random-schedule.js';
-import { hostedWorkloads } from '../../paxos/settings/hosted.js';
+import { hostedWorkloads, type HuntFault, huntFaults } from '../../schema/hosted-settings.js';
 import type { Installation } from '../basics/installation.js';
 import { parseSeconds } from '../basics/option-parsers.js';
 import type { RunOptions } from '../basics/run-options.js';

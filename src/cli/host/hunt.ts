@@ -3,8 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from '../../hosted/hunt/command.js';
 import { type FailedSchedule, Hunt, type PlayedSchedule } from '../../hosted/hunt/hunt.js';
-import type { HuntFault } from '../../hosted/hunt/random-schedule.js';
-import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../paxos/settings/hosted.js';
+import {
+  type ConsistencyModel,
+  type HostedWorkloadName,
+  hostedWorkloads,
+  type HuntFault,
+} from '../../schema/hosted-settings.js';
 import { writeErrorReason } from '../../schema/system/line-file.js';
 import { errorReason } from '../../schema/system/system-reason.js';
 import { printable } from '../../views/words/printable.js';

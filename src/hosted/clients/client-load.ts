@@ -3,7 +3,7 @@
  * state once the faults have ended.
  */
 import type { Random } from '../../faults/random.js';
-import type { MessageBody } from '../../paxos/settings/hosted.js';
+import type { MessageBody } from '../../schema/hosted-settings.js';
 import { formatList } from '../../views/words/words.js';
 import { type HostedClient, isSyntheticAnswer } from './clients.js';
 import type { HostedRun } from '../programs/hosted-run.js';

@@ -7,7 +7,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { HostedEnvelope } from './network.js';
 import type { NetworkParticipant, TraceReporter } from '../programs/trace-reports.js';
-import type { MessageBody } from '../../paxos/settings/hosted.js';
+import type { MessageBody } from '../../schema/hosted-settings.js';
 
 type QueuedRequest = {
   readonly request: MessageBody;

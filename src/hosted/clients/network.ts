@@ -13,7 +13,7 @@ import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { NetworkParticipant, TraceReporter } from '../programs/trace-reports.js';
-import type { MessageBody } from '../../paxos/settings/hosted.js';
+import type { MessageBody } from '../../schema/hosted-settings.js';
 
 export type HostedEnvelope = {
   readonly key: MessageKey;

@@ -4,7 +4,7 @@
  */
 import { stringifyExactJson } from '../../schema/exact-json.js';
 import type { Random } from '../../faults/random.js';
-import type { MessageBody } from '../../paxos/settings/hosted.js';
+import type { MessageBody } from '../../schema/hosted-settings.js';
 
 export const serviceNames = ['lin-kv', 'seq-kv', 'lww-kv', 'lin-tso'] as const;
 export type ServiceName = (typeof serviceNames)[number];

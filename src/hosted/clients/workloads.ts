@@ -1,6 +1,11 @@
 /** The workloads of hosted programs: the requests that their clients send during the run and at its end. */
 import type { Random } from '../../faults/random.js';
-import type { HostedWorkloadName, MessageBody } from '../../paxos/settings/hosted.js';
+import {
+  defaultWorkloadSizes,
+  type HostedWorkloadName,
+  type MessageBody,
+  type WorkloadSizes,
+} from '../../schema/hosted-settings.js';
 
 /**
  * Generates the requests of the clients. The parameter `client` says which client is asking. That matters in the
@@ -22,21 +27,6 @@ export type HostedWorkload = {
   lastRequests(): readonly MessageBody[];
   /** Reads an answer, so that later requests can build on it. */
   observeAnswer(request: MessageBody, answer: MessageBody, client?: number): void;
-};
-
-/** Sizes for the workload `kafka` and for workloads with transactions. */
-export type WorkloadSizes = {
-  /** Number of keys that are in use at the same time. */
-  readonly keyCount: number;
-  readonly operationsPerTransactionMax: number;
-  /** After this many writes, a key is retired and a fresh key takes its place. */
-  readonly writesPerKeyMax: number;
-};
-
-export const defaultWorkloadSizes: WorkloadSizes = {
-  keyCount: 10,
-  operationsPerTransactionMax: 4,
-  writesPerKeyMax: 16,
 };
 
 export function createWorkload(

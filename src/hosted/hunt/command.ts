@@ -2,7 +2,7 @@
  * The bug hunt tests a user's programs by playing schedules: sequences of commands such as "deliver" or "kill". A
  * failing schedule is saved as text, like a scenario file, with the programs' reactions below each command.
  */
-import type { MessageBody } from '../../paxos/settings/hosted.js';
+import type { MessageBody } from '../../schema/hosted-settings.js';
 
 export type HuntCommand =
   /** A client sends a request, which arrives immediately. */

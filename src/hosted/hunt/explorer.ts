@@ -6,9 +6,9 @@
 import { hashNumbers, seededRandom } from '../../faults/random.js';
 import type { HostedRunPlan } from '../plan.js';
 import { createWorkload } from '../clients/workloads.js';
-import type { HostedWorkloadName } from '../../paxos/settings/hosted.js';
+import type { HostedWorkloadName, HuntFault } from '../../schema/hosted-settings.js';
 import { formatHuntCommand, type PlayedCommand } from './command.js';
-import type { HuntFault, SchedulePlan } from './random-schedule.js';
+import type { SchedulePlan } from './random-schedule.js';
 
 type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'> & {
   readonly faults: readonly HuntFault[];

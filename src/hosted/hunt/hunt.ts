@@ -16,7 +16,8 @@ import { shorterLists } from '../../sim/shrink/shorter-lists.js';
 import type { HuntCommand, PlayedCommand } from './command.js';
 import { Explorer, scheduleDistance } from './explorer.js';
 import { type Failure, HuntedCluster, type HuntedProgram } from './hunted-cluster.js';
-import { type HuntFault, playRandomSchedule } from './random-schedule.js';
+import type { HuntFault } from '../../schema/hosted-settings.js';
+import { playRandomSchedule } from './random-schedule.js';
 
 export type PlayedSchedule = {
   readonly played: readonly PlayedCommand[];

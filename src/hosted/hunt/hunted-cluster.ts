@@ -18,7 +18,7 @@ import type { NetworkParticipant } from '../programs/trace-reports.js';
 import { createWorkload } from '../clients/workloads.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Effect, Input } from '../../paxos/effect.js';
-import type { MessageBody } from '../../paxos/settings/hosted.js';
+import type { MessageBody } from '../../schema/hosted-settings.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import { update } from '../../paxos/update.js';
 import { stringifyExactJson } from '../../schema/exact-json.js';

@@ -8,10 +8,7 @@ import type { Random } from '../../faults/random.js';
 import type { HostedWorkload } from '../clients/workloads.js';
 import type { HuntCommand, PlayedCommand } from './command.js';
 import type { HuntedCluster, InFlight } from './hunted-cluster.js';
-
-/** The optional faults of a random schedule. Messages are reordered in any case. */
-export const huntFaults = ['loss', 'kill'] as const;
-export type HuntFault = (typeof huntFaults)[number];
+import type { HuntFault } from '../../schema/hosted-settings.js';
 
 export type SchedulePlan = {
   readonly random: Random;

@@ -3,7 +3,7 @@
  * is invalid.
  */
 import { stringifyExactJson, parseExactJson } from '../../schema/exact-json.js';
-import type { MessageBody } from '../../paxos/settings/hosted.js';
+import type { MessageBody } from '../../schema/hosted-settings.js';
 
 export type ParsedLine =
   | {

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { type ClusterLayout, hasVoters } from '../../paxos/configuration.js';
 import { allAppNames } from '../../paxos/settings/app.js';
-import { consistencyModels, hostedWorkloads } from '../../paxos/settings/hosted.js';
+import { consistencyModels, hostedWorkloads } from '../hosted-settings.js';
 import { bugNames } from '../../paxos/bugs.js';
 import { paceNames } from '../../faults/pace.js';
 import { count, decree, listOf, node, nodes, text, uint32 } from './basic-shapes.js';
@@ -67,10 +67,10 @@ const clusterLayout = v.pipe(
     multicast: v.exactOptional(multicastSettings),
     guests: v.exactOptional(
       v.object({
-        workload: v.picklist([...hostedWorkloads, 'protocol']),
+        workload: v.picklist<readonly string[]>([...hostedWorkloads, 'protocol']),
         nodes,
         services: nodes,
-        consistencyModel: v.exactOptional(v.picklist(consistencyModels)),
+        consistencyModel: v.exactOptional(v.picklist<readonly string[]>(consistencyModels)),
         availability: v.exactOptional(v.pipe(v.number(), v.minValue(0), v.maxValue(1))),
       }),
     ),

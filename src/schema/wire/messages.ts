@@ -3,10 +3,10 @@
  * screen and in recordings, and the senders and receivers all come from it. paxos/message.ts says what each one means.
  */
 import { operationLengthMax } from '../../paxos/encoding/command.js';
-import type { HostedMessage } from '../../paxos/settings/hosted.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type {
   BroadcastMessage,
+  HostedMessage,
   Message,
   MessageType,
   PaxosMessageType,

@@ -5,7 +5,7 @@
  */
 import { type Ballot, decreeNumber, type NodeId, type Slot } from '../../paxos/ballot.js';
 import type { Effect, Input, PersistRecord } from '../../paxos/effect.js';
-import { brokenInvariantPrefix } from '../../paxos/settings/hosted.js';
+import { brokenInvariantPrefix } from '../../schema/hosted-settings.js';
 import type { Machine } from '../../paxos/machine-options.js';
 
 /** The protocol that a user writes. */

@@ -13,6 +13,7 @@ import { isUp } from '../world/nodes.js';
 import { defaultProfile } from '../schedules/profile.js';
 import { createWorld, loopbackPace, type World } from '../world/world.js';
 import { brokenRule, createProtocolMachine, type UserNode, type UserProtocol } from './protocol-machine.js';
+import type { HostedSettings } from '../../schema/hosted-settings.js';
 
 /**
  * The faults of one run. `rules` are network faults that apply from the start, and `events` are faults at given times.
@@ -42,7 +43,7 @@ const eventsMax = 100_000;
  */
 function presetOf(protocol: UserProtocol, name: string, seed: number, { rules, events }: ProtocolFaults): Preset {
   const nodes = Array.from({ length: protocol.nodes }, (_, id) => nodeId(id));
-  const guests = { workload: 'protocol', nodes, services: [] } as const;
+  const guests: HostedSettings = { workload: 'protocol', nodes, services: [] };
   return {
     ...{
       name,

@@ -3,7 +3,7 @@ import { outcomesByProtocol } from '../../views/cluster/outcome.js';
 import { nodeTables, hostedProgramCells } from '../../views/cluster/node-cells.js';
 import { requestSyntax, parseRequest } from '../../views/words/hosted-words.js';
 import { requestRejected } from '../../schema/session.js';
-import type { HostedSettings } from '../../paxos/settings/hosted.js';
+import { asHostedSettings, type HostedSettings } from '../../schema/hosted-settings.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { formatThousands } from '../../views/words/words.js';
 import { type State, type ParsedCommand, parsedCommands, pageRow } from '../state/state.js';
@@ -122,7 +122,10 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   };
 }
 
-const hostedSettingsOf = ({ cluster }: RunFacts): HostedSettings | undefined => cluster.preset?.configuration.guests;
+function hostedSettingsOf({ cluster }: RunFacts): HostedSettings | undefined {
+  const layout = cluster.preset?.configuration.guests;
+  return layout && asHostedSettings(layout);
+}
 
 function outcomeSegments(facts: RunFacts): readonly Segment[] {
   const rate = facts.endReason === null ? throughputSummary(facts) : '';

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import type { Effect, SendEffect } from '../../paxos/effect.js';
-import { brokenInvariantPrefix } from '../../paxos/settings/hosted.js';
+import { brokenInvariantPrefix } from '../../schema/hosted-settings.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { hostedMessageWords } from '../words/hosted-words.js';
 import { formatFirstValues, formatNodes, formatQuantity } from '../words/words.js';

@@ -5,7 +5,7 @@
  * - the time until a new value is visible on every node
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import type { HostedSettings } from '../../paxos/settings/hosted.js';
+import { asHostedSettings, type HostedSettings } from '../../schema/hosted-settings.js';
 import type { RunCost, TimeDistribution } from '../../schema/run-cost.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { LatencyHistogram } from './latency-histogram.js';
@@ -95,7 +95,7 @@ export class RunCostFold {
     this.hadFaults ||= isFault(record);
     if (record.kind === 'run') {
       const { guests = null } = record.preset.configuration;
-      this.settings = guests;
+      this.settings = guests === null ? null : asHostedSettings(guests);
       this.servers = new Set([...(guests?.nodes ?? []), ...(guests?.services ?? [])]);
     }
     if (record.kind === 'step' && this.settings !== null) this.#step(record, this.settings);

@@ -4,7 +4,7 @@
  */
 import { stringifyExactJson, parseExactJson } from '../../schema/exact-json.js';
 import { requestRejected } from '../../schema/session.js';
-import type { HostedSettings } from '../../paxos/settings/hosted.js';
+import type { HostedSettings } from '../../schema/hosted-settings.js';
 import { didYouMean } from './nearest.js';
 
 type HostedMessageParts = {

@@ -1,6 +1,6 @@
 /** Traces of hosted programs in the form of recordings. Two clients ask two nodes in turn. */
 import type { NodeId } from '../../../src/paxos/ballot.js';
-import type { HostedWorkloadName } from '../../../src/paxos/settings/hosted.js';
+import type { HostedWorkloadName } from '../../../src/schema/hosted-settings.js';
 import { recordingLine } from '../../../src/schema/released-names.js';
 import { parseTraceRecord } from '../../../src/schema/parse/trace-parser.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';

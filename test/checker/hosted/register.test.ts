@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { HostedOperation } from '../../../src/checker/hosted/operation.js';
-import type { MessageBody } from '../../../src/paxos/settings/hosted.js';
+import type { MessageBody } from '../../../src/schema/hosted-settings.js';
 import { checkLinearizable } from '../../../src/checker/hosted/register-order.js';
 import {
   type Access,

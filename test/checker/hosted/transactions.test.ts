@@ -6,7 +6,7 @@ import { checkedProperties } from '../../../src/checker/verdict/verdict.js';
 import { TransactionChecker } from '../../../src/checker/hosted/transactions.js';
 import { type Random, seededRandom } from '../../../src/faults/random.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
-import { type ConsistencyModel, consistencyModels } from '../../../src/paxos/settings/hosted.js';
+import { type ConsistencyModel, consistencyModels } from '../../../src/schema/hosted-settings.js';
 
 type Step = readonly [kind: 'r' | 'append' | 'w', key: number, value: number | null | readonly number[]];
 type Transaction = {

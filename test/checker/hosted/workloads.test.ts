@@ -1,7 +1,7 @@
 /** The checks of hosted workloads, on correct and wrong answers and on incomplete runs. */
 import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
-import type { HostedWorkloadName } from '../../../src/paxos/settings/hosted.js';
+import type { HostedWorkloadName } from '../../../src/schema/hosted-settings.js';
 import { type Exchange, traceOf } from './exchanges.js';
 
 function verdictOf(workload: HostedWorkloadName, exchanges: readonly Exchange[]) {

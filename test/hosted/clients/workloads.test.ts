@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { topologyOf } from '../../../src/hosted/plan.js';
 import { createWorkload } from '../../../src/hosted/clients/workloads.js';
-import type { MessageBody } from '../../../src/paxos/settings/hosted.js';
+import type { MessageBody } from '../../../src/schema/hosted-settings.js';
 
 describe('lin-kv', () => {
   /** Generates `count` requests, and answers each one immediately from a single map. */

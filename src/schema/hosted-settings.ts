@@ -1,0 +1,79 @@
+/**
+ * The settings of hosted programs, which are nodes that other people wrote. The command line, the checker and the views
+ * need these names without loading src/hosted, the code that runs such programs.
+ */
+import type { HostedLayout } from '../paxos/configuration.js';
+
+/** The workloads that hosted programs can be tested with. All but `consensus` have their names from Maelstrom. */
+export const hostedWorkloads = [
+  'echo',
+  'unique-ids',
+  'broadcast',
+  'g-set',
+  'g-counter',
+  'pn-counter',
+  'lin-kv',
+  'kafka',
+  'txn-list-append',
+  'txn-rw-register',
+  'consensus',
+] as const;
+export type HostedWorkloadName = (typeof hostedWorkloads)[number];
+
+/** The consistency models for transactions, from the weakest to the strongest. Each model includes those before it. */
+export const consistencyModels = [
+  'read-uncommitted',
+  'read-committed',
+  'snapshot-isolation',
+  'serializable',
+  'strict-serializable',
+] as const;
+export type ConsistencyModel = (typeof consistencyModels)[number];
+
+/** A `HostedLayout` with the exact types of its names. */
+export type HostedSettings = HostedLayout & {
+  /** The name 'protocol' is for simulations of a user-written protocol (src/sim/protocol), which have no clients. */
+  readonly workload: HostedWorkloadName | 'protocol';
+  readonly consistencyModel?: ConsistencyModel;
+};
+
+/** Narrows the names in a layout. They were validated when the options or the recording were parsed. */
+export const asHostedSettings = (layout: HostedLayout): HostedSettings => layout as HostedSettings;
+
+/** Sizes for the workload `kafka` and for workloads with transactions. */
+export type WorkloadSizes = {
+  /** Number of keys that are in use at the same time. */
+  readonly keyCount: number;
+  readonly operationsPerTransactionMax: number;
+  /** After this many writes, a key is retired and a fresh key takes its place. */
+  readonly writesPerKeyMax: number;
+};
+
+export const defaultWorkloadSizes: WorkloadSizes = {
+  keyCount: 10,
+  operationsPerTransactionMax: 4,
+  writesPerKeyMax: 16,
+};
+
+/** The faults that `--nemesis` injects at random times. */
+export const nemesisNames = ['partition', 'kill', 'pause'] as const;
+export type NemesisName = (typeof nemesisNames)[number];
+
+/** The optional faults of the command `hunt`. Messages are reordered in any case. */
+export const huntFaults = ['loss', 'kill'] as const;
+export type HuntFault = (typeof huntFaults)[number];
+
+export const latencyDistributions = ['constant', 'uniform', 'exponential'] as const;
+export type LatencyDistribution = (typeof latencyDistributions)[number];
+
+export const topologyNames = ['grid', 'line', 'total', 'tree', 'tree2', 'tree3', 'tree4'] as const;
+export type TopologyName = (typeof topologyNames)[number];
+
+/** When a step of a simulated protocol violates an invariant, the simulation prints a line with this prefix. */
+export const brokenInvariantPrefix = 'broken: ';
+
+/**
+ * The parsed body of a message. `type`, `msg_id` and `in_reply_to` have a fixed meaning; the program defines all other
+ * fields.
+ */
+export type MessageBody = { readonly [name: string]: unknown };
