@@ -2,7 +2,7 @@
 import { createJudge } from '../src/checker/judge.js';
 import { seededRandom } from '../src/faults/random.js';
 import { createWorkload } from '../src/hosted/clients/workloads.js';
-import { presetOfPlan } from '../src/hosted/plan.js';
+import { presetOfPlan } from '../src/hosted/session/plan.js';
 import type { TraceRecord } from '../src/schema/trace.js';
 import { print } from './figures.js';
 

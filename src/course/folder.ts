@@ -17,7 +17,7 @@ import path from 'node:path';
 import { basename, join, relative } from 'node:path';
 import type { GroupName } from '../paxos/settings/groups.js';
 import { formatList } from '../views/words/words.js';
-import { firstLineProblem, isExecutable, notExecutableWarning } from '../hosted/programs/program-file.js';
+import { firstLineProblem, isExecutable, notExecutableWarning } from '../hosted/hosted.js';
 import {
   defaultConf,
   fixedConfPath,

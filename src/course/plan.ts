@@ -8,6 +8,7 @@ import { type GroupName, nodeInGroup } from '../paxos/settings/groups.js';
 import type { Preset } from '../schema/preset.js';
 import type { NemesisName } from '../schema/hosted-settings.js';
 import type { ProgramConventions } from './conf.js';
+import { seededRandom } from '../faults/random.js';
 
 export type PlannedKill = {
   /** The kill happens once this fraction of all values has been learned. */
@@ -74,6 +75,17 @@ export const harnessClusterPlan = {
   nemesisIntervalMs: 0,
   allowsExternalTraffic: false,
 } satisfies Partial<CoursePlan>;
+
+/** The largest value that the course's harness uses. */
+const valueMax = 32_767;
+
+/** Chooses random values for each client in the same way as the course's harness. A value may appear twice. */
+export function randomValues(clients: number, count: number, seed: number): readonly (readonly string[])[] {
+  const random = seededRandom(seed);
+  return Array.from({ length: clients }, () =>
+    Array.from({ length: count }, () => String(random.between(0, valueMax))),
+  );
+}
 
 /**
  * Returns the id of the extra client that submits the values typed by the user. Returns null if the run accepts no

@@ -4,26 +4,31 @@
  * input, and learners print the values that they learn.
  *
  * Only the handling of the submission's folder (folder.ts, conf.ts) and the relay (relay.ts, relay-main.ts) are
- * specific to the course. For the parts shared with other hosted programs, see src/hosted/hosted-session.ts.
+ * specific to the course. For the parts shared with other hosted programs, see src/hosted/hosted.ts.
  */
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { openOrTearDown, type Teardown } from '../cluster/run/teardown.js';
 import { hashNumbers, type Random, seededRandom } from '../faults/random.js';
 import { isDrawBelowRatio } from '../faults/rules.js';
-import { createHostedCluster, type HostedCluster } from '../hosted/hosted-cluster.js';
 import {
+  createHostedCluster,
+  createNemesis,
   createProgramNode,
+  exitText,
+  type HostedCluster,
+  HostedNetwork,
   HostedPrograms,
+  HostedRun,
+  type HostedRunOptions,
+  lastErrorText,
+  type Program,
   type ProgramNode,
+  runNemesis,
   type StartFailure,
   summarizeFailures,
-} from '../hosted/programs/hosted-programs.js';
-import { HostedRun, type HostedRunOptions } from '../hosted/programs/hosted-run.js';
-import { createNemesis, runNemesis } from '../hosted/nemesis.js';
-import { HostedNetwork } from '../hosted/clients/network.js';
-import { lastErrorText, truncateText } from '../hosted/programs/program-output.js';
-import { exitText, type Program } from '../hosted/programs/program.js';
+} from '../hosted/hosted.js';
+import { truncateText } from '../views/words/printable.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { textOfBytes } from '../paxos/broadcast/value-bytes.js';
 import { allNodes, labelOf } from '../paxos/configuration.js';

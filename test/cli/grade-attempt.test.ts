@@ -1,7 +1,7 @@
 /** The result of one run of a submission, computed from its recording. */
 import { expect, test } from 'vitest';
 import { type Attempt, runAttempt } from '../../src/cli/grade/attempt.js';
-import type { HostedCluster, HostedStartResult } from '../../src/hosted/hosted-cluster.js';
+import type { HostedCluster, HostedStartResult } from '../../src/hosted/session/hosted-cluster.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { type Exchange, traceOf } from '../checker/hosted/exchanges.js';
 

@@ -10,8 +10,8 @@ import { expect, test } from 'vitest';
 import { readCourseFolder } from '../../src/course/folder.js';
 import { harnessClusterPlan } from '../../src/course/plan.js';
 import { hostCoursePrograms } from '../../src/course/session.js';
-import type { HostedCluster } from '../../src/hosted/hosted-cluster.js';
-import { hostPrograms } from '../../src/hosted/hosted-session.js';
+import type { HostedCluster } from '../../src/hosted/session/hosted-cluster.js';
+import { hostPrograms } from '../../src/hosted/session/hosted-session.js';
 import type { ProcessorTimes } from '../../src/hosted/programs/machine-load.js';
 
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));

@@ -4,7 +4,7 @@
  */
 import { tableOrder } from '../../src/views/cluster/node-cells.js';
 import { expect, test } from 'vitest';
-import { presetOfPlan } from '../../src/hosted/plan.js';
+import { presetOfPlan } from '../../src/hosted/session/plan.js';
 import { textDiagramOf } from '../../src/cli/output/export-text.js';
 import { recordingLine } from '../../src/schema/released-names.js';
 import { parseTraceRecord } from '../../src/schema/parse/trace-parser.js';

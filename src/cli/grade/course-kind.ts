@@ -4,10 +4,13 @@
  */
 import { randomBytes } from 'node:crypto';
 import { noFault } from '../../faults/settings.js';
-import { readCourseFolder } from '../../course/folder.js';
-import { type CoursePlan, harnessClusterPlan } from '../../course/plan.js';
-import { hostCoursePrograms } from '../../course/session.js';
-import { randomValues } from '../host/host-course.js';
+import {
+  type CoursePlan,
+  harnessClusterPlan,
+  hostCoursePrograms,
+  randomValues,
+  readCourseFolder,
+} from '../../course/course.js';
 import type { Installation } from '../basics/installation.js';
 import type { Attempt, SubmissionKind } from './attempt.js';
 

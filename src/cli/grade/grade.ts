@@ -17,8 +17,7 @@ import {
   type TestResult,
   formatGrades,
 } from './report.js';
-import { type BusyTime, MachineLoad, readSystemProcessorTimes } from '../../hosted/programs/machine-load.js';
-import { setTimeout as delay } from 'node:timers/promises';
+import { type BusyTime, measureOtherLoad } from '../../hosted/hosted.js';
 
 export type GradeOptions = {
   readonly csv?: string;
@@ -277,16 +276,7 @@ function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attem
   return { ...attempt, state: 'too busy', reason };
 }
 
-const loadSampleMs = 1_000;
 const idleWaitMaxMs = 30_000;
-
-/** Measures the load that other software puts on the machine. Call it only while no submission is running. */
-async function measureOtherLoad(): Promise<BusyTime> {
-  const load = new MachineLoad(readSystemProcessorTimes, () => performance.now());
-  await delay(loadSampleMs);
-  load.update();
-  return load.busyTime() ?? { busyMs: 0, passedMs: loadSampleMs };
-}
 
 /**
  * Waits until the machine is idle. Returns false if it stays busy for half a minute, or if `shouldStop` returns true.

@@ -1,17 +1,9 @@
 /** Grades submissions in which every node runs the same program. Each test injects one kind of fault. */
 import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { noFault } from '../../faults/settings.js';
-import {
-  firstLineProblem,
-  isExecutable,
-  notExecutableWarning,
-  programFileProblem,
-  readFirstLine,
-} from '../../hosted/programs/program-file.js';
-import { hostPrograms } from '../../hosted/hosted-session.js';
-import type { HostedRunPlan } from '../../hosted/plan.js';
+import { type HostedRunPlan, hostPrograms, startCommandOf } from '../../hosted/hosted.js';
 import type { ConsistencyModel, HostedWorkloadName } from '../../schema/hosted-settings.js';
 import type { Installation } from '../basics/installation.js';
 import type { Attempt, SubmissionKind } from './attempt.js';
@@ -88,21 +80,6 @@ export function createNodeSubmissionKind(
 }
 
 /**
- * Returns the command that starts a submission. A script that lacks execute permission is run through its interpreter.
- * If the submission cannot be started, returns an error message.
- */
-function startCommandOf(submission: string): Pick<HostedRunPlan, 'command' | 'commandArguments' | 'remarks'> | string {
-  const file = resolve(submission);
-  const line = isFile(file) && !isExecutable(file) ? readFirstLine(file) : null;
-  const isScript = line !== null && line !== 'no line' && firstLineProblem(file) === null;
-  if (isScript) {
-    const [command = '', ...commandArguments] = [...line.interpreterCommand, file];
-    return { command, commandArguments, remarks: [notExecutableWarning([basename(submission)], [submission])] };
-  }
-  return programFileProblem(submission, file) ?? { command: file, commandArguments: [], remarks: [] };
-}
-
-/**
  * Returns the path of each submission's program. There are two cases with --bin:
  * - The submissions are folders. Then `bin` is the name of the program in each folder.
  * - The shell expanded a glob, so `--bin *.py` became `--bin a.py b.py c.py`. Then `bin` is a.py, and the other
@@ -114,5 +91,4 @@ export function programPaths(bin: string | undefined, submissions: readonly stri
   return areFolders ? submissions.map((folder) => join(folder, bin)) : [bin, ...submissions];
 }
 
-const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;

@@ -1,5 +1,5 @@
 /** A program that passes a run without faults may still be wrong, so this file suggests a harder test. */
-import type { HostedRunPlan } from '../../hosted/plan.js';
+import type { HostedRunPlan } from '../../hosted/hosted.js';
 import { shellQuoted } from '../../views/words/words.js';
 
 export type SeenFaults = {

@@ -1,9 +1,12 @@
 /** paxos-tui host --course: turns the options into a `CoursePlan`, which says how to run a course submission. */
 import { randomBytes } from 'node:crypto';
-import { readCourseFolder } from '../../course/folder.js';
-import { type CoursePlan, harnessClusterPlan } from '../../course/plan.js';
-import { hostCoursePrograms } from '../../course/session.js';
-import { seededRandom } from '../../faults/random.js';
+import {
+  type CoursePlan,
+  harnessClusterPlan,
+  hostCoursePrograms,
+  randomValues,
+  readCourseFolder,
+} from '../../course/course.js';
 import { isHeadless } from '../basics/output-mode.js';
 import type { Installation } from '../basics/installation.js';
 import type { RunOptions } from '../basics/run-options.js';
@@ -25,8 +28,6 @@ export type HostCourseOptions = {
 } & Pick<HostOptions, 'timeLimit' | 'latency' | 'latencyDist' | 'loss' | 'nemesis' | 'nemesisInterval' | 'junit'>;
 
 const headlessTimeLimitS = 30;
-/** The largest value that the course's harness uses. */
-const valueMax = 32_767;
 
 /** Runs the programs. Resolves to the exit code when all of them have exited. */
 export async function hostCourseFolder(
@@ -61,13 +62,5 @@ export async function hostCourseFolder(
     report,
     options,
     installation,
-  );
-}
-
-/** Chooses random values for each client in the same way as the course's harness. A value may appear twice. */
-export function randomValues(clients: number, count: number, seed: number): readonly (readonly string[])[] {
-  const random = seededRandom(seed);
-  return Array.from({ length: clients }, () =>
-    Array.from({ length: count }, () => String(random.between(0, valueMax))),
   );
 }

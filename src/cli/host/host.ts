@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { noFault } from '../../faults/settings.js';
-import { hostPrograms } from '../../hosted/hosted-session.js';
+import { type HostedRunPlan, hostPrograms, programFileProblem } from '../../hosted/hosted.js';
 import type {
   ConsistencyModel,
   HostedWorkloadName,
@@ -14,8 +14,6 @@ import type {
   NemesisName,
   TopologyName,
 } from '../../schema/hosted-settings.js';
-import type { HostedRunPlan } from '../../hosted/plan.js';
-import { programFileProblem } from '../../hosted/programs/program-file.js';
 import type { Installation } from '../basics/installation.js';
 import { isHeadless } from '../basics/output-mode.js';
 import type { RunOptions } from '../basics/run-options.js';

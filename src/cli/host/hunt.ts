@@ -1,17 +1,17 @@
 /** paxos-tui hunt: shows the progress of a search, and describes a failing schedule step by step. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from '../../hosted/hunt/command.js';
-import { type FailedSchedule, Hunt, type PlayedSchedule } from '../../hosted/hunt/hunt.js';
 import {
-  type ConsistencyModel,
-  type HostedWorkloadName,
-  hostedWorkloads,
-  type HuntFault,
-} from '../../schema/hosted-settings.js';
+  type FailedSchedule,
+  Hunt,
+  type PlayedSchedule,
+  type ReadSchedule,
+  readSchedule,
+  scheduleJson,
+  scheduleText,
+} from '../../hosted/hosted.js';
+import type { ConsistencyModel, HostedWorkloadName, HuntFault } from '../../schema/hosted-settings.js';
 import { writeErrorReason } from '../../schema/system/line-file.js';
-import { errorReason } from '../../schema/system/system-reason.js';
-import { printable } from '../../views/words/printable.js';
 import { shellQuoted, formatQuantity } from '../../views/words/words.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { Installation } from '../basics/installation.js';
@@ -136,7 +136,7 @@ async function search(
     return reportInterruption(signal);
   }
   const text = `no schedule (order of messages and faults) violated a property: ${tried}\n`;
-  process.stdout.write(options.json === true ? resultJson(null, { seed, schedules: scheduleCount }) : text);
+  process.stdout.write(options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount }) : text);
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
     printNotice(`a rare bug may show up only after thousands of tries; to search longer, use ${longer}`);
@@ -163,7 +163,7 @@ function reportFailure(
     `Repeat it: ${command}`,
   ];
   const text = scheduleText(about, own, shortest);
-  process.stdout.write(options.json === true ? resultJson(shortest, { seed, schedules: scheduleCount, file }) : text);
+  process.stdout.write(options.json === true ? scheduleJson(shortest, { seed, schedules: scheduleCount, file }) : text);
   try {
     writeFileSync(file, text);
   } catch (error) {
@@ -183,7 +183,7 @@ async function repeat(
   const result = await hunt.replay(schedule.commands);
   const left = schedule.commands.length - result.played.length;
   const text = scheduleText([`${own.replay}, repeated with ${own.bin}.`], schedule, result);
-  process.stdout.write(options.json === true ? resultJson(result, { file: own.replay }) : text);
+  process.stdout.write(options.json === true ? scheduleJson(result, { file: own.replay }) : text);
   if (result.failure !== null) return keepRecording(result, options, exitCodes.propertyViolated);
   const steps = `${left} of ${formatQuantity(schedule.commands.length, 'step')}`;
   const passedOver =
@@ -198,43 +198,6 @@ function keepRecording({ recording }: PlayedSchedule, { record }: RunOptions, co
   const problem = writeRecording(record, recording);
   if (problem === null) printNotice(`to see the run step by step: paxos-tui replay ${shellQuoted([record])}`);
   return exitCodeWithRecording(problem, code);
-}
-
-/** Formats the result as one line for `--json`. `steps` lists each command of the schedule with its answer. */
-function resultJson(result: PlayedSchedule | null, about: object): string {
-  const steps = result?.played.map(({ command, answer }) => ({ command: formatHuntCommand(command), answer })) ?? [];
-  return `${JSON.stringify({ ...about, violation: result?.failure ?? null, steps })}\n`;
-}
-
-type ReadSchedule = Pick<HuntCommandOptions, 'workload' | 'nodeCount'> & { readonly commands: readonly HuntCommand[] };
-
-/** Parses the file of a schedule. If the file is not valid, returns the reason as a sentence. */
-function readSchedule(file: string): ReadSchedule | string {
-  let text: string;
-  try {
-    text = readFileSync(file, 'utf8');
-  } catch (error) {
-    return `--replay ${file}: ${errorReason(error)}`;
-  }
-  const parsed = parseSchedule(text);
-  if (!parsed.ok) return `${file}:${parsed.line}: ${parsed.reason}`;
-  const { setting, commands } = parsed;
-  const workload = hostedWorkloads.find((each) => each === setting.workload);
-  return workload === undefined
-    ? `${file}: there is no workload "${setting.workload}"; the workloads are ${hostedWorkloads.join(', ')}`
-    : { ...setting, workload, commands };
-}
-
-function scheduleText(
-  about: readonly string[],
-  setting: Pick<HuntCommandOptions, 'workload' | 'nodeCount'>,
-  { played, failure }: PlayedSchedule,
-): string {
-  const verdict =
-    failure === null
-      ? ['all properties hold so far']
-      : [`${failure.property} is violated: ${failure.text}`, ...failure.evidence.map((each) => `  ${each}`)];
-  return `${formatSchedule(about, setting, played, verdict).trimEnd().split('\n').map(printable).join('\n')}\n`;
 }
 
 /** Returns the options that select the program, quoted for a shell. */

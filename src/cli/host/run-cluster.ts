@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Verdict } from '../../checker/verdict/verdict.js';
 import type { RunCost } from '../../schema/run-cost.js';
 import { isFault, RunCostFold, runCostLines } from '../../views/trace/run-cost.js';
-import type { HostedCluster } from '../../hosted/hosted-cluster.js';
+import type { HostedCluster } from '../../hosted/hosted.js';
 import { writeErrorReason } from '../../schema/system/line-file.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { Installation } from '../basics/installation.js';

@@ -4,7 +4,7 @@
  * at a random point, at or before the last command that found new coverage.
  */
 import { hashNumbers, seededRandom } from '../../faults/random.js';
-import type { HostedRunPlan } from '../plan.js';
+import type { HostedRunPlan } from '../session/plan.js';
 import { createWorkload } from '../clients/workloads.js';
 import type { HostedWorkloadName, HuntFault } from '../../schema/hosted-settings.js';
 import { formatHuntCommand, type PlayedCommand } from './command.js';

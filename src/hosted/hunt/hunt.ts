@@ -10,7 +10,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { RecordedRun } from '../../cluster/recorded-run.js';
 import { Teardown } from '../../cluster/run/teardown.js';
-import type { HostedRunPlan } from '../plan.js';
+import type { HostedRunPlan } from '../session/plan.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { shorterLists } from '../../sim/shrink/shorter-lists.js';
 import type { HuntCommand, PlayedCommand } from './command.js';

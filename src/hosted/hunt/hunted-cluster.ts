@@ -10,7 +10,7 @@ import type { OrphanGuard } from '../../cluster/run/guard.js';
 import { seededRandom } from '../../faults/random.js';
 import { comparableText } from '../clients/client-load.js';
 import { invalidLineText, parseProgramLine } from '../programs/line.js';
-import { type HostedRunPlan, presetOfPlan, topologyOf } from '../plan.js';
+import { type HostedRunPlan, presetOfPlan, topologyOf } from '../session/plan.js';
 import { createProgramOutput, lastErrorText } from '../programs/program-output.js';
 import { exitText, Program } from '../programs/program.js';
 import { createService, type Service, serviceNames } from '../clients/services.js';

@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
 import { processStatFields } from '../../cluster/workers/worker-wait.js';
 
 /** CPU times since boot, summed over all processors. */
@@ -133,11 +134,21 @@ export function createProcessorReader(): () => ProcessorTimes | null {
   };
 }
 
+const loadSampleMs = 1_000;
+
+/** Measures the load that other software puts on the machine. Call it only while no hosted program is running. */
+export async function measureOtherLoad(): Promise<BusyTime> {
+  const load = new MachineLoad(readSystemProcessorTimes, () => performance.now());
+  await delay(loadSampleMs);
+  load.update();
+  return load.busyTime() ?? { busyMs: 0, passedMs: loadSampleMs };
+}
+
 /**
  * Reads the machine's CPU times on any operating system. It cannot tell our own processes from other software, so use
  * it only while the user's programs are not running.
  */
-export function readSystemProcessorTimes(): ProcessorTimes {
+function readSystemProcessorTimes(): ProcessorTimes {
   const all = cpus().map(({ times }) => ({ ...times, passed: Object.values(times).reduce((sum, each) => sum + each) }));
   const sum = (name: 'passed' | 'idle'): number => all.reduce((total, times) => total + times[name], 0);
   return { totalMs: sum('passed'), idleMs: sum('idle'), ownProcessesMs: 0 };

@@ -1,5 +1,6 @@
 /** Checks whether the operating system can execute a file. If not, tells the user how to fix the problem. */
 import { accessSync, closeSync, constants, openSync, readSync, statSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
 import { formatList, shellQuoted } from '../../views/words/words.js';
 
 /** Returns the reason why the file cannot be started, or null. The reason begins with the name that the user gave. */
@@ -10,6 +11,29 @@ export function programFileProblem(name: string, file: string): string | null {
   if (!isExecutable(file)) return `${name}: the file is not executable; to fix this, run: ${chmodCommand([name])}`;
   const problem = firstLineProblem(file);
   return problem === null ? null : `${name}: ${problem}`;
+}
+
+type StartCommand = {
+  readonly command: string;
+  readonly commandArguments: readonly string[];
+  /** Warnings for the user. */
+  readonly remarks: readonly string[];
+};
+
+/**
+ * Returns the command that starts a program. A script that lacks execute permission is run through its interpreter.
+ * If the program cannot be started, returns an error message.
+ */
+export function startCommandOf(name: string): StartCommand | string {
+  const file = resolve(name);
+  const isFile = statSync(file, { throwIfNoEntry: false })?.isFile() === true;
+  const line = isFile && !isExecutable(file) ? readFirstLine(file) : null;
+  const isScript = line !== null && line !== 'no line' && firstLineProblem(file) === null;
+  if (isScript) {
+    const [command = '', ...commandArguments] = [...line.interpreterCommand, file];
+    return { command, commandArguments, remarks: [notExecutableWarning([basename(name)], [name])] };
+  }
+  return programFileProblem(name, file) ?? { command: file, commandArguments: [], remarks: [] };
 }
 
 export function isExecutable(file: string): boolean {

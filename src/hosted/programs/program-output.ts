@@ -2,6 +2,7 @@
  * Handles the log output (stderr) of one hosted program. Shows the lines, with a rate limit, and remembers the last
  * error so that our own error messages can quote it.
  */
+import { truncateText } from '../../views/words/printable.js';
 
 export type ProgramOutput = {
   addLines(lines: readonly string[]): void;
@@ -35,9 +36,6 @@ const stackFramePatterns: readonly RegExp[] = [
   /^(?:goroutine \d+ \[|created by )|^[\w./*-]+\.\S+\(.*\)$|^\s+\S+:\d+(?: \+0x[\da-f]+)?$/, // Go
 ];
 const isStackFrame = (line: string): boolean => stackFramePatterns.some((frame) => frame.test(line));
-
-export const truncateText = (text: string, length: number): string =>
-  text.length <= length ? text : `${text.slice(0, length)}...`;
 
 /**
  * Matches the errors that a program prints when it prompts for input and gets end-of-file, such as Python's EOFError.

@@ -28,5 +28,9 @@ export function limitTextLength(text: string, charactersMax: number): string {
   return characters.length <= charactersMax ? text : `${characters.slice(0, charactersMax - 1).join('')}…`;
 }
 
+/** Returns the first `length` characters, followed by three dots if the text was cut. */
+export const truncateText = (text: string, length: number): string =>
+  text.length <= length ? text : `${text.slice(0, length)}...`;
+
 /** Maximum length of a line of text or a tooltip. */
 export const lineCharactersMax = 160;

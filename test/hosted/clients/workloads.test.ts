@@ -1,7 +1,7 @@
 /** The requests that clients send to hosted programs, and the neighbours in each topology. */
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
-import { topologyOf } from '../../../src/hosted/plan.js';
+import { topologyOf } from '../../../src/hosted/session/plan.js';
 import { createWorkload } from '../../../src/hosted/clients/workloads.js';
 import type { MessageBody } from '../../../src/schema/hosted-settings.js';
 

@@ -2,22 +2,22 @@
  * The `Session` for a run of hosted programs (the user's programs under test). It starts the programs and handles the
  * user's requests, such as kill or partition. All kinds of hosted programs share this code.
  */
-import type { NodeId } from '../paxos/ballot.js';
-import { allNodes, type ClusterLayout, labelOf } from '../paxos/configuration.js';
-import { isNodeFault } from '../schema/node-faults.js';
-import type { Preset } from '../schema/preset.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { allNodes, type ClusterLayout, labelOf } from '../../paxos/configuration.js';
+import { isNodeFault } from '../../schema/node-faults.js';
+import type { Preset } from '../../schema/preset.js';
 import {
   requestAccepted,
   requestRejected,
   type Session,
   type SessionAnswer,
   type SessionRequest,
-} from '../schema/session.js';
-import { applyNetworkRequest, type NetworkRequest, unknownNodeText } from '../views/faults/request-problems.js';
-import type { HostedPrograms, ProgramNode, StartFailure } from './programs/hosted-programs.js';
-import type { HostedRun } from './programs/hosted-run.js';
-import type { BusyTime } from './programs/machine-load.js';
-import type { HostedNetwork } from './clients/network.js';
+} from '../../schema/session.js';
+import { applyNetworkRequest, type NetworkRequest, unknownNodeText } from '../../views/faults/request-problems.js';
+import type { HostedPrograms, ProgramNode, StartFailure } from '../programs/hosted-programs.js';
+import type { HostedRun } from '../programs/hosted-run.js';
+import type { BusyTime } from '../programs/machine-load.js';
+import type { HostedNetwork } from '../clients/network.js';
 
 export type HostedStartResult = { readonly ok: true } | ({ readonly ok: false } & StartFailure);
 

@@ -2,8 +2,8 @@
  * The settings for a run of the user's programs (a hosted run), as given on the command line. Also converts these
  * settings to a preset, which is stored at the start of the run's recording.
  */
-import type { FaultRule } from '../faults/settings.js';
-import type { NodeId } from '../paxos/ballot.js';
+import type { FaultRule } from '../../faults/settings.js';
+import type { NodeId } from '../../paxos/ballot.js';
 import type {
   ConsistencyModel,
   HostedSettings,
@@ -11,10 +11,10 @@ import type {
   NemesisName,
   TopologyName,
   WorkloadSizes,
-} from '../schema/hosted-settings.js';
-import type { Preset } from '../schema/preset.js';
-import { formatQuantity } from '../views/words/words.js';
-import { serviceNames } from './clients/services.js';
+} from '../../schema/hosted-settings.js';
+import type { Preset } from '../../schema/preset.js';
+import { formatQuantity } from '../../views/words/words.js';
+import { serviceNames } from '../clients/services.js';
 
 export type HostedRunPlan = {
   /** The program to run, exactly as the user typed it. Messages to the user call the program by this name. */

@@ -8,22 +8,22 @@
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { wipeDisk } from '../cluster/run/run-folder.js';
-import { openOrTearDown, type Teardown } from '../cluster/run/teardown.js';
-import { hashNumbers, type Random, seededRandom } from '../faults/random.js';
-import type { NodeId } from '../paxos/ballot.js';
-import { allNodes, labelOf } from '../paxos/configuration.js';
-import type { Effect } from '../paxos/effect.js';
-import type { MessageBody } from '../schema/hosted-settings.js';
-import { update } from '../paxos/update.js';
-import { stringifyExactJson } from '../schema/exact-json.js';
-import { requestAccepted, requestRejected, type SessionAnswer } from '../schema/session.js';
-import { RunCostFold, runCostSentence } from '../views/trace/run-cost.js';
-import { formatQuantity, formatThousands } from '../views/words/words.js';
+import { wipeDisk } from '../../cluster/run/run-folder.js';
+import { openOrTearDown, type Teardown } from '../../cluster/run/teardown.js';
+import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import { allNodes, labelOf } from '../../paxos/configuration.js';
+import type { Effect } from '../../paxos/effect.js';
+import type { MessageBody } from '../../schema/hosted-settings.js';
+import { update } from '../../paxos/update.js';
+import { stringifyExactJson } from '../../schema/exact-json.js';
+import { requestAccepted, requestRejected, type SessionAnswer } from '../../schema/session.js';
+import { RunCostFold, runCostSentence } from '../../views/trace/run-cost.js';
+import { formatQuantity, formatThousands } from '../../views/words/words.js';
 import { mayFaultsBlockRequests, TrafficMonitor } from './advice.js';
-import { ClientLoad } from './clients/client-load.js';
-import { HostedClient, isSyntheticAnswer } from './clients/clients.js';
-import { readFirstLine } from './programs/program-file.js';
+import { ClientLoad } from '../clients/client-load.js';
+import { HostedClient, isSyntheticAnswer } from '../clients/clients.js';
+import { readFirstLine } from '../programs/program-file.js';
 import { createHostedCluster, type HostedCluster } from './hosted-cluster.js';
 import {
   createProgramNode,
@@ -31,17 +31,18 @@ import {
   type ProgramNode,
   type StartFailure,
   summarizeFailures,
-} from './programs/hosted-programs.js';
-import { HostedRun, type HostedRunOptions } from './programs/hosted-run.js';
-import { parseProgramLine } from './programs/line.js';
+} from '../programs/hosted-programs.js';
+import { HostedRun, type HostedRunOptions } from '../programs/hosted-run.js';
+import { parseProgramLine } from '../programs/line.js';
 import { createNemesis, runNemesis } from './nemesis.js';
-import { type HostedEnvelope, HostedNetwork } from './clients/network.js';
+import { type HostedEnvelope, HostedNetwork } from '../clients/network.js';
 import { type HostedRunPlan, presetOfPlan, topologyOf } from './plan.js';
-import { lastErrorText, truncateText } from './programs/program-output.js';
-import { exitText, lineTooLongText, type Program, type ProgramExit } from './programs/program.js';
-import { createService, type Service, serviceNames } from './clients/services.js';
-import type { NetworkParticipant } from './programs/trace-reports.js';
-import { createWorkload } from './clients/workloads.js';
+import { lastErrorText } from '../programs/program-output.js';
+import { truncateText } from '../../views/words/printable.js';
+import { exitText, lineTooLongText, type Program, type ProgramExit } from '../programs/program.js';
+import { createService, type Service, serviceNames } from '../clients/services.js';
+import type { NetworkParticipant } from '../programs/trace-reports.js';
+import { createWorkload } from '../clients/workloads.js';
 
 /** What we have observed about the output of a node's latest process. */
 type PrintedOutput = {

@@ -1,8 +1,8 @@
 /** Injects random faults one after the other, as Jepsen's nemesis does. The seed determines the faults. */
-import type { Random } from '../faults/random.js';
-import type { NodeId } from '../paxos/ballot.js';
-import type { SessionRequest } from '../schema/session.js';
-import type { NemesisName } from '../schema/hosted-settings.js';
+import type { Random } from '../../faults/random.js';
+import type { NodeId } from '../../paxos/ballot.js';
+import type { SessionRequest } from '../../schema/session.js';
+import type { NemesisName } from '../../schema/hosted-settings.js';
 
 export type Nemesis = {
   /**

@@ -1,8 +1,8 @@
 /** Whether the current faults can explain why a hosted program did not answer a request. */
 import { expect, test } from 'vitest';
-import { noFault } from '../../src/faults/settings.js';
-import { mayFaultsBlockRequests } from '../../src/hosted/advice.js';
-import type { NodeId } from '../../src/paxos/ballot.js';
+import { noFault } from '../../../src/faults/settings.js';
+import { mayFaultsBlockRequests } from '../../../src/hosted/session/advice.js';
+import type { NodeId } from '../../../src/paxos/ballot.js';
 
 const [one, other] = [0, 1] as NodeId[] as [NodeId, NodeId];
 const well = { isUp: true, isPaused: false };

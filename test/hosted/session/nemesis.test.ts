@@ -1,9 +1,9 @@
 /** The nemesis, which alternates between injecting a fault into hosted programs and healing it. */
 import { expect, test } from 'vitest';
-import { seededRandom } from '../../src/faults/random.js';
-import { createNemesis } from '../../src/hosted/nemesis.js';
-import type { NemesisName } from '../../src/schema/hosted-settings.js';
-import { nodeId } from '../../src/paxos/ballot.js';
+import { seededRandom } from '../../../src/faults/random.js';
+import { createNemesis } from '../../../src/hosted/session/nemesis.js';
+import type { NemesisName } from '../../../src/schema/hosted-settings.js';
+import { nodeId } from '../../../src/paxos/ballot.js';
 
 const nodes = [0, 1, 2, 3, 4].map(nodeId);
 

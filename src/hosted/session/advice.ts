@@ -2,9 +2,9 @@
  * Finds likely reasons why the user's programs do not answer: injected faults, or a program that floods its peers with
  * messages.
  */
-import type { FaultSettings } from '../faults/settings.js';
-import { truncateText } from './programs/program-output.js';
-import { formatList, formatQuantity, formatThousands } from '../views/words/words.js';
+import type { FaultSettings } from '../../faults/settings.js';
+import { truncateText } from '../../views/words/printable.js';
+import { formatList, formatQuantity, formatThousands } from '../../views/words/words.js';
 
 /**
  * Whether the injected faults may have cut off a node, which would explain an unanswered request. Network-wide delay or

@@ -1,6 +1,6 @@
 /** Finds programs that flood the others, by comparing their messages with the requests of clients. */
 import { expect, test } from 'vitest';
-import { TrafficMonitor } from '../../src/hosted/advice.js';
+import { TrafficMonitor } from '../../../src/hosted/session/advice.js';
 
 type Second = { readonly requests: number; readonly [node: string]: number };
 

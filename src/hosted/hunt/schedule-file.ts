@@ -1,0 +1,47 @@
+/** Reads the file of a schedule, and formats a played schedule as text or JSON. */
+import { readFileSync } from 'node:fs';
+import { type HostedWorkloadName, hostedWorkloads } from '../../schema/hosted-settings.js';
+import { errorReason } from '../../schema/system/system-reason.js';
+import { printable } from '../../views/words/printable.js';
+import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from './command.js';
+import type { PlayedSchedule } from './hunt.js';
+
+type ScheduleSetting = { readonly workload: HostedWorkloadName; readonly nodeCount: number };
+
+export type ReadSchedule = ScheduleSetting & { readonly commands: readonly HuntCommand[] };
+
+/** Parses the file of a schedule. If the file is not valid, returns the reason as a sentence. */
+export function readSchedule(file: string): ReadSchedule | string {
+  let text: string;
+  try {
+    text = readFileSync(file, 'utf8');
+  } catch (error) {
+    return `--replay ${file}: ${errorReason(error)}`;
+  }
+  const parsed = parseSchedule(text);
+  if (!parsed.ok) return `${file}:${parsed.line}: ${parsed.reason}`;
+  const { setting, commands } = parsed;
+  const workload = hostedWorkloads.find((each) => each === setting.workload);
+  return workload === undefined
+    ? `${file}: there is no workload "${setting.workload}"; the workloads are ${hostedWorkloads.join(', ')}`
+    : { ...setting, workload, commands };
+}
+
+/** Formats a schedule as it is printed and saved: the lines in `about`, the commands, and the verdict. */
+export function scheduleText(
+  about: readonly string[],
+  setting: ScheduleSetting,
+  { played, failure }: PlayedSchedule,
+): string {
+  const verdict =
+    failure === null
+      ? ['all properties hold so far']
+      : [`${failure.property} is violated: ${failure.text}`, ...failure.evidence.map((each) => `  ${each}`)];
+  return `${formatSchedule(about, setting, played, verdict).trimEnd().split('\n').map(printable).join('\n')}\n`;
+}
+
+/** Formats the result as one line for `--json`. `steps` lists each command of the schedule with its answer. */
+export function scheduleJson(result: PlayedSchedule | null, about: object): string {
+  const steps = result?.played.map(({ command, answer }) => ({ command: formatHuntCommand(command), answer })) ?? [];
+  return `${JSON.stringify({ ...about, violation: result?.failure ?? null, steps })}\n`;
+}
