@@ -1,12 +1,9 @@
 /** Loads the configuration file of a cluster. If the nodes run on several hosts, also loads the key that they share. */
-import { readFileSync, statSync } from 'node:fs';
 import { withRunningApp } from './local-app.js';
 import type { StandaloneNodeOptions } from './standalone-node.js';
 import type { AppName } from '../paxos/settings/app.js';
 import { loadStandaloneCluster, type StandaloneClusterOptions } from './cluster-file.js';
-import { errorReason } from '../schema/system/system-reason.js';
-
-export const keyBytes = 32;
+import { readKeyFile } from '../hosts/hosts.js';
 
 /** The cluster that a configuration file describes, and the settings with which its nodes reach other hosts. */
 export type LoadedCluster = Required<Pick<StandaloneNodeOptions, 'logSettings' | 'ports' | 'multiHostSettings'>>;
@@ -54,36 +51,3 @@ export async function loadClusterFile(
 export const keyNotNeededText = (keyFile: string | undefined, config: string): string =>
   `--key ${keyFile}: a key is only for clusters on several hosts, but all replicas in ${config} run on this host. ` +
   'Leave out --key';
-
-export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly reason: string };
-
-export function readKeyFile(file: string): KeyResult {
-  try {
-    const text = readFileSync(file, 'utf8').trim();
-    if (!new RegExp(`^[0-9a-f]{${2 * keyBytes}}$`, 'i').test(text)) {
-      const expected = `expected the ${2 * keyBytes} hexadecimal digits that "paxos-tui key FILE" writes`;
-      const isCut = /^[0-9a-f]+$/i.test(text) && text.length < 2 * keyBytes;
-      const found =
-        text === ''
-          ? 'an empty file'
-          : isCut
-            ? `only ${text.length} ${text.length === 1 ? 'digit' : 'digits'}. Copy the original key file again`
-            : 'other text';
-      return { ok: false, reason: `--key ${file}: ${expected}, found ${found}` };
-    }
-    const { mode } = statSync(file);
-    if ((mode & 0o077) !== 0) {
-      return {
-        ok: false,
-        reason: `--key ${file}: other users can read this secret key; to fix this, run: chmod 600 ${file}`,
-      };
-    }
-    return { ok: true, key: Buffer.from(text, 'hex') };
-  } catch (error) {
-    const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const why = isAbsent
-      ? `there is no such file; create it with "paxos-tui key FILE"`
-      : `cannot be read (${errorReason(error)})`;
-    return { ok: false, reason: `--key ${file}: ${why}` };
-  }
-}

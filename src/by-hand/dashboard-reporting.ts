@@ -11,7 +11,7 @@ import type { Machine } from '../paxos/machine-options.js';
 import { frameBytesMax, type HubToWorker, type WorkerToHub } from '../schema/control.js';
 import { elapsedSinceMs, machineClockMs } from '../schema/system/machine-clock.js';
 import type { NodeRecord } from '../schema/trace.js';
-import type { RemoteDashboards } from './remote-dashboards.js';
+import type { RemoteDashboards } from '../hosts/hosts.js';
 import type { Worker } from '../node/worker.js';
 import {
   type DiscoveryFile,

@@ -29,18 +29,15 @@ export type StandaloneBroadcastNode = {
   close(): Promise<void>;
 };
 
-/** Returns a cluster id of 16 hexadecimal digits, derived from the multicast addresses and ports. */
-export function clusterIdOfGroups({ groups }: MulticastSettings): string {
-  return shortDigest(groupNames.map((name) => `${name} ${groups[name].address} ${groups[name].port}`).join(';'));
-}
-
 /**
- * Derives a cluster id from a name instead of the multicast addresses. Needed when a relay (course/relay-main.ts)
- * forwards the datagrams, since each node is then given different addresses.
+ * Returns a cluster id of 16 hexadecimal digits, derived from the multicast addresses and ports. If the run has a name,
+ * the id is derived from the name. A relay (course/relay-main.ts) needs this, since it gives each node other addresses.
  */
-export const clusterIdOfName = (name: string): string => shortDigest(`run ${name}`);
-
-const shortDigest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
+export function broadcastClusterId({ groups }: MulticastSettings, runName: string | null = null): string {
+  const addresses = groupNames.map((name) => `${name} ${groups[name].address} ${groups[name].port}`);
+  const text = runName === null ? addresses.join(';') : `run ${runName}`;
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
+}
 
 /** Starts a node. Rejects with a one-sentence WorkerFailure if the multicast socket cannot be opened. */
 export async function startStandaloneBroadcastNode(start: BroadcastNodeOptions): Promise<StandaloneBroadcastNode> {

@@ -18,15 +18,13 @@ import { firstDecree } from '../schema/preset.js';
 import { openChatFile } from '../node/storage/chat-file.js';
 import { openDisk, replaceFile } from '../node/storage/disk.js';
 import { workerExitCodes, WorkerFailure } from '../node/process/exit-codes.js';
-import { RemoteDashboards } from './remote-dashboards.js';
-import { type HostAddresses, isLocalAddress, localAddresses, resolveHosts } from '../hosts/host-addresses.js';
 import { createMemoryStorage } from '../node/storage/storage.js';
-import { openSealedSocket, type SealedSocket } from '../hosts/sealed-socket.js';
 import { type ReceivedDatagram, openUdpSocket, type UdpSocket } from '../node/network/udp.js';
 import { createStandaloneWorker, type StandaloneOptions } from './standalone-worker.js';
 import type { Worker } from '../node/worker.js';
 import { errorReason } from '../schema/system/system-reason.js';
 import { randomBytes } from '../node/process/files.js';
+import { openHostSocket, type RemoteDashboards } from '../hosts/hosts.js';
 
 /** The UDP port of each replica, in the order of the replicas' ids. */
 type ReplicaPorts = readonly { readonly node: NodeId; readonly port: number }[];
@@ -131,9 +129,18 @@ export async function startStandaloneNode(start: StandaloneNodeOptions): Promise
   });
   // The port doubles as a lock on the disk, so we bind the port first. A second process for the same replica then fails
   // before it touches the disk.
-  const remoteDashboards =
-    multiHostSettings === null ? undefined : new RemoteDashboards(cluster, multiHostSettings.key);
-  const between = multiHostSettings === null ? null : await openHostSocket(start, multiHostSettings, remoteDashboards);
+  const ownIndex = ports.findIndex((replica) => replica.node === start.node);
+  const between =
+    multiHostSettings === null
+      ? null
+      : await openHostSocket({
+          cluster,
+          key: multiHostSettings.key,
+          replicas: replicaAddresses(ports, multiHostSettings.hosts),
+          ownIndex: ownIndex < 0 ? null : ownIndex,
+          ownPort: start.ownPort ?? 0,
+          note: start.note,
+        });
   const udp =
     start.openSocket?.() ?? between?.socket ?? (await openUdpSocket({ port: ownPortOf(start), isPortRequired: true }));
   post = udp.send;
@@ -141,7 +148,7 @@ export async function startStandaloneNode(start: StandaloneNodeOptions): Promise
     if (datagram.refusal === undefined) peers.learnAddress(datagram);
     worker?.receiver.receive(datagram);
   });
-  const node = createNodeWorker(start, cluster, udp, remoteDashboards);
+  const node = createNodeWorker(start, cluster, udp, between?.remoteDashboards);
   // If a dashboard is already open, connect to it first, so that it receives this node's start record.
   await node.watched.initialDashboardSearch;
   node.watched.markStarted();
@@ -166,64 +173,12 @@ export async function startStandaloneNode(start: StandaloneNodeOptions): Promise
   };
 }
 
+/** Pairs the port of each replica with its host. */
+export const replicaAddresses = (ports: ReplicaPorts, hosts: readonly string[]) =>
+  ports.map(({ port }, index) => ({ host: hosts[index] ?? '', port }));
+
 const ownPortOf = ({ node, ports, ownPort }: StandaloneNodeOptions): number =>
   ports.find((replica) => replica.node === node)?.port ?? ownPort ?? 0;
-
-type HostSocket = { readonly socket: SealedSocket; readonly listenAddress: string };
-
-async function openHostSocket(
-  { node, logSettings, ports, ownPort = 0, note }: StandaloneNodeOptions,
-  { hosts, key }: MultiHostSettings,
-  remoteDashboards: RemoteDashboards | undefined,
-): Promise<HostSocket> {
-  const index = ports.findIndex((replica) => replica.node === node);
-  const ownIndex = index < 0 ? null : index;
-  const named = ports.map(({ port }, id) => ({ host: hosts[id] ?? '', port }));
-  const places = await resolveHosts(named, note);
-  const duplicateIdCheck =
-    ownIndex === null ? null : new DuplicateIdCheck(standaloneClusterId(logSettings, ports, hosts), ownIndex);
-  const address = ownIndex === null ? null : (places.addresses[ownIndex] ?? null);
-  const isStray = address !== null && !isLocalAddress(address);
-  const opened: Promise<SealedSocket> = openSealedSocket({
-    ...{ key, hosts: places.hosts, ownIndex, ownPort, pathMtuTo: places.pathMtuTo },
-    async onNotice(bytes, sender, senderIndex) {
-      const through = await opened;
-      duplicateIdCheck?.handleNotice(bytes, senderIndex, through);
-      remoteDashboards?.handleNotice(bytes, sender, { socket: through, senderIndex });
-    },
-  });
-  const socket = await opened.catch((error: unknown) => {
-    if (!isStray || !(error instanceof WorkerFailure)) throw error;
-    const own = ownIndex ?? 0;
-    const hint =
-      replicaIdHint(own, hosts, places) ??
-      `the config file says that replica ${own} belongs on ${hosts[own]}. Start it on that host. To run it ` +
-        `on this host, its port must be free here: stop the program that is using the port`;
-    throw new WorkerFailure(error.code, `${error.message}; ${hint}`, { cause: error });
-  });
-  if (ownIndex === null) return { socket, listenAddress: `port ${socket.port}` };
-  if (isStray && (await duplicateIdCheck?.isDuplicateRunning(ownIndex, socket)) === true) {
-    socket.close();
-    const hint = replicaIdHint(ownIndex, hosts, places) ?? 'stop that replica first, then run this command again';
-    const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
-    throw new WorkerFailure(workerExitCodes.noPort, sentence);
-  }
-  const whose = isStray ? `; this replica runs here, although the config file puts it on ${hosts[ownIndex]}` : '';
-  const all = `port ${socket.port} on every network interface of this host (${localAddresses().join(', ')})${whose}`;
-  return { socket, listenAddress: socket.address === '0.0.0.0' ? all : `${socket.address}:${socket.port}` };
-}
-
-/**
- * Suggests the `--id` that the configuration file assigns to this host, for a user who copied the command line of
- * another host. Returns null if the file does not list this host.
- */
-function replicaIdHint(own: number, hosts: readonly string[], { addresses }: HostAddresses): string | null {
-  const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
-  return fitting < 0
-    ? null
-    : `the config file says that this host (${hosts[fitting]}) runs replica ${fitting}. ` +
-        `Use --id ${fitting} instead of --id ${own}`;
-}
 
 /** Opens the node's files and creates its worker. Closes the socket if that fails. */
 function createNodeWorker(
@@ -392,72 +347,5 @@ function readStartCount(path: string): number {
     return /^\d{1,9}$/.test(text) ? Number(text) : 0;
   } catch {
     return 0; // Without a file, this is the first start.
-  }
-}
-
-// Duplicate-id check: detects two processes that run the same replica on different hosts. Each message to the replica
-// would reach only one of the two. (On one host, the second process simply fails to bind the port.)
-//
-// Suppose that the configuration file puts replica 1 on host A, and the user starts replica 1 on host B. The process on
-// host B then asks host A whether replica 1 is already running there.
-
-type NotifyingSocket = Pick<SealedSocket, 'notify'>;
-type DuplicateIdMessage = {
-  readonly cluster: string;
-  readonly replica: number;
-  readonly process: string;
-  readonly isAnswer: boolean;
-};
-
-const queryIntervalMs = 100;
-const queryTimeoutMs = 1_000;
-
-class DuplicateIdCheck {
-  readonly #self: Omit<DuplicateIdMessage, 'isAnswer'>;
-  #found: (isThere: boolean) => void = () => {};
-
-  constructor(cluster: string, replica: number) {
-    // With port forwarding, the address that we query may lead back to this process. The random id in `process` lets us
-    // ignore our own query.
-    this.#self = { cluster, replica, process: randomBytes(8).toString('hex') };
-  }
-
-  /** Handles the question "are you running this replica?" from another process, or the answer to our own question. */
-  handleNotice(bytes: Uint8Array, from: number, socket: NotifyingSocket): void {
-    const said = parseMessage(bytes);
-    if (said === null || said.cluster !== this.#self.cluster || said.replica !== this.#self.replica) return;
-    if (said.process === this.#self.process) return;
-    if (said.isAnswer) this.#found(true);
-    else socket.notify(this.#write(true), from);
-  }
-
-  /** Asks whether another process runs this replica. Resolves to false if no answer comes in time. */
-  async isDuplicateRunning(place: number, socket: NotifyingSocket): Promise<boolean> {
-    const found = new Promise<boolean>((resolve) => {
-      this.#found = resolve;
-    });
-    const ask = (): void => socket.notify(this.#write(false), place);
-    ask();
-    const asking = setInterval(ask, queryIntervalMs);
-    const patience = setTimeout(() => this.#found(false), queryTimeoutMs);
-    const isThere = await found;
-    clearInterval(asking);
-    clearTimeout(patience);
-    return isThere;
-  }
-
-  #write(isAnswer: boolean): Buffer {
-    return Buffer.from(JSON.stringify({ ...this.#self, isAnswer }));
-  }
-}
-
-function parseMessage(bytes: Uint8Array): DuplicateIdMessage | null {
-  try {
-    const said = JSON.parse(Buffer.from(bytes).toString('utf8')) as Partial<DuplicateIdMessage> | null;
-    return typeof said?.process === 'string' && typeof said.isAnswer === 'boolean'
-      ? (said as DuplicateIdMessage)
-      : null;
-  } catch {
-    return null; // Not JSON, so it is some other kind of message.
   }
 }

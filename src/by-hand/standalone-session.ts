@@ -24,6 +24,7 @@ import type { WebSocketHub } from '../cluster/hub/hub.js';
 import { RecordedRun } from '../cluster/recorded-run.js';
 import { Teardown } from '../cluster/run/teardown.js';
 import { errorReason, errorReasonWithPath } from '../schema/system/system-reason.js';
+import type { RemoteAccess } from '../hosts/hosts.js';
 import { randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
@@ -43,16 +44,6 @@ export type StandaloneSessionOptions = {
   readonly programVersion: string;
   /** Access for nodes on other hosts. Null if there are no such nodes. */
   readonly remoteAccess?: RemoteAccess | null;
-};
-
-export type RemoteAccess = {
-  readonly key: Buffer;
-  /** The TCP port for nodes on other hosts. 0 lets the system choose one. */
-  readonly port: number;
-  /** Returns another dashboard of the cluster, if the replicas know one. */
-  watcher(): Promise<DashboardNotice | null>;
-  /** Informs the replicas about this dashboard until the session is closed. */
-  announce(notice: DashboardNotice, note: (sentence: string) => void): Promise<{ close(): void }>;
 };
 
 export type StandaloneSessionResult =

@@ -12,7 +12,7 @@ import type { NodeRecord } from '../schema/trace.js';
 import type { ChatFile } from '../node/storage/chat-file.js';
 import { createLyingDisk, type Storage } from '../node/storage/storage.js';
 import { createRealClock } from '../node/process/scheduler.js';
-import type { RemoteDashboards } from './remote-dashboards.js';
+import type { RemoteDashboards } from '../hosts/hosts.js';
 import type { UdpSocket } from '../node/network/udp.js';
 import { DashboardReporting } from './dashboard-reporting.js';
 import { Worker } from '../node/worker.js';

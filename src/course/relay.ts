@@ -3,7 +3,7 @@
  * own network namespace if the user may create one, and otherwise uses this machine's network.
  */
 import { execa } from 'execa';
-import { localAddresses } from '../hosts/host-addresses.js';
+import { localAddresses } from '../schema/system/local-addresses.js';
 import { userId } from '../schema/discovery-file.js';
 import {
   datagramFrame,

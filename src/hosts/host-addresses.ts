@@ -9,6 +9,7 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { datagramBytesMax } from '../schema/wire/datagram.js';
+import { localAddresses } from '../schema/system/local-addresses.js';
 
 export type HostPort = { readonly host: string; readonly port: number };
 
@@ -104,12 +105,6 @@ function localAddressTowards(address: string): Promise<string> {
     socket.connect(9, address, () => settle(socket.address().address));
   });
 }
-
-/** Returns the addresses of all interfaces except loopback. */
-export const localAddresses = (): readonly string[] =>
-  Object.values(networkInterfaces())
-    .flatMap((all = []) => all)
-    .flatMap(({ family, internal, address }) => (family === 'IPv4' && !internal ? [address] : []));
 
 /** Whether `address` belongs to this host itself, as opposed to, say, a router that forwards a port to this host. */
 export const isLocalAddress = (address: string): boolean =>

@@ -3,10 +3,14 @@
  * existing client nodes. If the nodes were started by hand, the program runs a client node of its own.
  */
 import { randomBytes } from 'node:crypto';
-import { loadClusterWithKey } from '../by-hand/cluster-key.js';
-import { loadPaxosConf } from '../by-hand/multicast-file.js';
-import { clusterIdOfGroups, startStandaloneBroadcastNode } from '../by-hand/standalone-broadcast-node.js';
-import { clientNodeOptions, startStandaloneNode } from '../by-hand/standalone-node.js';
+import {
+  broadcastClusterId,
+  clientNodeOptions,
+  loadClusterWithKey,
+  loadPaxosConf,
+  startStandaloneBroadcastNode,
+  startStandaloneNode,
+} from '../by-hand/by-hand.js';
 import { attachSession, isLostRequest } from '../cluster/attached-session.js';
 import { findRunningClusters } from '../cluster/run/run-folder.js';
 import type { NodeId } from '../paxos/ballot.js';
@@ -196,7 +200,7 @@ async function openBroadcastClient(config: string, { onRecord }: ConnectionListe
   const { configuration } = loaded;
   const client = { value: null, proposerIndex: 0, afterMs: 0 };
   const node = await startStandaloneBroadcastNode({
-    ...{ node: clientNode, configuration, cluster: clusterIdOfGroups(configuration.multicast) },
+    ...{ node: clientNode, configuration, cluster: broadcastClusterId(configuration.multicast) },
     machine: createBroadcastMachine({ configuration, self: clientNode, client }, configuration.multicast),
     ...{
       seed: randomBytes(4).readUInt32LE(),

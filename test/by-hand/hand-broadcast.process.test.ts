@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type StandaloneSession, startStandaloneSession } from '../../src/by-hand/standalone-session.js';
 import {
-  clusterIdOfGroups,
+  broadcastClusterId,
   type StandaloneBroadcastNode,
   startStandaloneBroadcastNode,
 } from '../../src/by-hand/standalone-broadcast-node.js';
@@ -54,7 +54,7 @@ async function createPlace() {
     multicast,
   };
   const preset = presetOfPaxosConf('paxos.conf', configuration, 1);
-  const cluster = clusterIdOfGroups(multicast);
+  const cluster = broadcastClusterId(multicast);
   return {
     async session(): Promise<StandaloneSession> {
       const started = await startStandaloneSession(preset, { cluster, guardPath, programVersion: '0' });

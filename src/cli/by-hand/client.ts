@@ -3,7 +3,7 @@
  * pipe.
  */
 import { WorkerFailure } from '../../node/process/exit-codes.js';
-import { loadClusterWithKey } from '../../by-hand/cluster-key.js';
+import { loadClusterWithKey } from '../../by-hand/by-hand.js';
 import { type ClientListener, type ClientOptions, openClient, type StandaloneClient } from './standalone-client.js';
 import type { Installation } from '../basics/installation.js';
 import type { RunOptions } from '../basics/run-options.js';

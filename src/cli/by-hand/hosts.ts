@@ -7,7 +7,7 @@ import path from 'node:path';
 import { stringify } from 'yaml';
 import type { AppName } from '../../paxos/settings/app.js';
 import { shellQuoted } from '../../views/words/words.js';
-import { type LoadedCluster, loadClusterWithKey } from '../../by-hand/cluster-key.js';
+import { loadClusterWithKey, type LoadedCluster } from '../../by-hand/by-hand.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { Installation } from '../basics/installation.js';
 import { exitWithUsageError } from '../basics/say.js';

@@ -1,14 +1,12 @@
 /** paxos-tui key FILE: writes the key that replicas and clients on several hosts share. */
-import { randomBytes } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
-import { keyBytes } from '../../by-hand/cluster-key.js';
 import { writeErrorReason } from '../../schema/system/line-file.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { exitWithUsageError } from '../basics/say.js';
+import { writeKeyFile } from '../../hosts/hosts.js';
 
 export function createKeyFile(file: string): number {
   try {
-    writeFileSync(file, `${randomBytes(keyBytes).toString('hex')}\n`, { flag: 'wx', mode: 0o600 });
+    writeKeyFile(file);
   } catch (error) {
     return exitWithUsageError(`${file} was not created: ${writeErrorReason(error)}`);
   }

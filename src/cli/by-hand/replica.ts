@@ -2,8 +2,14 @@
 import { randomInt } from 'node:crypto';
 import path from 'node:path';
 import { noFault } from '../../faults/settings.js';
-import { recordRunningApp } from '../../by-hand/local-app.js';
-import { standaloneLayout, type StandaloneNode, startStandaloneNode } from '../../by-hand/standalone-node.js';
+import {
+  loadClusterWithKey,
+  type LoadedCluster,
+  recordRunningApp,
+  standaloneLayout,
+  type StandaloneNode,
+  startStandaloneNode,
+} from '../../by-hand/by-hand.js';
 import { WorkerFailure } from '../../node/process/exit-codes.js';
 import { exitProcess } from '../basics/fatal-error.js';
 import { type Ballot, compareBallots, nodeId, type NodeId, type Slot } from '../../paxos/ballot.js';
@@ -14,7 +20,6 @@ import type { DatagramRefusalReason } from '../../schema/trace.js';
 import { refusedDatagramText } from './client-words.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { reportInterruption, watchForInterruption } from '../basics/interruption.js';
-import { loadClusterWithKey, type LoadedCluster } from '../../by-hand/cluster-key.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import {
   shellQuoted,

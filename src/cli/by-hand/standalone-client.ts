@@ -4,14 +4,14 @@ import { userInfo } from 'node:os';
 import { noFault } from '../../faults/settings.js';
 import {
   clientNodeOptions,
+  type LoadedCluster,
   type StandaloneNode,
   type StandaloneNodeOptions,
   startStandaloneNode,
-} from '../../by-hand/standalone-node.js';
+} from '../../by-hand/by-hand.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/settings/app.js';
 import { startApp, endSessionCommand } from '../../paxos/log/state-machine.js';
-import type { LoadedCluster } from '../../by-hand/cluster-key.js';
 import { isChatPoll, parseChatLine } from '../../views/words/app-usage.js';
 import { exitAfterFlush } from '../basics/fatal-error.js';
 import { printNotice } from '../basics/say.js';

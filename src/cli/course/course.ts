@@ -5,11 +5,12 @@
 import { randomBytes } from 'node:crypto';
 import { noFault } from '../../faults/settings.js';
 import {
-  clusterIdOfGroups,
-  clusterIdOfName,
+  broadcastClusterId,
+  loadPaxosConf,
+  presetOfPaxosConf,
   type StandaloneBroadcastNode,
   startStandaloneBroadcastNode,
-} from '../../by-hand/standalone-broadcast-node.js';
+} from '../../by-hand/by-hand.js';
 import { WorkerFailure } from '../../node/process/exit-codes.js';
 import { writeStderr } from '../../node/process/files.js';
 import { ignoresHangUp } from '../../node/process/nohup.js';
@@ -18,7 +19,6 @@ import { createBroadcastMachine } from '../../paxos/broadcast/machine.js';
 import { type GroupName, type MulticastSettings, nodeInGroup } from '../../paxos/settings/groups.js';
 import { ballotFormatterOf, type ClusterLayout, labelOf } from '../../paxos/configuration.js';
 import type { Effect } from '../../paxos/effect.js';
-import { loadPaxosConf, presetOfPaxosConf } from '../../by-hand/multicast-file.js';
 import {
   type TraceRecord,
   traceVersion,
@@ -423,7 +423,7 @@ function startNode(
     node,
     configuration,
     machine: createBroadcastMachine({ configuration, self: node, client }, configuration.multicast),
-    cluster: clusterIdOf(runName, configuration),
+    cluster: broadcastClusterId(configuration.multicast, runName),
     seed: wishedSeed ?? randomBytes(4).readUInt32LE(),
     rules: lossRatio === 0 ? [] : [{ ...noFault, lossRatio }],
     report(record) {
@@ -435,9 +435,6 @@ function startNode(
   });
 }
 
-const clusterIdOf = (run: string | null, { multicast }: MulticastLayout): string =>
-  run === null ? clusterIdOfGroups(multicast) : clusterIdOfName(run);
-
 function openCourseLog(
   { logLevel: level, configFile, runName }: CourseOptions,
   configuration: MulticastLayout,
@@ -445,7 +442,7 @@ function openCourseLog(
 ) {
   const runRecord: TraceRecord = {
     ...{ node: null, incarnation: 1, sequence: 0, atMs: 0, kind: 'run', version: traceVersion, program: '' },
-    ...{ cluster: clusterIdOf(runName, configuration), startedAt: new Date().toISOString(), url: '' },
+    ...{ cluster: broadcastClusterId(configuration.multicast, runName), startedAt: new Date().toISOString(), url: '' },
     preset: presetOfPaxosConf(configFile, configuration, 0),
     byHand: true,
   };

@@ -12,7 +12,7 @@ import {
   type StandaloneNode,
   type StandaloneNodeOptions,
   startStandaloneNode,
-} from '../../by-hand/standalone-node.js';
+} from '../../by-hand/by-hand.js';
 import { WorkerFailure } from '../../node/process/exit-codes.js';
 import { exitProcess } from '../basics/fatal-error.js';
 import { createTunneledSockets, type TunneledSockets } from '../../node/network/message-sockets.js';

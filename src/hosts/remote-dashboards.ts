@@ -12,23 +12,54 @@ import {
   tlsClientOptions,
   type TlsClientOptions,
 } from '../schema/dashboard-notice.js';
-import { openSealedSocket, type SealedSocket } from '../hosts/sealed-socket.js';
+import { openSealedSocket, type SealedSocket } from './sealed-socket.js';
 import type { DiscoveryRecord } from '../schema/discovery-file.js';
 import type { ReceivedDatagram } from '../node/network/udp.js';
+import { type HostPort, resolveHosts } from './host-addresses.js';
+
+/** The link between a dashboard and the nodes on other hosts. */
+export type RemoteAccess = {
+  readonly key: Buffer;
+  /** The TCP port for nodes on other hosts. 0 lets the system choose one. */
+  readonly port: number;
+  /** Returns another dashboard of the cluster, if the replicas know one. */
+  watcher(): Promise<DashboardNotice | null>;
+  /** Informs the replicas about this dashboard until the session is closed. */
+  announce(notice: DashboardNotice, note: (sentence: string) => void): Promise<{ close(): void }>;
+};
+
+/** Resolves the replicas' host names, and returns the link for a dashboard of the cluster. */
+export async function createRemoteAccess(
+  { cluster, key, port, replicas }: RemoteAccessOptions,
+  note: (sentence: string) => void,
+): Promise<RemoteAccess> {
+  const { hosts } = await resolveHosts(replicas, note);
+  return {
+    key,
+    port,
+    watcher: () => findWatchingDashboard({ hosts, key }, cluster),
+    announce: (notice, noteOfSession) => announceDashboard({ hosts, key, notice, note: noteOfSession }),
+  };
+}
+
+type RemoteAccessOptions = Pick<RemoteAccess, 'key' | 'port'> & {
+  readonly cluster: string;
+  readonly replicas: readonly HostPort[];
+};
 
 type ReplicaHosts = {
   /** The addresses of the replicas, as in the file. */
-  readonly hosts: readonly { readonly host: string; readonly port: number }[];
+  readonly hosts: readonly HostPort[];
   readonly key: Buffer;
 };
 
-export type DashboardAnnouncement = ReplicaHosts & {
+type DashboardAnnouncement = ReplicaHosts & {
   readonly notice: DashboardNotice;
   /** Prints one sentence for the user of the dashboard. */
   readonly note: (sentence: string) => void;
 };
 
-export async function announceDashboard(options: DashboardAnnouncement): Promise<{ close(): void }> {
+async function announceDashboard(options: DashboardAnnouncement): Promise<{ close(): void }> {
   const { hosts, key, notice, note } = options;
   const refused = new Set<string>();
   let hasRival = false;
@@ -76,10 +107,7 @@ const queryIntervalMs = 300;
 const queryTimeoutMs = 1_600;
 
 /** Asks the replicas whether the cluster already has a dashboard. Returns null if no answer comes in time. */
-export async function findWatchingDashboard(
-  { hosts, key }: ReplicaHosts,
-  cluster: string,
-): Promise<DashboardNotice | null> {
+async function findWatchingDashboard({ hosts, key }: ReplicaHosts, cluster: string): Promise<DashboardNotice | null> {
   let hear: (notice: DashboardNotice | null) => void = () => {};
   const heard = new Promise<DashboardNotice | null>((resolve) => {
     hear = resolve;
