@@ -186,6 +186,19 @@ describe('held messages', () => {
     expect(textOf(run.press('B'), 120)).toContain('prepare messages from p0 to a2 and a3 are held (2 waiting)');
   });
 
+  test('scroll below their heading, and the title says which ones are visible', () => {
+    const script = new TraceScript();
+    const { sequence } = script.prepares('1.0', 'x');
+    const run = new FaultyRun(script).command('hold prepare');
+    for (let part = 0; part < 30; part++) run.fate(a2, { from: p0, incarnation: 1, step: sequence, part }, 'held');
+    expect(textOf(run.press('h'))).toMatch(/1-21 of 30 messages waiting.*\n Held until.*\n › p0/);
+    const rows = textOf(run.press('G')).split('\n');
+    expect(rows).toHaveLength(23);
+    expect(rows[0]).toContain('10-30 of 30 messages waiting');
+    expect(rows[1]).toContain('Held until you release them');
+    expect(rows.at(-1)).toMatch(/^ › p0/);
+  });
+
   test('Enter delivers the selected one, and a second Enter the next, even before an update', () => {
     const { run, keys } = heldRun();
     run.press('h', 'enter', 'enter');

@@ -7,7 +7,7 @@ import {
   releaseHeldMessage,
   chosenItem,
   chosenItemIndex,
-  heldMessageKey,
+  heldItems,
   moveChosenItem,
 } from '../screens/fault-panel.js';
 import { healNetwork, mayUndoChange, removeFault, undoLastChange } from './fault-requests.js';
@@ -179,7 +179,7 @@ function releaseChosenMessage(how: 'deliver' | 'drop' | 'duplicate', hint = ''):
   return (state, facts) => {
     const { overlay } = state;
     if (overlay?.type !== 'held') return transitionTo(state);
-    const items = facts.heldMessages.map((copy) => ({ copy, key: heldMessageKey(copy) }));
+    const items = heldItems(facts);
     const index = chosenItemIndex(items, overlay);
     const item = items[index];
     if (item === undefined) return transitionTo(state);

@@ -3,7 +3,7 @@ import { decreeNumber } from '../../paxos/ballot.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import { type SentenceLevel, sentenceLevels } from '../../views/sentences/sentence.js';
 import { nodeOf, type RunFacts } from '../state/facts.js';
-import { faultItems, heldMessageKey, moveChosenItem } from '../screens/fault-panel.js';
+import { faultItems, heldItems, moveChosenItem } from '../screens/fault-panel.js';
 import { moveChosenEntry } from '../state/menu.js';
 import { currentPage } from '../screens/page.js';
 import { wrappedPageRows } from '../parts/page-view.js';
@@ -316,10 +316,7 @@ export function move(by: MoveUnit, direction: Direction): KeyEffect {
       return scrollPane({ ...state, overlay: { type, pane } }, pane, { by, direction });
     }
     if (overlay?.type === 'faults' || overlay?.type === 'held') {
-      const items =
-        overlay.type === 'faults'
-          ? faultItems(facts)
-          : facts.heldMessages.map((copy) => ({ key: heldMessageKey(copy) }));
+      const items = overlay.type === 'faults' ? faultItems(facts) : heldItems(facts);
       const page = moveChosenItem(items, overlay, (index) => indexAfterMove(index, items.length, by, direction));
       return transitionTo({ ...state, overlay: page });
     }

@@ -1,6 +1,6 @@
 /**
  * Paints a list pane: a title, followed by the lines or by the reason why the list is empty. The event log, the
- * messages, the slots, the diagram and the playground's lists are all painted this way.
+ * messages, the slots, the diagram, the faults, the held messages and the playground's lists are painted this way.
  */
 import type { TraceRecord } from '../../schema/trace.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
@@ -8,7 +8,7 @@ import { formatThousands } from '../../views/words/words.js';
 import { nodeLabelIn, type RunFacts } from '../state/facts.js';
 import type { ListSettings, State } from '../state/state.js';
 import { type Glyphs, accent, dim, warn, bold, inverse, type Paint } from '../terminal/look.js';
-import { alignLeft, shorten, truncate, widthOf } from '../terminal/width.js';
+import { alignLeft, shorten, truncate, widthOf, wrapText } from '../terminal/width.js';
 import type { OlderItems } from '../state/whole-run.js';
 import type { ListWindow } from '../state/list-window.js';
 
@@ -73,18 +73,23 @@ export function listPaneRows(options: {
   readonly name: string;
   readonly isFocused: boolean;
   readonly parts?: readonly TitlePart[];
-  readonly countText: string;
+  readonly countText?: string;
   /** The names of the columns, above the lines. */
   readonly headRows?: readonly string[];
   readonly lines: readonly string[];
-  /** The text to show if there are no lines. */
-  readonly emptyReason: string;
+  /** The text to show if there are no lines. It may contain line breaks. */
+  readonly emptyReason?: string;
   readonly width: number;
   readonly rows: number;
   readonly glyphs: Glyphs;
 }): readonly string[] {
-  const { name, isFocused, parts = [], countText, headRows = [], lines, emptyReason, width, rows, glyphs } = options;
-  const shown = [...headRows, ...(lines.length > 0 ? lines : [dim(alignLeft(` ${emptyReason}`, width))])];
+  const { name, isFocused, parts = [], countText = '', headRows = [], lines, emptyReason = '' } = options;
+  const { width, rows, glyphs } = options;
+  const reasonLines = emptyReason.split('\n').flatMap((text) => wrapText(text, width - 1));
+  const shown = [
+    ...headRows,
+    ...(lines.length > 0 ? lines : reasonLines.map((text) => dim(alignLeft(` ${text}`, width)))),
+  ];
   const blank = ' '.repeat(width);
   return [
     titleRow({ name, focused: isFocused, parts, rightText: countText, width, glyphs }),
@@ -134,6 +139,10 @@ export function listCountText(
   if (olderItems.isTruncated) return `${text}, the latest`;
   return events.discarded > 0 ? `${text}, older events dropped` : `${text} in the whole run`;
 }
+
+/** Returns a text such as "4-6 of " to put before the number of items, or '' if all items are visible. */
+export const visibleRangeText = (first: number, rows: number, count: number): string =>
+  count > rows ? `${first + 1}-${first + rows} of ` : '';
 
 /** Says which filter hides all items, and which key changes it. Returns `otherwise` if no filter is active. */
 export function emptyListReason(view: ListView, otherwise: string): string {

@@ -8,18 +8,17 @@ import { faultSentence, countMessagesHeldBy, faultsInForce, type FaultExample } 
 import { nodeFaultPanelLines } from '../../views/faults/node-fault-kinds.js';
 import { faultCommandText } from '../../views/faults/parse-fault.js';
 import { nodeOf, nodesOf, type RunFacts, nodeLabelIn } from '../state/facts.js';
-import { type Glyphs, looks, type Look } from '../terminal/look.js';
-import { Line, Backdrop, Title } from '../parts/rows.js';
+import { bold, dim, inverse, type Paint, plainPaint, warn } from '../terminal/look.js';
+import { listPaneRows, type PaneOptions, visibleRangeText } from '../parts/list-pane.js';
+import { Rows } from '../parts/rows.js';
 import { currentListPage, type ListPage, type State, type ScreenCommand } from '../state/state.js';
-import { widthOf, wrapText } from '../terminal/width.js';
+import { alignLeft, widthOf, wrapText } from '../terminal/width.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { protocolScreenOf } from '../protocols/protocols.js';
 import { formatQuantity, formatSeconds } from '../../views/words/words.js';
 import type { HeldMessageCopy } from '../../views/trace/message-index.js';
 import type { SessionRequest } from '../../schema/session.js';
 import { messageWords } from '../../views/words/message-words.js';
-import { Box, Text } from 'ink';
-import type { ReactNode } from 'react';
 import { firstVisibleLine } from '../state/list-window.js';
 
 const faultNameColumnWidth = 18;
@@ -29,37 +28,36 @@ const faultNameColumnWidth = 18;
  */
 const wideScreenColumns = 72;
 
-type ListProps = { readonly state: State; readonly facts: RunFacts; readonly rows: number; readonly glyphs: Glyphs };
-
 /** The open list: faults or held messages. */
-export function OpenList(props: ListProps) {
+export function OpenList(props: Omit<PaneOptions, 'width'>) {
   const page = currentListPage(props.state);
   if (page === null) return null;
-  return page.type === 'held' ? <HeldMessages page={page} {...props} /> : <FaultPanel page={page} {...props} />;
+  const paint = page.type === 'held' ? paintHeldMessages : paintFaults;
+  return <Rows rows={paint(page, { ...props, width: props.state.columns })} />;
 }
 
-function FaultPanel({ page, state, facts, rows, glyphs }: ListProps & { readonly page: ListPage }) {
-  const { columns } = state;
+function paintFaults(page: ListPage, { facts, width, rows, glyphs }: PaneOptions): readonly string[] {
   const items = faultItems(facts);
-  const index = chosenItemIndex(items, page);
-  const lines = items.map((item, at): ListLine => {
-    const pointer = at === index ? glyphs.pointer : null;
-    const rows =
-      item.type === 'in-force'
-        ? faultInForceRows(item.fault, facts, columns, pointer)
-        : faultKindRows(item.kind, columns, pointer);
-    return { rows, isChosen: at === index };
+  const chosen = chosenItemIndex(items, page);
+  const itemRows = items.map((item, index) => {
+    const pointer = index === chosen ? glyphs.pointer : null;
+    return item.type === 'in-force'
+      ? faultInForceRows(item.fault, facts, width, pointer)
+      : faultKindRows(item.kind, width, pointer);
   });
   const inForce = items.filter((item) => item.type === 'in-force').length;
-  const taken = lines.reduce((sum, line) => sum + line.rows.length, 0);
-  const all = [
-    headingLine(faultsInForceHeading(inForce, facts)),
-    ...lines.slice(0, inForce),
-    ...(rows >= taken + 5 ? [headingLine('')] : []),
-    headingLine('Faults to add'),
-    ...lines.slice(inForce),
+  const gap = rows >= itemRows.flat().length + 5 ? [''] : [];
+  const blocks = [
+    [headingRow(faultsInForceHeading(inForce, facts))],
+    ...itemRows.slice(0, inForce),
+    [...gap, headingRow('Faults to add')],
+    ...itemRows.slice(inForce),
   ];
-  return <ChoiceList title="Faults" rightText="" lines={all} columns={columns} rows={rows} glyphs={glyphs} />;
+  const chosenRows = itemRows[chosen] ?? [];
+  const from = blocks.slice(0, blocks.indexOf(chosenRows)).flat().length;
+  const lines = blocks.flat();
+  const first = firstVisibleLine(lines.length, rows - 1, from, from + chosenRows.length - 1);
+  return listPaneRows({ name: 'Faults', isFocused: true, lines: lines.slice(first), width, rows, glyphs });
 }
 
 function faultsInForceHeading(count: number, { viewedEvent }: RunFacts): string {
@@ -73,7 +71,7 @@ function faultInForceRows(
   facts: RunFacts,
   screenColumns: number,
   pointer: string | null,
-): ListLine['rows'] {
+): readonly string[] {
   const names = nodesOf(facts);
   const waiting =
     fault.type === 'links' && fault.effect.kind === 'hold' ? countMessagesHeldBy(fault, facts.heldMessages) : 0;
@@ -82,40 +80,24 @@ function faultInForceRows(
   // For a partition, the description and the command are the same text, which is shown only once.
   const words = command === sentence ? '' : command;
   const columns = itemColumns(screenColumns);
-  if (widthOf(sentence) + widthOf(words) + 3 <= columns) {
-    const cells = [
-      { text: sentence, look: looks.warn, grows: true },
-      { text: words, look: looks.dim },
-    ] as const;
-    return [<ItemRow key="" cells={cells} columns={columns} pointer={pointer} />];
-  }
-  return wrapText(sentence, columns).map((text, index) => (
-    <ItemRow
-      key={text}
-      cells={[{ text, look: looks.warn }]}
-      columns={columns}
-      pointer={pointer !== null && index > 0 ? ' ' : pointer}
-    />
-  ));
+  const room = columns - widthOf(words);
+  if (widthOf(sentence) + 3 <= room) return [itemRow(pointer, [alignLeft(sentence, room), warn], [words, dim])];
+  return wrapText(sentence, columns).map((text, index) =>
+    itemRow(pointer !== null && index > 0 ? ' ' : pointer, [alignLeft(text, columns), warn]),
+  );
 }
 
 function faultKindRows(
   { name, sentence }: FaultKindRow,
   screenColumns: number,
   pointer: string | null,
-): ListLine['rows'] {
+): readonly string[] {
   const columns = itemColumns(screenColumns);
   const isWide = screenColumns >= wideScreenColumns;
-  const cells = [
-    { text: name, look: looks.bold, width: faultNameColumnWidth },
-    { text: isWide ? sentence : '', look: looks.dim, grows: true },
-  ] as const;
-  const first = <ItemRow key="" cells={cells} columns={columns} pointer={pointer} />;
+  const description = alignLeft(isWide ? sentence : '', columns - faultNameColumnWidth);
+  const first = itemRow(pointer, [alignLeft(name, faultNameColumnWidth), bold], [description, dim]);
   if (isWide || pointer === null) return [first];
-  return [
-    first,
-    ...wrapText(sentence, columns - 2).map((text) => <Line key={text} text={`    ${text}`} {...looks.dim} />),
-  ];
+  return [first, ...wrapText(sentence, columns - 2).map((text) => dim(`     ${text}`))];
 }
 
 // Lines of the faults panel: the current faults, followed by the kinds of faults that can be added.
@@ -229,35 +211,29 @@ export function listClipboardText(state: State, facts: RunFacts): string {
 /** On screens at least this wide, a held message's line shows the arrival time as well as the waiting time. */
 const sinceColumnsMin = 60;
 
-function HeldMessages({ page, state, facts, rows, glyphs }: ListProps & { readonly page: ListPage }) {
-  const { columns } = state;
-  const { heldMessages } = facts;
-  const index = chosenItemIndex(
-    heldMessages.map((copy) => ({ key: heldMessageKey(copy) })),
-    page,
-  );
-  // Thousands of messages may be held, so only lines near the chosen one are rendered.
-  const first = Math.max(0, index - rows);
-  const lines = heldMessages.slice(first, index + rows).map((copy, at): ListLine => {
-    const isChosen = first + at === index;
-    const cells = heldMessageCells(copy, facts, columns, glyphs);
-    const pointer = isChosen ? glyphs.pointer : null;
-    return { rows: [<ItemRow key="" cells={cells} columns={itemColumns(columns)} pointer={pointer} />], isChosen };
+export const heldItems = ({ heldMessages }: RunFacts) => heldMessages.map((copy) => ({ key: String(copy.id), copy }));
+
+function paintHeldMessages(page: ListPage, options: PaneOptions): readonly string[] {
+  const { state, facts, width, rows, glyphs } = options;
+  const items = heldItems(facts);
+  const chosen = chosenItemIndex(items, page);
+  const room = rows - 2; // The title and the heading take a row each.
+  const first = firstVisibleLine(items.length, room, chosen);
+  return listPaneRows({
+    name: 'Held messages',
+    isFocused: true,
+    countText: `${visibleRangeText(first, room, items.length)}${formatQuantity(items.length, 'message')} waiting`,
+    headRows: items.length === 0 ? [] : [headingRow(heldMessagesHeading(width, facts))],
+    lines: items
+      .slice(first, first + room)
+      .map(({ copy }, row) =>
+        itemRow(first + row === chosen ? glyphs.pointer : null, [heldMessageLine(copy, options), plainPaint]),
+      ),
+    emptyReason: noHeldMessagesText(state, facts),
+    width,
+    rows,
+    glyphs,
   });
-  return (
-    <ChoiceList
-      title="Held messages"
-      rightText={`${formatQuantity(heldMessages.length, 'message')} waiting`}
-      lines={
-        lines.length === 0
-          ? noHeldMessagesLines(state, facts)
-          : [headingLine(heldMessagesHeading(columns, facts)), ...lines]
-      }
-      columns={columns}
-      rows={rows}
-      glyphs={glyphs}
-    />
-  );
 }
 
 /**
@@ -270,28 +246,22 @@ function heldMessagesHeading(columns: number, { viewedEvent }: RunFacts): string
   return viewedEvent?.isPast === true ? what : 'The oldest first';
 }
 
-/** Cells of a held message, such as "a3 → p0 promise 1.0 since 34.318 s, for 2 s". */
-function heldMessageCells(copy: HeldMessageCopy, facts: RunFacts, columns: number, glyphs: Glyphs) {
+/** The line of a held message, such as "a3 → p0 promise 1.p0 since 34.318 s, for 2 s". */
+function heldMessageLine(copy: HeldMessageCopy, { facts, width, glyphs }: PaneOptions): string {
+  const [from, to] = [nodeLabelIn(facts, copy.key.from), nodeLabelIn(facts, copy.node)];
+  const message = `${alignLeft(from, 4)}${glyphs.arrow} ${alignLeft(to, 5)}${heldMessageText(copy, facts)}`;
   const age = `${Math.max(0, Math.round((facts.elapsedMs - copy.heldSinceMs) / 1_000))} s`;
-  const isWide = columns >= sinceColumnsMin;
-  const since = isWide ? `since ${formatSeconds(copy.heldSinceMs)} s, for ${age}` : age;
-  return [
-    { text: nodeLabelIn(facts, copy.key.from), look: looks.plain, width: 4 },
-    { text: glyphs.arrow, look: looks.plain, width: 2 },
-    { text: nodeLabelIn(facts, copy.node), look: looks.plain, width: 5 },
-    { text: heldMessageText(copy, facts), look: looks.plain, grows: true },
-    { text: ` ${since}`, look: looks.plain, width: isWide ? 29 : 9 },
-  ] as const;
+  const since =
+    width >= sinceColumnsMin
+      ? alignLeft(` since ${formatSeconds(copy.heldSinceMs)} s, for ${age}`, 29)
+      : alignLeft(` ${age}`, 9);
+  return alignLeft(message, itemColumns(width) - since.length) + since;
 }
 
 /** Explains how to hold messages, with an example for the selected node. */
-function noHeldMessagesLines({ columns, selected }: State, facts: RunFacts): readonly ListLine[] {
-  const plainLine = (text: string): ListLine => ({
-    rows: wrapText(text, columns - 2).map((row) => <Line key={row} text={row} />),
-    isChosen: false,
-  });
+function noHeldMessagesText({ selected }: State, facts: RunFacts): string {
   if (facts.viewedEvent?.isPast === true)
-    return [plainLine(`No messages were being held at the time of event ${facts.viewedEvent.event}.`)];
+    return `No messages were being held at the time of event ${facts.viewedEvent.event}.`;
   const hold = faultKinds.find(({ name }) => name === 'hold');
   return [
     'Nothing is held.',
@@ -299,7 +269,7 @@ function noHeldMessagesLines({ columns, selected }: State, facts: RunFacts): rea
     'To hold messages, press B and choose "hold", or type a command such as',
     `    :${hold === undefined ? 'hold' : faultCommandExample(hold, selected, facts)}`,
     'Held messages wait here, in order, until you release, drop or duplicate them.',
-  ].map(plainLine);
+  ].join('\n');
 }
 
 /** The held messages as plain text, for the clipboard. */
@@ -374,47 +344,7 @@ export function moveChosenItem(
   return { ...page, index, key: items[index]?.key ?? '' };
 }
 
-export const heldMessageKey = (copy: HeldMessageCopy): string => String(copy.id);
-
-/** A heading or an item, in one or more rows. */
-type ListLine = { readonly rows: readonly ReactNode[]; readonly isChosen: boolean };
-
-type ChoiceListProps = {
-  readonly title: string;
-  readonly rightText: string;
-  readonly lines: readonly ListLine[];
-  readonly columns: number;
-  readonly rows: number;
-  readonly glyphs: Glyphs;
-};
-
-/** Shows the list, scrolled to the chosen line. */
-function ChoiceList({ title, rightText, lines, columns, rows, glyphs }: ChoiceListProps) {
-  const before = lines.slice(
-    0,
-    lines.findIndex((line) => line.isChosen),
-  );
-  const from = before.reduce((sum, line) => sum + line.rows.length, 0);
-  const chosenRows = lines.find((line) => line.isChosen)?.rows.length ?? 1;
-  const all = lines.flatMap((line) => line.rows);
-  const start = firstVisibleLine(all.length, rows - 1, { from, to: from + chosenRows - 1 });
-  return (
-    <Box flexDirection="column" height={rows}>
-      <Title name={title} rightText={rightText} columns={columns} glyphs={glyphs} />
-      {all.slice(start, start + rows - 1).map((row, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: rows have no id; the position identifies a row.
-        <Box key={index} paddingLeft={1}>
-          {row}
-        </Box>
-      ))}
-    </Box>
-  );
-}
-
-const headingLine = (text: string): ListLine => ({
-  rows: [<Line key="" text={text} {...looks.bold} />],
-  isChosen: false,
-});
+const headingRow = (text: string): string => bold(` ${text}`);
 
 /** Width of the column to the left of the items, where the pointer appears. */
 const pointerWidth = 2;
@@ -427,32 +357,11 @@ const itemColumnsMax = 116;
 /** The width that is left for the text of an item. */
 const itemColumns = (columns: number): number => Math.min(itemColumnsMax, columns - pointerWidth - 2);
 
-type ItemCell = { readonly text: string; readonly look: Look; readonly width?: number; readonly grows?: true };
-type ItemRowProps = { readonly cells: readonly ItemCell[]; readonly columns: number; readonly pointer: string | null };
-
 /**
- * Draws one screen row of a list item; an item may take several rows. All rows of the selected item have inverted
- * colours, and the first of them also has a pointer.
+ * Paints one screen row of a list item; an item may take several rows. `pointer` is null unless the item is selected.
+ * The rows of the selected item are inverted.
  */
-function ItemRow({ cells, columns, pointer }: ItemRowProps) {
-  const isChosen = pointer !== null;
-  return (
-    <Box width={columns + pointerWidth}>
-      {isChosen && <Backdrop columns={columns + pointerWidth} {...looks.inverse} />}
-      <Box width={pointerWidth} flexShrink={0}>
-        <Text {...(isChosen ? looks.inverse : looks.plain)}>{pointer ?? ' '}</Text>
-      </Box>
-      {cells.map(({ text, look, width, grows }, index) => (
-        <Box
-          // biome-ignore lint/suspicious/noArrayIndexKey: cells have no id; the position identifies a cell.
-          key={index}
-          {...(width === undefined ? {} : { width })}
-          flexGrow={grows ? 1 : 0}
-          flexShrink={grows ? 1 : 0}
-        >
-          <Line text={text} {...(isChosen ? looks.inverse : look)} />
-        </Box>
-      ))}
-    </Box>
-  );
+function itemRow(pointer: string | null, ...cells: readonly (readonly [text: string, paint: Paint])[]): string {
+  if (pointer === null) return `   ${cells.map(([text, paint]) => paint(text)).join('')}`;
+  return ` ${inverse(`${pointer} ${cells.map(([text]) => text).join('')}`)}`;
 }

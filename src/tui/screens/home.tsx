@@ -245,7 +245,7 @@ function expandedSectionLines(
 /** Returns the lines around the chosen one. The first visible line always names the section. */
 function visibleHomeLines(lines: readonly HomeLine[], rows: number): readonly HomeLine[] {
   const at = lines.findIndex((line) => line.type === 'entry' && line.isChosen);
-  const start = firstVisibleLine(lines.length, rows, { from: at, to: at });
+  const start = firstVisibleLine(lines.length, rows, at);
   const window = lines.slice(start, start + rows);
   const [first, ...others] = window;
   if (first === undefined || first.section !== '') return window;

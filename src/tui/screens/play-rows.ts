@@ -18,7 +18,7 @@ import {
   plainPaint,
 } from '../terminal/look.js';
 import { firstVisibleLine } from '../state/list-window.js';
-import { listPaneRows, titleRow } from '../parts/list-pane.js';
+import { listPaneRows, titleRow, visibleRangeText } from '../parts/list-pane.js';
 import { alignLeft, alignRight, truncate, padStyled, wrapText } from '../terminal/width.js';
 import type { PlayList, PlayView } from '../state/state.js';
 
@@ -64,7 +64,7 @@ function visibleItemRows(
   { rows, columns }: { readonly rows: number; readonly columns: number },
   glyphs: Glyphs,
 ): readonly string[] {
-  const start = firstVisibleItem(items.length, selected[list], rows);
+  const start = firstVisibleLine(items.length, rows, selected[list]);
   return items.slice(start, start + rows).map(({ text, paint }, index) => {
     const isSelected = start + index === selected[list];
     const row = alignLeft(`${isSelected ? glyphs.pointer : ' '}${text}`, columns);
@@ -72,10 +72,6 @@ function visibleItemRows(
     return isSelected && paint === plainPaint ? bold(row) : paint(row);
   });
 }
-
-/** The first visible line of a list of the playground. Each item has one row. */
-export const firstVisibleItem = (count: number, selected: number, rows: number): number =>
-  firstVisibleLine(count, rows, { from: selected, to: selected });
 
 function playListTexts(pane: PlayList, state: PlayState): readonly string[] {
   switch (pane) {
@@ -99,15 +95,8 @@ function playListTexts(pane: PlayList, state: PlayState): readonly string[] {
 /** Returns "9 messages", or "1-3 of 9 messages" if the list shows only some of them. */
 function itemCountText(pane: PlayList, state: PlayState, { selected }: PlayView, rows: number): string {
   const count = state[pane].length;
-  const first = firstVisibleItem(count, selected[pane], rows);
-  const shown = count > rows ? `${first + 1}-${first + rows} of ` : '';
-  return `${shown}${
-    {
-      messages: formatQuantity(count, 'message'),
-      timers: formatQuantity(count, 'timer'),
-      friends: `${count}`,
-    }[pane]
-  }`;
+  const range = visibleRangeText(firstVisibleLine(count, rows, selected[pane]), rows, count);
+  return range + (pane === 'friends' ? count : formatQuantity(count, pane === 'messages' ? 'message' : 'timer'));
 }
 
 // The list of nodes. It shows each node's promise, accepted value and known decision. For a proposer, it also shows the
@@ -285,7 +274,6 @@ export function playHistoryRows(
     parts: up === 0 ? [] : [{ text: `${up} more below`, paint: warn }],
     countText: end - room > 0 ? 'PgUp for more' : '',
     lines: shown.map((line) => padStyled(` ${line.paint(line.text)}`, columns)),
-    emptyReason: '',
     width: columns,
     rows,
     glyphs,

@@ -5,6 +5,7 @@ import { paintDiagram } from '../panes/diagram-pane.js';
 import type { RunFacts } from '../state/facts.js';
 import { type ScreenCanvas, PaintedRows, type LivePanes } from '../panes/live-panes.js';
 import { Rows, type Segment, SegmentRow } from '../parts/rows.js';
+import { firstVisibleLine } from '../state/list-window.js';
 import type { PlayList, PlayView, State } from '../state/state.js';
 import { type Glyphs, looks, dim } from '../terminal/look.js';
 import { padStyled, widthOf } from '../terminal/width.js';
@@ -15,7 +16,6 @@ import {
   scenarioStepRows,
   playHistoryRows,
   scenarioStepLines,
-  firstVisibleItem,
   isFollowingScenario,
 } from './play-rows.js';
 import { footerRowsFor } from '../panes/layout.js';
@@ -196,7 +196,7 @@ export function playItemAt(
     const line = row - top - 1; // Line 0 is the line below the title.
     if (line >= 0 && line < listed - 1) {
       const count = playState[pane].length;
-      const index = firstVisibleItem(count, playView.selected[pane], listed - 1) + line;
+      const index = firstVisibleLine(count, listed - 1, playView.selected[pane]) + line;
       return index < count ? { list: pane, index } : null;
     }
     top += listed + (pane === 'friends' ? layout.nodeDetailRows : 0);

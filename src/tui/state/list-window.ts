@@ -20,12 +20,9 @@ export function indexAfterMove(
   return Math.max(0, Math.min(length - 1, index + direction * step));
 }
 
-/** Returns the scroll offset at which the selected lines and, if there is room, the following line are visible. */
-export const firstVisibleLine = (
-  lineCount: number,
-  rows: number,
-  chosen: { readonly from: number; readonly to: number },
-): number => Math.max(0, Math.min(lineCount - rows, chosen.to + 2 - rows, chosen.from));
+/** Returns the scroll offset that shows the selected lines `from` to `to` and, if there is room, the following line. */
+export const firstVisibleLine = (lineCount: number, rows: number, from: number, to = from): number =>
+  Math.max(0, Math.min(lineCount - rows, to + 2 - rows, from));
 
 export type WindowPage<Item> = {
   readonly items: readonly Item[];
