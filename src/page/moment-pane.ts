@@ -9,7 +9,7 @@ import { branchMilestones } from '../timeline/branch.js';
 import { whyDecided } from '../timeline/why-decided.js';
 import type { PastMoment } from '../timeline/timeline.js';
 import { formatRatio } from '../views/faults/fault-grammar.js';
-import { type NodeCell, nodeTables, prefersWholeRow, tableOrder } from '../views/cluster/node-cells.js';
+import { hasClientRow, type NodeCell, nodeTables, prefersWholeRow, tableOrder } from '../views/cluster/node-cells.js';
 import { isAlive, type NodeView } from '../views/trace/node-view.js';
 import { chosenProposalIn, outcomesByProtocol } from '../views/cluster/outcome.js';
 import { formatSeconds } from '../views/words/words.js';
@@ -41,13 +41,14 @@ export function showNodes(moment: PastMoment, earlier: PastMoment, selected: Nod
   const rows = nodes
     .filter((node) => !isShort(node))
     .map((node) => {
-      const own = node.client === null ? cells : clientCells;
-      const columns = own.length < cells.length ? cells.length : null;
+      const own = hasClientRow(node) ? clientCells : cells;
+      // If a client has fewer cells than the table has columns, its first cell spans the spare ones.
+      const span = own.length < cells.length ? cells.length - own.length + 1 : null;
       return create(
         'tr',
         { class: isAlive(node) ? null : 'gone' },
         create('th', { scope: 'row' }, ...name(node)),
-        ...own.map(([, text]) => cell('td', text, node, columns)),
+        ...own.map(([, text], index) => cell('td', text, node, index === 0 ? span : null)),
       );
     });
   elementById('nodes').replaceChildren(create('thead', {}, create('tr', {}, ...head)), create('tbody', {}, ...rows));

@@ -45,6 +45,24 @@ describe.skipIf(chromiumPath === null)(
       expect(browser.problems).toEqual([]);
     });
 
+    test("a client's request spans the columns before its decision", async () => {
+      await run(
+        'export',
+        path.join(import.meta.dirname, 'recordings/live-run.ndjson'),
+        '--as',
+        'html',
+        '--out',
+        file('run.html'),
+      );
+      await browser.open(file('run.html'));
+      await browser.press('G');
+      const cells = "[...document.querySelectorAll('#nodes tbody tr:last-child td')]";
+      expect(await browser.evaluate(`${cells}.map((cell) => cell.colSpan + ' ' + cell.textContent)`)).toEqual([
+        '4 wants 210 to be chosen',
+        '1 210',
+      ]);
+    });
+
     test('HTML in titles and values is shown as text', async () => {
       const hostile = '</script><img src=x onerror="document.title=1"><b>';
       const [first = '', ...rest] = readFileSync(

@@ -1,5 +1,5 @@
 /** The node table. Each node has a row or, where there is no room for rows, a small cell. */
-import { prefersWholeRow, tableOrder } from '../../views/cluster/node-cells.js';
+import { hasClientRow, prefersWholeRow, tableOrder } from '../../views/cluster/node-cells.js';
 import { Box, Text } from 'ink';
 import { memo } from 'react';
 import type { NodeView } from '../../views/trace/node-view.js';
@@ -64,8 +64,7 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
             ))}
           {line.map((node) => {
             const isWhole = hasOwnLine(node, nodeTable);
-            const isClient = node.roles.includes('client') && !prefersWholeRow(node);
-            const wholeColumns = isClient ? protocol.clientColumns(width) : rowColumns;
+            const wholeColumns = hasClientRow(node) ? protocol.clientColumns(width) : rowColumns;
             return (
               <NodeRow
                 key={node.node}

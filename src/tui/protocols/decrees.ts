@@ -3,7 +3,13 @@
  * of proposals.
  */
 import { decreeOutcome } from '../../views/cluster/outcome.js';
-import { formatBallotIn, formatProposalIn, nodeTables, decreeCells } from '../../views/cluster/node-cells.js';
+import {
+  formatBallotIn,
+  formatProposalIn,
+  nodeTables,
+  decreeCells,
+  clientRequestCell,
+} from '../../views/cluster/node-cells.js';
 import { requestRejected } from '../../schema/session.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { currentWaits } from '../../views/cluster/waits.js';
@@ -52,7 +58,7 @@ const columns = columnsAround([
 ]);
 
 /** A client's row has one wide column for its request, so that the request is not mistaken for an accepted value. */
-const clientColumns = columnsAround([[[28, 28, 30, 30, 42], textColumn('request', requestText, () => looks.dim)]]);
+const clientColumns = columnsAround([[[28, 28, 30, 30, 42], textColumn(...clientRequestCell, () => looks.dim)]]);
 
 export const decreesScreen: ProtocolScreen = {
   decisionUnit: 'decree',
@@ -93,11 +99,6 @@ function assignedRoleLook({ hasAssignedRole }: NodeView) {
   return hasAssignedRole ? looks.plain : looks.dim;
 }
 
-function requestText(node: NodeView, { cluster }: RunFacts): string {
-  const value = cluster.preset?.clients.find((client) => client.node === node.node)?.value ?? null;
-  return value === null ? '' : `wants ${value} to be chosen`;
-}
-
 /** The node's roles, such as "acceptor". The text ends in "?" while the node itself has not learned its roles. */
 function roleText(node: NodeView): string {
   return `${node.roles.join('+')}${node.hasAssignedRole ? '' : '?'}`;
@@ -133,6 +134,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   const promised =
     node.promisedBallot === null ? 'nothing' : `to reject ballots below ${formatBallotIn(facts, node.promisedBallot)}`;
   const accepted = decreeCells.accepted[1](node, facts);
+  const request = clientRequestCell[1](node, facts);
   return {
     roleRows: [
       pageRow(
@@ -155,7 +157,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       ...(node.roles.includes('acceptor')
         ? [pageRow('promised', promised), pageRow('accepted', accepted || 'nothing')]
         : []),
-      ...(node.roles.includes('client') && accepted !== '' ? [pageRow('request', accepted)] : []),
+      ...(request === '' ? [] : [pageRow('request', request)]),
       pageRow(
         'decided',
         node.decidedProposal === null

@@ -17,7 +17,8 @@ import { formatProposal, formatThousands } from '../words/words.js';
 /** The state of the run at the shown event. */
 export type ShownRun = { readonly cluster: ClusterView };
 
-type CellText = (node: NodeView, run: ShownRun) => string;
+/** Returns the text of a cell. The dashboard passes the cell's `width`, which includes one space of padding. */
+type CellText = (node: NodeView, run: ShownRun, width?: number) => string;
 /** A column with its title, and the function that returns its text for a node. */
 export type NodeCell = readonly [title: string, text: CellText];
 
@@ -62,6 +63,8 @@ export const broadcastCells = {
   lag: ['lag', (node, run) => countText(learnerLag(node, run) || null)],
 } as const satisfies { readonly [name: string]: NodeCell };
 
+/** The cell that a client of single-decree Paxos has in place of the ballot, the promise and the accepted proposal. */
+export const clientRequestCell: NodeCell = ['request', requestText];
 export const clientProgressCell: NodeCell = ['', clientProgressText];
 export const hostedProgramCells: readonly [NodeCell, NodeCell] = [
   ['answered', answeredCountText],
@@ -86,7 +89,11 @@ const sameForClients = (cells: readonly NodeCell[], shortText: CellText): NodeTa
 });
 
 export const nodeTables: { readonly [Name in Protocol]: NodeTableContent } = {
-  decrees: sameForClients(Object.values(decreeCells), decreeCellText),
+  decrees: {
+    cells: Object.values(decreeCells),
+    clientCells: [clientRequestCell, decreeCells.decided],
+    shortText: decreeCellText,
+  },
   log: { cells: Object.values(replicaCells), clientCells: [clientProgressCell], shortText: logCellText },
   broadcast: sameForClients(Object.values(broadcastCells), broadcastCellText),
   guests: sameForClients(hostedProgramCells, hostedCellText),
@@ -117,6 +124,9 @@ export function learnedViewOf({ cluster: { learnedValues } }: ShownRun): Learned
 export const prefersWholeRow = (node: NodeView): boolean =>
   node.roles.some((role) => role === 'proposer' || role === 'acceptor' || role === 'replica' || role === 'guest');
 
+/** Whether the node's row has the cells of a client. */
+export const hasClientRow = (node: NodeView): boolean => node.roles.includes('client') && !prefersWholeRow(node);
+
 /**
  * Whether the node appears in the node table. A service (a helper node for users' own programs) is hidden until a
  * program sends it a message.
@@ -132,11 +142,16 @@ export function tableOrder(nodes: Iterable<NodeView>): readonly NodeView[] {
 export const ballotText = (ballot: Ballot | null, facts: ShownRun): string =>
   ballot === null ? '' : formatBallotIn(facts, ballot);
 
-/** Returns the accepted proposal of an acceptor, or the value that a client wants. */
-function acceptedProposalText(node: NodeView, facts: ShownRun): string {
-  if (node.acceptedProposal !== null) return formatProposalIn(facts, node.acceptedProposal);
-  const plan = facts.cluster.preset?.clients.find((client) => client.node === node.node);
-  return plan?.value === undefined || plan.value === null ? '' : `asks ${plan.value}`;
+function acceptedProposalText({ acceptedProposal }: NodeView, facts: ShownRun): string {
+  return acceptedProposal === null ? '' : formatProposalIn(facts, acceptedProposal);
+}
+
+const requestedValueOf = ({ node }: NodeView, { cluster }: ShownRun): string | null =>
+  cluster.preset?.clients.find((client) => client.node === node)?.value ?? null;
+
+function requestText(node: NodeView, facts: ShownRun): string {
+  const value = requestedValueOf(node, facts);
+  return value === null ? '' : `wants ${value} to be chosen`;
 }
 
 /**
@@ -145,9 +160,9 @@ function acceptedProposalText(node: NodeView, facts: ShownRun): string {
  */
 function decreeCellText(node: NodeView, facts: ShownRun): string {
   if (node.decidedProposal !== null) return `= ${node.decidedProposal.value}`;
-  const held = acceptedProposalText(node, facts);
-  if (held !== '') return held.replaceAll(' = ', '=');
-  return ballotText(node.ballot ?? node.promisedBallot, facts);
+  if (node.acceptedProposal !== null) return acceptedProposalText(node, facts).replaceAll(' = ', '=');
+  const value = requestedValueOf(node, facts);
+  return value === null ? ballotText(node.ballot ?? node.promisedBallot, facts) : `asks ${value}`;
 }
 
 /** Returns the role in a replicated log: "leader", "member", "joiner", "removed" or "client". */
