@@ -49,6 +49,14 @@ test('the cells that the web page shows keep the request of a client out of the 
   expect(textsOf(nodeTables.decrees.clientCells)).toEqual({ request: 'wants 55 to be chosen', decided: '56' });
 });
 
+test.each([
+  ['replicas', 11_600, /c3 +client +up +1 pending, last answer ok, 3 characters$/m],
+  ['reconfigure', 90_000, /c6 +client +up +last answer members 0, 1, 3 from slot \d+ on$/m],
+  ['skip-slot', 3_300, /r0 +member +will crash +1\.r0/],
+])('at 80 columns, the table of %s shows whole answers and faults', async (preset, atMs, row) => {
+  expect(await textAt(preset, atMs)).toMatch(row);
+});
+
 test('small cells label their numbers', async () => {
   const text = await textAt('multicast', 1_000);
   expect(text).toMatch(/1 check pending[\s\S]*c1 .* 0\/80 acked[\s\S]*l1 +up +0 learned/);

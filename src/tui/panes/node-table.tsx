@@ -130,6 +130,7 @@ type RowProps = {
 
 function NodeRow({ node, facts, columns, nameWidth, width, pointer, isInverse }: RowProps) {
   const character = stateCharacter(node);
+  const spareWidth = columns.reduce((left, column) => left - baseWidthOf(column, nameWidth), width - marginWidth);
   return (
     <Box width={width}>
       {isInverse && <Backdrop columns={width} {...looks.inverse} />}
@@ -142,13 +143,17 @@ function NodeRow({ node, facts, columns, nameWidth, width, pointer, isInverse }:
           key={column.title}
           column={column}
           nameWidth={nameWidth}
-          text={column.text(node, facts, column.width)}
+          text={column.text(node, facts, column.width + (column.grows ? spareWidth : 0))}
           {...(isInverse ? looks.inverse : column.look(node))}
         />
       ))}
     </Box>
   );
 }
+
+/** The width of a column before it grows. */
+const baseWidthOf = ({ title, width }: Column, nameWidth: number): number =>
+  title === nameColumn.title ? nameWidth : width;
 
 type CellProps = Look & { readonly column: Column; readonly nameWidth: number; readonly text: string };
 
@@ -157,7 +162,7 @@ type CellProps = Look & { readonly column: Column; readonly nameWidth: number; r
  * saves a quarter of Ink's work.
  */
 const Cell = memo(function Cell({ column, nameWidth, text, ...look }: CellProps) {
-  const width = column.title === nameColumn.title ? nameWidth : column.width;
+  const width = baseWidthOf(column, nameWidth);
   const size = column.grows ? { flexBasis: width, flexGrow: 1 } : { width, flexShrink: 0 };
   const place = column.alignRight ? { justifyContent: 'flex-end' as const } : { paddingRight: 1 };
   return (

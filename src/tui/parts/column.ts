@@ -100,12 +100,17 @@ export const stateColumn = (wordOf: FormatCell): ColumnContent =>
     processLook,
   );
 
-/** A column that combines the state and the most serious fault, for screens too narrow to show them separately. */
+/**
+ * A column that combines the state and the most serious fault, for screens too narrow to show them separately. If both
+ * do not fit, a running node shows only its fault.
+ */
 export const stateAndFaultColumn = (wordOf: FormatCell): ColumnContent =>
   stateColumn((node, facts, width) => {
     const fault = isAlive(node) ? worstFaultText(node, facts) : undefined;
     const word = wordOf(node, facts, width);
-    return fault === undefined ? word : `${word} ${fault}`;
+    if (fault === undefined) return word;
+    const both = `${word} ${fault}`;
+    return both.length >= width && node.processState === 'up' ? fault : both;
   });
 
 export const leaderLook = ({ isLeader }: NodeView): Look => (isLeader ? looks.leader : looks.plain);

@@ -184,16 +184,23 @@ function lagText(node: NodeView, facts: ShownRun): string {
  */
 const answerLengthMax = 400;
 
-/** Returns a text such as "16 pending, 1,204 answered, last answer ok". */
-function clientProgressText({ client }: NodeView): string {
+/**
+ * Returns a text such as "16 pending, 1,204 answered, last answer ok". Leaves out the number of answers, and "0
+ * pending", if that makes room for the whole answer.
+ */
+function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number.POSITIVE_INFINITY): string {
   if (client === null) return '';
   if (client.invokedOperations === 0) return 'no requests yet';
   const open = client.invokedOperations - client.answeredOperations;
   // The load generator pads values with dots. Replace the padding by a text such as "+ 40 dots", since trailing dots
   // would look like a truncated answer.
   const answer = plainResult(client.lastResult).replace(/\.{4,}$/, (dots) => ` + ${dots.length} dots`);
-  const last = client.answeredOperations === 0 ? '' : `, last answer ${answer.slice(0, answerLengthMax)}`;
-  return `${formatThousands(open)} pending, ${formatThousands(client.answeredOperations)} answered${last}`;
+  const pending = `${formatThousands(open)} pending`;
+  const counts = `${pending}, ${formatThousands(client.answeredOperations)} answered`;
+  if (client.answeredOperations === 0) return counts;
+  const last = `last answer ${answer.slice(0, answerLengthMax)}`;
+  const whole = `${counts}, ${last}`;
+  return [whole, open === 0 ? last : `${pending}, ${last}`].find(({ length }) => length < width) ?? whole;
 }
 
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
