@@ -7,6 +7,7 @@ import { afterAll, expect, test } from 'vitest';
 import { installationAt } from '../../src/cli/basics/installation.js';
 import { readLecture } from '../../src/cli/scenarios/lecture.js';
 import { writeFigures } from '../../src/cli/play/lecture-files.js';
+import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { runHere } from './run-here.js';
 
@@ -94,6 +95,17 @@ test('the step that starts a pre-vote says only once that the leader is silent',
   for (const record of step?.records.slice(0, step.event) ?? []) log.fold(record);
   const lines = log.lines.filter(({ event, level }) => event === step?.event && level !== 'debug');
   expect(lines.map(({ text }) => text)).toEqual([expect.stringMatching(/^has not heard from a leader/)]);
+});
+
+test('in the lecture "disk", both proposers have a ballot from the second step on', async () => {
+  const played = await readLecture('disk', installation);
+  if (!played.ok) expect.fail(played.reason);
+  for (const { records, event } of played.lecture.steps.slice(1)) {
+    const cluster = createClusterView();
+    for (const record of records.slice(0, event)) cluster.fold(record);
+    const proposers = [...cluster.nodes.values()].filter(({ roles }) => roles.includes('proposer'));
+    expect(proposers.map(({ ballot }) => ballot?.round)).toEqual([1, 1]);
+  }
 });
 
 test('the error for an unknown name lists the existing lectures', async () => {
