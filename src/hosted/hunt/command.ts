@@ -3,6 +3,9 @@
  * failing schedule is saved as text, like a scenario file, with the programs' reactions below each command.
  */
 import type { MessageBody } from '../../schema/hosted-settings.js';
+import { requestRejected } from '../../schema/session.js';
+import { parsedValue, type ParseResult } from '../../views/faults/fault-grammar.js';
+import { parseProcessCommand } from '../../views/faults/process-command.js';
 
 export type HuntCommand =
   /** A client sends a request, which arrives immediately. */
@@ -82,25 +85,29 @@ export function parseSchedule(text: string): ParsedSchedule {
       continue;
     }
     const command = parseCommand(line.trim());
-    if (command === null)
-      return {
-        ok: false,
-        line: index + 1,
-        reason: `"${line}" is not a valid step; the steps are ${stepForms}`,
-      };
-    commands.push(command);
+    if (!command.ok) return { ...command, line: index + 1 };
+    commands.push(command.value);
   }
   if (setting === null) return { ok: false, line: 1, reason: 'the file has no commands' };
   return { ok: true, setting, commands };
 }
 
-function parseCommand(line: string): HuntCommand | null {
+function parseCommand(line: string): ParseResult<HuntCommand> {
+  const fault = parseProcessCommand(line.split(/\s+/), ['kill', 'restart'], 'a hunt can only kill and restart nodes');
+  if (fault !== null) return fault.ok ? parsedValue({ type: fault.value.action, node: fault.value.name }) : fault;
+  const command = parseOtherCommand(line);
+  return command === null
+    ? requestRejected(`"${line}" is not a valid step; the steps are ${stepForms}`)
+    : parsedValue(command);
+}
+
+function parseOtherCommand(line: string): HuntCommand | null {
   const [, type = '', rest = ''] = /^(\S+)\s*(.*)$/.exec(line) ?? [];
   if (type === 'wait' || type === 'read-all') return rest === '' ? { type } : null;
-  if (type === 'kill' || type === 'restart') return /^\S+$/.test(rest) ? { type, node: rest } : null;
-  const [, from, to, words = ''] = /^([\w-]+?)->([\w-]+)\s*(.*)$/.exec(rest) ?? [];
+  const [, from, to, words = ''] = /^([\w-]+?) ?-> ?([\w-]+)\s*(.*)$/.exec(rest) ?? [];
   if (from === undefined || to === undefined) return null;
   if (type === 'deliver' || type === 'lose') return { type, from, to, words };
+  if (type === 'drop') return { type: 'lose', from, to, words };
   const body = type === 'ask' ? parseBody(words) : null;
   return body === null ? null : { type: 'ask', client: from, node: to, body };
 }

@@ -159,7 +159,7 @@ export const crashShape = (naming: NodeNaming) =>
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
         ? null
-        : { node: parseNodeIdOrLabel(node), point: crashPointByWord[point] ?? point, on, nth: Number(nth) };
+        : { node: parseNodeIdOrLabel(node), point: crashPointByWord.get(point) ?? point, on, nth: Number(nth) };
     },
   );
 

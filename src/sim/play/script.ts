@@ -4,8 +4,11 @@
  */
 import type { TraceRecord } from '../../schema/trace.js';
 import { messageNoun } from '../../views/explain/explanation-words.js';
+import { partitionGroupsIn } from '../../views/faults/fault-grammar.js';
 import { firedTimerText } from '../../views/words/log-words.js';
 import { formatList } from '../../views/words/words.js';
+import { parseScenarioProcessCommand } from '../scenario/commands.js';
+import { withGroupBars } from '../scenario/fault-commands.js';
 import type { CommandBlock } from '../scenario/replay.js';
 
 type ScriptStep = {
@@ -72,7 +75,7 @@ const linkWords = (text: string): string => text.replace(/ (from|to)=/g, ' $1 ')
 
 /** Returns "(r0) and (r1 r2)" for "r0 | r1 r2" or "r0 r1,r2". */
 const networkGroupsIn = (text: string): string =>
-  formatList(text.split(text.includes('|') ? / *\| */ : ' ').map((group) => `(${group.replaceAll(',', ' ')})`));
+  formatList((partitionGroupsIn(withGroupBars(text)) ?? []).map((group) => `(${group.join(' ')})`));
 
 type CommandPattern = readonly [pattern: RegExp, sentence: (...parts: readonly string[]) => string];
 
@@ -85,6 +88,15 @@ const messageWords = (from = '', to = '', words = ''): string =>
  * and `rejected` are quoted: `Amy's message "accepted 1.Amy"`.
  */
 const messageAsNoun = (words = ''): string => (/^(?:accepted|rejected)\b/.test(words) ? `message "${words}"` : words);
+
+const processActionTexts = {
+  kill: 'crashes',
+  'kill-written': 'crashes after all its writes have reached the disk',
+  restart: 'restarts',
+  wipe: 'restarts with an empty disk',
+  pause: 'pauses',
+  resume: 'resumes',
+};
 
 /** Patterns that turn a scenario command into an English sentence for the user. The first match is used. */
 const commandPatterns: readonly CommandPattern[] = [
@@ -114,13 +126,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [/^deliver (\S+)->(\S+)$/, (from, to) => `${to} receives ${from}'s message.`],
   [/^drop (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${messageWords(from, to, message)} is lost.`],
   [/^wait ([\d.]+)s$/, (seconds) => `${seconds} s pass.`],
-  [/^(?:crash|kill) (\S+)$/, (node) => `${node} crashes.`],
-  [/^(?:crash|kill) (\S+) written$/, (node) => `${node} crashes after all its writes have reached the disk.`],
-  [/^restart (\S+)$/, (node) => `${node} restarts.`],
-  [/^restart (\S+) wiped$/, (node) => `${node} restarts with an empty disk.`],
   [/^start (\S+)$/, (node) => `${node} starts.`],
-  [/^pause (\S+)$/, (node) => `${node} pauses.`],
-  [/^resume (\S+)$/, (node) => `${node} resumes.`],
   [/^partition (.+)$/, (groups = '') => `The network splits into ${networkGroupsIn(groups)}.`],
   [/^heal$/, () => 'The network is no longer split.'],
   [/^cut (\S+) -> (\S+)$/, (from, to) => `The link from ${from} to ${to} is cut: messages on it are lost.`],
@@ -177,6 +183,8 @@ export function commandSentence(
 ): string {
   const command = text.replace(/^quietly /, '');
   if (command.startsWith('timer ')) return timerSentence(command, records);
+  const fault = parseScenarioProcessCommand(command.split(' '));
+  if (fault?.ok) return `${fault.value.name} ${processActionTexts[fault.value.action]}.`;
   for (const [pattern, sentence] of commandPatterns) {
     const parts = pattern.exec(command);
     if (parts === null) continue;

@@ -16,6 +16,7 @@ import { appNames } from '../../paxos/settings/app.js';
 import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../../paxos/quorum.js';
 import { type GroupName, groupNames, idsPerGroup, nodeInGroup } from '../../paxos/settings/groups.js';
+import { crashPointByWord } from '../../views/faults/node-fault-kinds.js';
 
 const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
@@ -232,12 +233,12 @@ export function clusterPreset(
  * If the cluster's labels are just a letter and the node id, we ignore the letter. So "x2" would also mean node 2.
  */
 function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | null {
-  const [label = '', point, on = '', nth = '1'] = text.split(':');
+  const [label = '', point = '', on = '', nth = '1'] = text.split(':');
   const [, digits] = /^[a-z](\d+)$/.exec(label) ?? [];
   const isByLabel = labelsDifferFromIds(configuration);
   const named = allNodes(configuration).find((node) => labelOf(configuration, node) === label);
   const id = isByLabel ? (named ?? -1) : Number(digits ?? -1);
-  const knownPoint = crashPoints.find((known) => known === point);
+  const knownPoint = crashPointByWord.get(point);
   const knownType = parseMessageType(on, paxosProtocolOf(configuration));
   if (id < 0 || knownPoint === undefined || knownType === null || !/^[1-9]\d*$/.test(nth)) return null;
   return { node: nodeId(id), point: knownPoint, on: knownType, nth: Number(nth) };

@@ -9,6 +9,8 @@ import { isSingleDecreeRecord } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
 import { replicasOf } from '../../paxos/settings/log-settings.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
+import { findNamedNode } from '../../views/faults/fault-grammar.js';
+import { parseProcessCommand, processVerbs } from '../../views/faults/process-command.js';
 import { toClientInput } from '../../views/faults/request-problems.js';
 import { readDisk } from '../world/disk.js';
 import { LogProgress } from '../schedules/log/progress.js';
@@ -39,7 +41,7 @@ import {
   loseMessage,
 } from '../world/manual-world.js';
 import { parseCluster } from './cluster.js';
-import { faultCommands, nodeFaultCommand } from './fault-commands.js';
+import { faultCommands, namedNodesOf, nodeFaultCommand } from './fault-commands.js';
 import { leaderCommands } from './leader-commands.js';
 import { deliverEverything, deliverAndDescribe, forEachSelectedMessage, injectCommand } from './message-commands.js';
 import { matchesSelection, parseNth, withCurrentTimerName } from './selection.js';
@@ -133,14 +135,13 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
   inject: (_stage, cluster, words) => injectCommand(cluster, words),
   timer: (scenario, cluster, words) => timerCommand(scenario, cluster, words),
   wait: (scenario, cluster, words) => waitCommand(scenario, cluster, words),
-  crash: (scenario, cluster, words) =>
-    words.length > 2 ? nodeFaultCommand(scenario, cluster, 'crash', words) : crashCommand(scenario, cluster, words),
-  kill: (scenario, cluster, words) => crashCommand(scenario, cluster, words),
+  ...Object.fromEntries(processVerbs.map((verb) => [verb, processCommand(verb)])),
   ballot: (scenario, cluster, words) => ballotCommand(scenario, cluster, words),
-  pause: nodeCommand(({ world }, node) => pauseNode(world.nodes, node)),
-  resume: nodeCommand(({ world }, node) => resumeNode(world.nodes, node)),
-  'hold-disk': nodeCommand(({ world }, node) => holdDisk(world, node)),
-  restart: (scenario, cluster, words) => restartCommand(scenario, cluster, words),
+  'hold-disk': (scenario, cluster, [name]) =>
+    runWithNode(cluster, name, (node) => {
+      holdDisk(cluster.world, node);
+      return describeNewRecords(scenario, cluster);
+    }),
   start: (scenario, cluster, words) => startCommand(scenario, cluster, words),
   sync: (scenario, cluster, [name]) =>
     runWithNode(cluster, name, (node) =>
@@ -166,8 +167,8 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
   ...leaderCommands,
 };
 
-/** Names of the commands, for completion while the user types. */
-export const commandNames: readonly string[] = Object.keys(scenarioCommands);
+/** Names of the commands, for completion while the user types. `stop` is left out, since it is always refused. */
+export const commandNames: readonly string[] = Object.keys(scenarioCommands).filter((name) => name !== 'stop');
 
 /** Whether a line that begins with this word is a command. */
 export const isCommandName = (word: string): boolean =>
@@ -185,7 +186,7 @@ export function playCommand(scenario: ScenarioState, line: string): CommandResul
   }
   const command = Object.hasOwn(scenarioCommands, name) ? scenarioCommands[name] : undefined;
   if (command === undefined) {
-    const names = ['cluster', ...Object.keys(scenarioCommands)];
+    const names = ['cluster', ...commandNames];
     return requestRejected(
       `unknown command "${name}"${didYouMean(name, names) || `, expected one of ${names.join(', ')}`}`,
     );
@@ -369,41 +370,53 @@ function waitCommand(
   return commandSucceeded(lines);
 }
 
-function crashCommand(
-  scenario: ScenarioState,
-  cluster: ScenarioCluster,
-  [name, how]: readonly string[],
-): CommandResult {
-  if (how !== undefined && how !== 'written')
-    return requestRejected(`expected "crash ${name}" or "crash ${name} written"`);
-  return runWithNode(cluster, name, (node) => {
-    // If the scenario is delaying this node's syncs, cancel the pending one: it must not complete after the crash.
-    if (cluster.world.heldDisks.has(node)) holdDisk(cluster.world, node);
-    endNode(cluster.world.nodes, node, 'kill', how === 'written');
-    return describeNewRecords(scenario, cluster);
-  });
+/** Parses a command that kills, restarts, pauses or resumes a node. Returns null for any other command. */
+export function parseScenarioProcessCommand(words: readonly string[]) {
+  // Scenarios of version 0.1.0 may have any words after "pause NODE" and "resume NODE".
+  const read = words[0] === 'pause' || words[0] === 'resume' ? words.slice(0, 2) : words;
+  const limit = 'a scenario can kill a node, but cannot stop it gracefully';
+  return parseProcessCommand(read, ['kill', 'kill-written', 'restart', 'wipe', 'pause', 'resume'], limit);
 }
 
-function restartCommand(
+function processCommand(verb: string): ScenarioCommand {
+  return (scenario, cluster, words) => {
+    const command = parseScenarioProcessCommand([verb, ...words]);
+    if (command === null) return nodeFaultCommand(scenario, cluster, verb, words);
+    if (!command.ok) return command;
+    const { action, name } = command.value;
+    const { world } = cluster;
+    const node = findNamedNode(namedNodesOf(cluster), name)?.node;
+    if (node === undefined) return requestRejected(unknownNodeReason(cluster, name));
+    if (action === 'restart' || action === 'wipe')
+      return restartAndDescribe(scenario, cluster, node, action === 'wipe');
+    if (action === 'pause') pauseNode(world.nodes, node);
+    else if (action === 'resume') resumeNode(world.nodes, node);
+    else {
+      // If the scenario is delaying this node's syncs, cancel the pending one: it must not complete after the crash.
+      if (world.heldDisks.has(node)) holdDisk(world, node);
+      endNode(world.nodes, node, 'kill', action === 'kill-written');
+    }
+    return describeNewRecords(scenario, cluster);
+  };
+}
+
+function restartAndDescribe(
   scenario: ScenarioState,
   cluster: ScenarioCluster,
-  [name, how]: readonly string[],
+  node: NodeId,
+  wipe: boolean,
 ): CommandResult {
-  if (how !== undefined && how !== 'wiped')
-    return requestRejected(`expected "restart ${name}" or "restart ${name} wiped"`);
-  return runWithNode(cluster, name, (node) => {
-    restartNode(cluster.world.nodes, node, how === 'wiped', false);
-    discardHeldMessages(cluster.world, node);
-    if (!cluster.skipsElection) return describeNewRecords(scenario, cluster);
-    const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
-    skipElection(cluster.world, [node]);
-    scenario.newRecords = [];
-    // Show only the boot. A restarted node always asks who won the election, but this scenario skips the election, so
-    // the question would be noise.
-    return commandSucceeded(
-      boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
-    );
-  });
+  restartNode(cluster.world.nodes, node, wipe, false);
+  discardHeldMessages(cluster.world, node);
+  if (!cluster.skipsElection) return describeNewRecords(scenario, cluster);
+  const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
+  skipElection(cluster.world, [node]);
+  scenario.newRecords = [];
+  // Show only the boot. A restarted node always asks who won the election, but this scenario skips the election, so the
+  // question would be noise.
+  return commandSucceeded(
+    boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
+  );
 }
 
 /**
@@ -422,7 +435,7 @@ function startCommand(
   return runWithNode(cluster, name, (place) => {
     if (how === undefined) {
       return isDown(nodes, place)
-        ? restartCommand(scenario, cluster, [name ?? ''])
+        ? restartAndDescribe(scenario, cluster, place, false)
         : requestRejected(`${name} runs already`);
     }
     const node = nodeOfProcess(place);
@@ -499,12 +512,4 @@ function appliedSlotLines(cluster: ScenarioCluster): readonly string[] {
     const told = historyHash === null ? '' : `, history ${historyHash.toString(16).padStart(8, '0')}`;
     return `${label(node)} has applied the commands in all slots below ${slot}${told}`;
   });
-}
-
-function nodeCommand(act: (cluster: ScenarioCluster, node: NodeId) => void): ScenarioCommand {
-  return (scenario, cluster, [name]) =>
-    runWithNode(cluster, name, (node) => {
-      act(cluster, node);
-      return describeNewRecords(scenario, cluster);
-    });
 }

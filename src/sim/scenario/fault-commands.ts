@@ -6,15 +6,10 @@ import { requestRejected } from '../../schema/session.js';
 import type { ReleaseAction } from '../../faults/held-messages.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import { rolesOf } from '../../paxos/configuration.js';
-import { isNodeFault, type NodeFaultRequest } from '../../schema/node-faults.js';
+import { isNodeFault } from '../../schema/node-faults.js';
 import { type Fault, withFault, withoutFault } from '../../views/faults/fault.js';
-import {
-  type NamedNodes,
-  parseOneNode,
-  type ParseResult,
-  partitionGroupsIn,
-} from '../../views/faults/fault-grammar.js';
-import { faultEndedBy, inactiveFaultOf, nodeFaultVerbs } from '../../views/faults/node-fault-kinds.js';
+import { type NamedNodes, type ParseResult, partitionGroupsIn } from '../../views/faults/fault-grammar.js';
+import { nodeFaultVerbs } from '../../views/faults/node-fault-kinds.js';
 import { parseFault } from '../../views/faults/parse-fault.js';
 import { messageNamesIn, replaceMessageNames } from '../../views/words/message-words.js';
 import { injectNodeFault, nodeOfProcess } from '../world/nodes.js';
@@ -68,21 +63,18 @@ function changeFaultSettings(world: ScenarioCluster['world'], change: Partial<Fa
   world.nodes.trace.writeSupervisorRecord({ kind: 'faults', settings: world.settings });
 }
 
-const namedNodesOf = ({ nodesByName, preset }: ScenarioCluster): NamedNodes =>
+export const namedNodesOf = ({ nodesByName, preset }: ScenarioCluster): NamedNodes =>
   [...nodesByName].map(([label, node]) => ({ label, node, roles: rolesOf(preset.configuration, nodeOfProcess(node)) }));
 
-/** Removes the full stop of an error message, since scenarios put it into a longer sentence. */
-const withoutFullStop = <Result extends ParseResult<unknown>>(result: Result): Result =>
-  result.ok ? result : { ...result, reason: result.reason.replace(/\.$/, '') };
-
-const parseScenarioFault = (cluster: ScenarioCluster, text: string): ParseResult<Fault> =>
-  withoutFullStop(
-    parseFault(
-      replaceMessageNames(text, cluster.protocol),
-      namedNodesOf(cluster),
-      (node) => `${cluster.label(node)} before-persist ${messageNamesIn(cluster.protocol)[0]}`,
-    ),
+/** Parses a fault. An error message loses its full stop, since scenarios put it into a longer sentence. */
+function parseScenarioFault(cluster: ScenarioCluster, text: string): ParseResult<Fault> {
+  const fault = parseFault(
+    replaceMessageNames(text, cluster.protocol),
+    namedNodesOf(cluster),
+    (node) => `${cluster.label(node)} before-persist ${messageNamesIn(cluster.protocol)[0]}`,
   );
+  return fault.ok ? fault : requestRejected(fault.reason.replace(/\.$/, ''));
+}
 
 /**
  * Starts or ends a node's fault. "crash a2 before-persist accept" plans a crash, and "spare a2" cancels it. "lie a2"
@@ -94,31 +86,20 @@ export function nodeFaultCommand(
   verb: string,
   words: readonly string[],
 ): CommandResult {
-  const ended = faultEndedBy(verb);
-  const names = namedNodesOf(cluster);
-  let request: NodeFaultRequest;
-  if (ended === null) {
-    const fault = parseScenarioFault(cluster, [verb, ...words].join(' '));
-    if (!fault.ok) return fault;
-    if (!isNodeFault(fault.value)) return requestRejected(`"${verb}" is not a node fault`);
-    request = fault.value;
-  } else {
-    const node = withoutFullStop(parseOneNode(verb, words, names));
-    if (!node.ok) return node;
-    request = { ...inactiveFaultOf(ended), node: node.value };
-  }
-  const { node, ...fault } = request;
+  const parsed = parseScenarioFault(cluster, [verb, ...words].join(' '));
+  if (!parsed.ok) return parsed;
+  if (!isNodeFault(parsed.value)) return requestRejected(`"${verb}" is not a node fault`);
+  const { node, ...fault } = parsed.value;
   return injectNodeFault(cluster.world.nodes, node, fault)
     ? describeNewRecords(scenario, cluster)
     : requestRejected(`${words[0]} is not running`);
 }
 
-/**
- * Parses the groups of a partition, such as "p0 a2 | p1 a3 a4". Also accepts the syntax of version 0.1.0, which has no
- * "|" and one word for each group: "p0,a2 p1,a3,a4".
- */
+/** Converts groups in the syntax of version 0.1.0, one word for each group: "p0,a2 p1" becomes "p0,a2 | p1". */
+export const withGroupBars = (text: string): string => (text.includes('|') ? text : text.replaceAll(' ', ' | '));
+
 function partitionCommand(cluster: ScenarioCluster, words: readonly string[]): CommandResult {
-  const text = words.includes('|') || words.join('').includes('|') ? words.join(' ') : words.join(' | ');
+  const text = withGroupBars(words.join(' '));
   const fault = parseScenarioFault(cluster, `partition ${text}`);
   if (!fault.ok) return fault;
   if (fault.value.type === 'partition') changeFaultSettings(cluster.world, { groups: fault.value.groups });
@@ -128,7 +109,7 @@ function partitionCommand(cluster: ScenarioCluster, words: readonly string[]): C
 
 function cutCommand(cluster: ScenarioCluster, words: readonly string[], isCut: boolean): CommandResult {
   const { world } = cluster;
-  const fault = parseScenarioFault(cluster, ['cut', ...words].join(' '));
+  const fault = parseScenarioFault(cluster, [isCut ? 'cut' : 'mend', ...words].join(' '));
   if (!fault.ok) return fault;
   if (fault.value.type !== 'links') return requestRejected('expected a sender and a receiver, as in "cut p0 -> a2"');
   const { rules } = world.settings;

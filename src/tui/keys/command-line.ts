@@ -3,7 +3,7 @@ import { requestRejected } from '../../schema/session.js';
 import { paceNames } from '../../faults/pace.js';
 import { clockCommandUsage, parseClockCommand } from './time-keys.js';
 import { didYouMean } from '../../views/words/nearest.js';
-import { faultCommandUsage, parseFaultCommand } from './fault-requests.js';
+import { asSentence, faultCommandUsage, parseFaultCommand } from './fault-requests.js';
 import { nodeNamed, nodesOf, type RunFacts } from '../state/facts.js';
 import {
   type KeyEffect,
@@ -30,6 +30,7 @@ import {
 } from './run-keys.js';
 import { loadUsage, parseLoad } from '../parts/load-pane.js';
 import { noSuchNodeText } from '../../views/faults/fault-grammar.js';
+import { parseProcessCommand } from '../../views/faults/process-command.js';
 import { protocolScreenOf } from '../protocols/protocols.js';
 import { type SentenceLevel, sentenceLevels } from '../../views/sentences/sentence.js';
 import { stepNames } from '../state/tour.js';
@@ -303,20 +304,17 @@ export function parseCommand(text: string, state: State, facts: RunFacts): Parse
   const refusal = mayControl(state, facts);
   if (refusal !== null) return requestRejected(refusal);
   if (isOperation && !commandVerbs.includes(verb)) return parseProposeCommand(text, state, facts);
-  return parseFaultCommand(text, state, facts, null) ?? parseRunCommand(verb, words, state, facts);
+  return (
+    parseNodeCommand([verb, ...words], facts) ??
+    parseFaultCommand(text, state, facts, null) ??
+    parseRunCommand(verb, words, state, facts)
+  );
 }
 
 function parseRunCommand(verb: string, words: readonly string[], state: State, facts: RunFacts): ParsedCommand {
   const rest = words.join(' ');
   const { parseProposeCommand, unavailableReasons } = protocolScreenOf(facts);
   switch (verb) {
-    case 'kill':
-    case 'stop':
-    case 'pause':
-    case 'resume':
-    case 'restart':
-    case 'wipe':
-      return parseNodeCommand(verb, words, facts);
     case 'pace': {
       const pace = paceNames.find((name) => name === rest);
       return pace === undefined
@@ -355,22 +353,16 @@ function parseSlotCommand(text: string, facts: RunFacts): ParsedCommand {
   return parsedEffect(goToSlot(slot));
 }
 
-function parseNodeCommand(
-  verb: 'kill' | 'stop' | 'pause' | 'resume' | 'restart' | 'wipe',
-  words: readonly string[],
-  facts: RunFacts,
-): ParsedCommand {
-  const [name = '', option] = words;
+function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedCommand | null {
+  const limit = 'only a scenario can choose whether a disk write survives a crash';
+  const command = parseProcessCommand(words, ['kill', 'stop', 'pause', 'resume', 'restart', 'wipe'], limit);
+  if (command === null) return null;
+  if (!command.ok) return requestRejected(asSentence(command.reason));
+  const { action, name } = command.value;
   const node = nodeNamed(facts, name);
-  if (node === null)
-    return requestRejected(name === '' ? `Which node? Write "${verb} a4".` : noSuchNodeText(name, nodesOf(facts)));
-  if (option !== undefined && !(verb === 'restart' && option === 'wiped'))
-    return requestRejected(`"${option}" is not understood.`);
-  if (verb === 'kill') return parsedCommands(killNode(node));
-  if (verb === 'stop') return parsedCommands(stopNode(node));
-  if (verb === 'pause') return parsedCommands(pauseNode(node));
-  if (verb === 'resume') return parsedCommands(resumeNode(node));
-  return parsedCommands(restartNode(node, verb === 'wipe' || option === 'wiped'));
+  if (node === null) return requestRejected(noSuchNodeText(name, nodesOf(facts)));
+  if (action === 'restart' || action === 'wipe') return parsedCommands(restartNode(node, action === 'wipe'));
+  return parsedCommands({ kill: killNode, stop: stopNode, pause: pauseNode, resume: resumeNode }[action](node));
 }
 
 /** Returns a command that sets the search text and goes to the newest match. An empty text ends the search. */

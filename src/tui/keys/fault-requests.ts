@@ -4,7 +4,7 @@
  * that other users have set.
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { isNodeFault, type NodeFaultRequest, type NodeFaultName } from '../../schema/node-faults.js';
+import { isNodeFault, type NodeFaultRequest } from '../../schema/node-faults.js';
 import { withLossRatio } from '../../faults/rules.js';
 import {
   type Fault,
@@ -19,11 +19,10 @@ import {
 import { faultSentence, networkFaultSettings, faultsInForce, currentNodeFault } from '../state/faults-in-force.js';
 import { type RunFacts, nodeLabelIn, nodeOf, nodesOf } from '../state/facts.js';
 import { isAlive } from '../../views/trace/node-view.js';
-import { formatRatio, parseOneNode, splitFaultWords } from '../../views/faults/fault-grammar.js';
+import { formatRatio, splitFaultWords } from '../../views/faults/fault-grammar.js';
 import {
   endFaultUsage,
   endsWithProcess,
-  faultEndedBy,
   inactiveFaultOf,
   isActiveFault,
   nodeFaultStateText,
@@ -186,7 +185,7 @@ function undoFaultChange(state: State, facts: RunFacts, deed: UndoableChange): S
     : null;
 }
 
-const asSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+export const asSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
 /** Requests these network faults. A request that changes nothing is not added to the undo history. */
 function setNetworkFaults(
@@ -295,8 +294,6 @@ export function parseFaultCommand(
 ): ParsedCommand | null {
   const [verb = '', ...words] = splitFaultWords(text);
   if (!faultCommandUsage.some((form) => form.split(' ')[0] === verb)) return null;
-  const ended = faultEndedBy(verb);
-  if (ended !== null) return parseEndNodeFault(ended, verb, words, facts);
   switch (verb) {
     case 'release':
       if (words.join(' ') !== 'all')
@@ -313,38 +310,19 @@ export function parseFaultCommand(
       const reason = mayUndoChange(state, facts);
       return reason === null ? parsedEffect(undoLastChange) : requestRejected(reason);
     }
-    case 'mend':
-      return parseMendCommand(words, state, facts);
     default:
-      return parseNewFault(text, state, facts, replaced);
+      return parseFaultChange(verb, text, state, facts, replaced);
   }
 }
 
-/** Parses `mend`, which repairs a cut link. */
-function parseMendCommand(words: readonly string[], state: State, facts: RunFacts): ParsedCommand {
-  const cut = parseFault(['cut', ...words].join(' '), nodesOf(facts), () => '');
-  if (!cut.ok)
-    return words.length === 0 ? requestRejected('Name the link to repair, for example "mend p0 -> a3".') : cut;
-  const isCut = faultsInForce(facts).some((fault) => isEqual(fault, cut.value));
-  return isCut ? parsedCommands(removeFault(state, facts, cut.value)) : requestRejected('That link is not cut.');
-}
-
-function parseEndNodeFault(
-  fault: NodeFaultName,
+/** Parses a command that begins or ends one fault. */
+function parseFaultChange(
   verb: string,
-  words: readonly string[],
+  text: string,
+  state: State,
   facts: RunFacts,
+  replaced: Fault | null,
 ): ParsedCommand {
-  const node = parseOneNode(verb, words, nodesOf(facts));
-  if (!node.ok) return node;
-  const view = nodeOf(facts, node.value);
-  const inactive = inactiveFaultOf(fault);
-  if (view?.nodeFaults[fault] === undefined)
-    return requestRejected(`${nodeLabelIn(facts, node.value)} ${nodeFaultStateText(inactive)}.`);
-  return parsedCommands(setNodeFault(facts, { ...inactive, node: node.value }));
-}
-
-function parseNewFault(text: string, state: State, facts: RunFacts, replaced: Fault | null): ParsedCommand {
   const { preset } = facts.cluster;
   const typed = preset === null ? text : replaceMessageNames(text, protocolOf(preset.configuration));
   const fault = parseFault(typed, nodesOf(facts), (id) => {
@@ -352,9 +330,18 @@ function parseNewFault(text: string, state: State, facts: RunFacts, replaced: Fa
     return node === null ? '' : protocolScreenOf(facts).faultExample(node, nodesOf(facts)).crashArguments;
   });
   if (!fault.ok) return fault;
-  if (isNodeFault(fault.value) && endsWithProcess(fault.value.type)) {
+  if (verb === 'mend') {
+    const isCut = faultsInForce(facts).some((known) => isEqual(known, fault.value));
+    return isCut ? parsedCommands(removeFault(state, facts, fault.value)) : requestRejected('That link is not cut.');
+  }
+  if (isNodeFault(fault.value)) {
     const node = nodeOf(facts, fault.value.node);
-    if (node !== null && !isAlive(node)) return requestRejected(`${node.label} is not running: restart it first.`);
+    if (!isActiveFault(fault.value))
+      return node?.nodeFaults[fault.value.type] === undefined
+        ? requestRejected(`${nodeLabelIn(facts, fault.value.node)} ${nodeFaultStateText(fault.value)}.`)
+        : parsedCommands(setNodeFault(facts, fault.value));
+    if (endsWithProcess(fault.value.type) && node !== null && !isAlive(node))
+      return requestRejected(`${node.label} is not running: restart it first.`);
   }
   const command = addFault(state, facts, fault.value, replaced);
   return replaced === null || isReplacedInPlace(replaced, fault.value)

@@ -360,7 +360,7 @@ function faultWordCompletions(words: readonly string[], facts: RunFacts): readon
   if (configuration === undefined) return null;
   if (verb === 'crash' && words.length === 2) return crashPointWords;
   if (verb === 'crash' && words.length === 3) {
-    const where = crashPointByWord[point];
+    const where = crashPointByWord.get(point);
     const node = nodeNamed(facts, name);
     return where === undefined || node === null ? [] : messageNamesForCrash(configuration, node.node, where);
   }

@@ -2,6 +2,7 @@
  * `RunFacts`: everything that key handlers and panels know about the displayed run. Other modules compute this data;
  * this file only reads it.
  */
+import { findNamedNode } from '../../views/faults/fault-grammar.js';
 import type { Decree, NodeId, Proposal } from '../../paxos/ballot.js';
 import type { PaceName } from '../../faults/pace.js';
 import type { Verdict, Violation } from '../../checker/verdict/verdict.js';
@@ -140,5 +141,5 @@ export const decreeOfViolation = (violation: Violation, { events }: RunFacts): D
 
 /** Finds a node by its label ("a4") or its id ("4"). */
 export function nodeNamed(facts: RunFacts, name: string): NodeView | null {
-  return nodesOf(facts).find((node) => node.label === name || String(node.node) === name) ?? null;
+  return findNamedNode(nodesOf(facts), name) ?? null;
 }

@@ -102,12 +102,18 @@ export function parseNodes(words: readonly string[], names: NamedNodes): ParseRe
   return parsedValue([...nodes].sort((a, b) => a - b));
 }
 
+/** Finds a node by its label ("a3") or its id ("3"). */
+export const findNamedNode = <Node extends NamedNodes[number]>(
+  names: readonly Node[],
+  word: string,
+): Node | undefined => names.find(({ node, label }) => label === word || String(node) === word);
+
 /** Parses the single node of a command. */
 export function parseOneNode(verb: string, words: readonly string[], names: NamedNodes): ParseResult<NodeId> {
   const [word, more] = words;
   if (word === undefined) return requestRejected(`Which node? Write "${verb} ${names[0]?.label ?? 'a4'}".`);
   if (more !== undefined) return requestRejected(`"${more}" is not understood.`);
-  const found = names.find(({ node, label }) => label === word || String(node) === word);
+  const found = findNamedNode(names, word);
   return found === undefined ? requestRejected(noSuchNodeText(word, names)) : parsedValue(found.node);
 }
 

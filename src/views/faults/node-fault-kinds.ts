@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { labelOf } from '../../paxos/configuration.js';
-import type { Crash, CrashPoint } from '../../paxos/node-runner.js';
+import { type Crash, type CrashPoint, crashPoints } from '../../paxos/node-runner.js';
 import {
   faultOfEvent,
   isNodeFaultEvent,
@@ -113,6 +113,14 @@ type FaultState<Name extends NodeFaultName> = {
 const hasState = <Name extends NodeFaultName>(fault: NodeFault<Name>, state: NodeFault<Name>): boolean =>
   isEqual(fault, { ...fault, ...state });
 
+/** Returns a parser for "VERB NODE", which gives the node this fault. */
+const oneNodeParser =
+  <Fault extends object>(verb: string, fault: Fault): FaultParser<Fault & { readonly node: NodeId }> =>
+  (words, names) => {
+    const node = parseOneNode(verb, words, names);
+    return node.ok ? parsedValue({ ...fault, node: node.value }) : node;
+  };
+
 /** Creates a fault that is either on or off and survives a restart. Its texts come from `on` and `off`. */
 function onOffFault<Name extends NodeFaultName>({
   on,
@@ -136,10 +144,7 @@ function onOffFault<Name extends NodeFaultName>({
     verb: on.verb,
     usage: `${on.verb} NODE`,
     endVerb: off.verb,
-    parse(words, names) {
-      const node = parseOneNode(on.verb, words, names);
-      return node.ok ? parsedValue({ ...on.fault, node: node.value }) : node;
-    },
+    parse: oneNodeParser(on.verb, on.fault),
     commandArguments: (_fault, label) => label,
     inactiveFault: off.fault,
     endsWithProcess: false,
@@ -230,12 +235,11 @@ export const endFaultUsage: readonly string[] = kinds.map(({ endVerb }) => `${en
 /** The verbs that begin or end a fault within a node. */
 export const nodeFaultVerbs: readonly string[] = kinds.flatMap(({ verb, endVerb }) => [verb, endVerb]);
 
-/** Returns the parser for the node fault that `verb` starts, or null if there is none. */
-export const nodeFaultParser = (verb: string): FaultParser<NodeFaultRequest> | null =>
-  kinds.find((kind) => kind.verb === verb)?.parse ?? null;
-
-export const faultEndedBy = (verb: string): NodeFaultName | null =>
-  nodeFaultNames.find((name) => nodeFaultKinds[name].endVerb === verb) ?? null;
+/** Returns the parser for a verb that begins or ends a node fault, or null for any other verb. */
+export function nodeFaultParser(verb: string): FaultParser<NodeFaultRequest> | null {
+  const ended = kinds.find(({ endVerb }) => endVerb === verb);
+  return ended ? oneNodeParser(verb, ended.inactiveFault) : (kinds.find((kind) => kind.verb === verb)?.parse ?? null);
+}
 
 export const nodeFaultCommandText = <Name extends NodeFaultName>(
   fault: NodeFault<Name> & { readonly node: NodeId },
@@ -296,13 +300,10 @@ export const nodeFaultPanelLines: readonly (readonly PanelLine[])[] = kinds.map(
 /** Names of crash points, as users type them. */
 export const crashPointWords: readonly string[] = ['before-persist', 'torn', 'after-persist', 'before-send'];
 
-export const crashPointByWord: { readonly [word: string]: CrashPoint } = {
-  'before-persist': 'before-persist',
-  torn: 'torn-persist',
-  'torn-persist': 'torn-persist',
-  'after-persist': 'after-persist',
-  'before-send': 'before-send',
-};
+export const crashPointByWord: ReadonlyMap<string, CrashPoint> = new Map([
+  ...crashPoints.map((point) => [point, point] as const),
+  ['torn', 'torn-persist'],
+]);
 
 /** Returns a text such as "a3 before-persist accept 2". */
 export const crashCommandArguments = ({ point, on, nth }: Crash, label: string): string =>
@@ -326,7 +327,7 @@ const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => stri
 /** Turns a recorded crash point, such as "torn-persist of accept number 2", into "crashed as planned ...". */
 export function crashedText(recorded: string): string {
   const [, word = '', on] = /^(?:planned crash: )?(\S+)(?: of (\S+) (?:number )?\d+)?$/.exec(recorded) ?? [];
-  const point = crashPointByWord[word];
+  const point = crashPointByWord.get(word);
   if (point === undefined) return `crashed as planned at ${recorded}`;
   const type = messageTypeNamed(on ?? '');
   const which = on === undefined ? 'a message' : `the ${type === null ? on : messageName(type)} message`;
@@ -341,7 +342,7 @@ function parsePlannedCrash(
   const [label, point = '', on = '', nth = '1', more] = words;
   const node = parseOneNode('crash', label === undefined ? [] : [label], names);
   if (!node.ok) return node;
-  const where = crashPointByWord[point];
+  const where = crashPointByWord.get(point);
   if (where === undefined) {
     const all =
       'before-persist, torn or after-persist (before, during or after a write to disk), or before-send (before ' +

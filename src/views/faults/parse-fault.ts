@@ -54,7 +54,7 @@ const delayMaxMs = 60_000;
 
 /**
  * Parses a fault command. `crashOf` returns valid arguments for `crash`, such as "a3 before-persist accept", which
- * error messages show as an example.
+ * error messages show as an example. `mend` gives the cut that it ends; `spare` and `honest` give an inactive fault.
  */
 export function parseFault(text: string, names: NamedNodes, crashOf: (node: NodeId) => string): ParseResult<Fault> {
   const [verb = '', ...words] = toArrowSyntax(splitFaultWords(text));
@@ -72,7 +72,8 @@ export function parseFault(text: string, names: NamedNodes, crashOf: (node: Node
     case 'delay':
       return parseDelay(words, names);
     case 'cut':
-      return parseCut(words, names);
+    case 'mend':
+      return parseCut(verb, words, names);
     case 'hold':
       return parseHold(words, names);
     case 'partition':
@@ -164,14 +165,16 @@ function parseDelay([amount = '', ...place]: readonly string[], names: NamedNode
   return parseLinkFault({ kind: 'delay', minMs, maxMs }, place, names);
 }
 
-function parseCut(words: readonly string[], names: NamedNodes): ParseResult<Fault> {
+function parseCut(verb: string, words: readonly string[], names: NamedNodes): ParseResult<Fault> {
   if (words.includes('of'))
     return requestRejected(
-      '"cut" stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".',
+      verb === 'cut'
+        ? '"cut" stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".'
+        : '"mend" repairs a link for messages of all types: leave out "of".',
     );
   const fault = parseLinkFault({ kind: 'loss', ratio: 1 }, words, names);
   if (fault.ok && coversAllLinks(fault.value.affectedLinks))
-    return requestRejected('Cut what? Write "cut p0 -> a3", or "cut a4".');
+    return requestRejected(`${verb === 'cut' ? 'Cut' : 'Mend'} what? Write "${verb} p0 -> a3", or "${verb} a4".`);
   return fault;
 }
 

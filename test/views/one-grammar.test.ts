@@ -1,0 +1,119 @@
+/** The same line means the same at the `:` prompt, in a scenario and in a hunt schedule, or it is refused clearly. */
+import { expect, test } from 'vitest';
+import { parseSchedule } from '../../src/hosted/hunt/command.js';
+import { createMachine } from '../../src/paxos/machine.js';
+import { commandSentence } from '../../src/sim/play/script.js';
+import { replayScenario } from '../../src/sim/scenario/replay.js';
+import { FaultyRun } from '../tui/faulty-run.js';
+
+// Each function returns what the line does to a2, or the refusal.
+
+function atPrompt(line: string): string {
+  const { requests, state } = new FaultyRun().command(line);
+  const [request] = requests;
+  if (request === undefined) return state.overlay?.type === 'input' ? (state.overlay.problem ?? '') : '';
+  expect(request).toMatchObject({ node: 2 });
+  return request.type === 'restart' && request.wipe ? 'wipe' : request.type;
+}
+
+const replay = (...lines: readonly string[]) =>
+  replayScenario(['cluster proposers=2 acceptors=3 learners=1 clients=1', ...lines].join('\n\n'), createMachine);
+
+function inScenario(line: string): string {
+  const result = replay(...(line.startsWith('resume') ? ['pause a2'] : []), line);
+  if (!result.ok) return result.reason;
+  const event = result.trace
+    .flatMap((each) => (each.kind === 'process' && each.subject === 2 ? each.event : []))
+    .at(-1);
+  if (event?.type === 'ready') return event.canVote ? 'restart' : 'wipe';
+  const actions = { exited: 'kill', paused: 'pause', resumed: 'resume', 'crash-planned': 'plan-crash' };
+  return Object.entries(actions).find(([type]) => type === event?.type)?.[1] ?? '';
+}
+
+const schedule = (line: string) => parseSchedule(`cluster nodes=3 workload=consensus\n${line}`);
+
+function inHunt(line: string): string {
+  const result = schedule(line);
+  if (!result.ok) return result.reason;
+  expect(result.commands).toMatchObject([{ node: 'a2' }]);
+  return result.commands[0]?.type ?? '';
+}
+
+const notAtPrompt = (line: string): string =>
+  `"${line}" does not work here: only a scenario can choose whether a disk write survives a crash.`;
+const notInHunt = (line: string): string => `"${line}" does not work here: a hunt can only kill and restart nodes`;
+const invalidStep = expect.stringContaining('is not a valid step; the steps are');
+
+test.each([
+  ['kill a2', 'kill', 'kill', 'kill'],
+  ['crash a2', 'kill', 'kill', 'kill'],
+  ['restart a2', 'restart', 'restart', 'restart'],
+  ['restart a2 wiped', 'wipe', 'wipe', notInHunt('restart a2 wiped')],
+  ['wipe a2', 'wipe', 'wipe', notInHunt('wipe a2')],
+  ['pause a2', 'pause', 'pause', notInHunt('pause a2')],
+  ['resume a2', 'resume', 'resume', notInHunt('resume a2')],
+  [
+    'stop a2',
+    'stop',
+    '"stop a2" does not work here: a scenario can kill a node, but cannot stop it gracefully',
+    notInHunt('stop a2'),
+  ],
+  ['kill a2 written', notAtPrompt('kill a2 written'), 'kill', notInHunt('kill a2 written')],
+  ['crash a2 written', notAtPrompt('crash a2 written'), 'kill', notInHunt('crash a2 written')],
+  ['crash a2 torn accept', 'plan-crash', 'plan-crash', invalidStep],
+  [
+    'crash a2 tron',
+    '"tron" is not a crash point; did you mean torn?',
+    '"tron" is not a crash point; did you mean torn?',
+    invalidStep,
+  ],
+  [
+    'kill a2 softly',
+    'Expected "kill a2", found "kill a2 softly".',
+    'expected "kill a2" or "kill a2 written", found "kill a2 softly"',
+    'expected "kill a2", found "kill a2 softly"',
+  ],
+  [
+    'restart',
+    'Expected "restart NODE" or "restart NODE wiped".',
+    'expected "restart NODE" or "restart NODE wiped"',
+    'expected "restart NODE"',
+  ],
+  [
+    'mend',
+    'Mend what? Write "mend p0 -> a3", or "mend a4".',
+    'Mend what? Write "mend p0 -> a3", or "mend a4"',
+    invalidStep,
+  ],
+  ['spare', 'Which node? Write "spare p0".', 'Which node? Write "spare p0"', invalidStep],
+])('%s', (line, prompt, scenario, hunt) => {
+  expect([atPrompt(line), inScenario(line), inHunt(line)]).toEqual([prompt, scenario, hunt]);
+});
+
+test('the prompt and a scenario accept the id of a node', () => {
+  expect([atPrompt('kill 2'), inScenario('kill 2')]).toEqual(['kill', 'kill']);
+});
+
+test.each([
+  ['pause a2 for a while', 'pause'],
+  ['resume a2 # at last', 'resume'],
+  ['crash a2 written to disk', 'kill'],
+  ['restart a2 wiped clean', 'wipe'],
+])('a scenario ignores the last words of "%s", as version 0.1.0 did', (line, action) => {
+  expect(inScenario(line)).toBe(action);
+});
+
+test('the playground describes both spellings of a command alike', () => {
+  expect(commandSentence('wipe a2')).toBe('a2 restarts with an empty disk.');
+  expect(commandSentence('restart a2 wiped')).toBe('a2 restarts with an empty disk.');
+});
+
+test('a hunt schedule reads a message as a scenario names it', () => {
+  expect(schedule('drop n0 -> n1 prepare')).toEqual(schedule('lose n0->n1 prepare'));
+  expect(schedule('drop n0 -> n1 prepare').ok).toBe(true);
+});
+
+test('"heal" in a scenario ends only the partition, as in version 0.1.0', () => {
+  const result = replay('cut p0 -> a2', 'partition p0 | p1', 'heal');
+  expect(result.ok && result.trace.at(-1)).toMatchObject({ settings: { groups: [], rules: [{ from: 0, to: 2 }] } });
+});
