@@ -73,6 +73,7 @@ describe('the exploration finds the shortest counterexample for a broken version
     const found = findLogCounterexample(result, options, [quirk]);
     expect(found?.findings.map((finding) => finding.property)).toContain(property);
     expect(found?.depth).toBe(result.depth + 1);
+    expect(found?.text).not.toMatch(/\b(?:canvass|invoke|suspicion)\b/); // Names of version 0.1.0.
     expect(found?.verdict.join('\n')).toContain('is violated');
   });
 });

@@ -67,8 +67,7 @@ function logCounterexampleOf({ core, bounds, quirks, findings, moves }: LogViola
   const replay = (commands: readonly string[]) =>
     replayScenario(`${comments}\n${commands.join('\n\n')}`, (options) => createReplayedMachine(core, options));
   // Drops the pre-votes that the first replica sends at its start, since they are not part of the counterexample.
-  // `canvass` is an older name for `pre-vote`.
-  const commands = [cluster.join(' '), ...(replicas > 1 ? ['drop all canvass'] : [])];
+  const commands = [cluster.join(' '), ...(replicas > 1 ? ['drop all pre-vote'] : [])];
   const requests = new Map<NodeId, number>();
   for (const [index, move] of moves.entries()) {
     if (move.type === 'ask') {
@@ -78,7 +77,7 @@ function logCounterexampleOf({ core, bounds, quirks, findings, moves }: LogViola
       requests.set(move.who, sequence);
       const client = `c${clientOfLeader(bounds, move.who)}`;
       commands.push(`propose ${client} value=${operationOf(move.who, sequence)} to=r${move.who}`);
-      commands.push(`deliver ${client}->r${move.who} invoke`);
+      commands.push(`deliver ${client}->r${move.who} client-request`);
     } else {
       const later = new Set(moves.slice(index + 1).flatMap(deliveryTextsOf));
       commands.push(...scenarioCommandsOf(move, later));
@@ -135,7 +134,9 @@ function catchUpCommands(
   const commands: string[] = [];
   const exchange = [`deliver r${who}->r${whom} catch-up`, `deliver r${whom}->r${who} decisions`];
   for (let turn = 1; turn <= catchUpAttemptsMax && !isPossible([...commands, ...exchange]); turn++) {
-    commands.push(turn % attemptsPerElectionTimeout === 0 ? `timer r${who} suspicion` : `timer r${who} catch-up`);
+    commands.push(
+      turn % attemptsPerElectionTimeout === 0 ? `timer r${who} election-timeout` : `timer r${who} catch-up`,
+    );
   }
   return [...commands, ...exchange];
 }
