@@ -47,7 +47,7 @@ const clusters = fc.constantFrom(
 const blames = new RegExp(
   [
     'although .* promised|does not write|wrongly leaves|falsely reports|is broken|breaks the promise|as if it|believes',
-    '(?<!used for )two values|not heard enough|Instead, .* proposes|accepts nothing:|, and without ',
+    '(?<!used for )two values|cannot know whether another value|Instead, .* proposes|fails to write|has forgotten the',
   ].join('|'),
 );
 const runs = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 20;
