@@ -97,6 +97,16 @@ describe('a seed', () => {
     expect(hashRandomRun({ preset: other, seed: 5, createMachine })).toBe(hash);
   });
 
+  test.each([
+    [{}, 'full'],
+    [{ headlessPace: 'fast' }, 'fast'],
+  ] as const)('with %j records the pace at which it ran: %s', (change, pace) => {
+    const records: TraceRecord[] = [];
+    const preset = { ...run3, pace: 'slow', ...change } as const;
+    runPreset({ preset, seed: 1, createMachine, onRecord: (record) => records.push(record) });
+    expect(records[0]).toMatchObject({ kind: 'run', preset: { pace } });
+  });
+
   test('ends its trace with an end record, which has the supervisor’s next sequence number', () => {
     const records: TraceRecord[] = [];
     runPreset({ preset: run3, seed: 1, createMachine, onRecord: (record) => records.push(record) });

@@ -83,8 +83,14 @@ export function runPreset({ preset, seed, createMachine, onRecord, untilMs = 0 }
     slots = Math.max(slots, countAppliedSlots(record));
     onRecord(record);
   });
-  const take = (record: TraceRecord): void => recordConsumer.fold(record);
-  const pace = simulatedPace(preset.headlessPace ?? 'full');
+  const paceName = preset.headlessPace ?? 'full';
+  // The first record must name the pace of this run. The hash covers the preset as written, with the dashboard's pace.
+  const take = (record: TraceRecord): void =>
+    recordConsumer.fold(
+      record.kind === 'run' ? { ...record, preset: { ...record.preset, pace: paceName } } : record,
+      record,
+    );
+  const pace = simulatedPace(paceName);
   const world = createWorld({ preset, seed, createMachine, pace, onRecord: take });
   const atFullPaceMs = (): number => world.nowMs() / pace.timeScale;
   const isSettled = (): boolean => atFullPaceMs() >= untilMs && expectation.state(atFullPaceMs()).state !== 'open';
@@ -253,8 +259,8 @@ class TraceJudge {
     this.#hash = isHashed ? createTraceHash() : null;
   }
 
-  fold(record: TraceRecord): void {
-    this.#hash?.fold(record);
+  fold(record: TraceRecord, hashed = record): void {
+    this.#hash?.fold(hashed);
     this.#pass(record);
   }
 
