@@ -5,11 +5,11 @@
  */
 import { type Decree, decreeNumber, formatBallot, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { type ClusterLayout, singleDecreeQuorums } from '../../paxos/configuration.js';
-import { type Effect, isSingleDecreeRecord, type PersistRecord } from '../../paxos/effect.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { ProcessEvent, ProcessRecord, TraceRecord } from '../../schema/trace.js';
 import { keepNewest } from '../../paxos/update.js';
 import { forkInto } from './fork.js';
+import { readEffect, type StepEvent } from './step-events.js';
 
 /** The state of each node. A node without an entry has not started yet, or does not report. */
 export type PresenceByNode = ReadonlyMap<NodeId, 'here' | 'gone' | 'paused'>;
@@ -108,7 +108,7 @@ export class TurningPointFold implements TurningPoints {
       // A node that acts is running, even if its start is missing in the trace.
       if (!this.presence.has(node)) this.#setPresence(node, 'here', atMs);
       if (input.type === 'boot' && input.disk !== undefined) this.disks.set(node, input.disk);
-      for (const effect of effects) this.#foldEffect(node, effect, atMs);
+      for (const effect of effects) this.#foldEvent(node, readEffect(effect), atMs);
     }
   }
 
@@ -129,37 +129,22 @@ export class TurningPointFold implements TurningPoints {
     this.#add({ type: 'presence' }, atMs);
   }
 
-  #foldEffect(node: NodeId, effect: Effect, atMs: number): void {
-    switch (effect.type) {
-      case 'persist':
-        this.#foldPersist(node, effect.record, atMs);
-        break;
-      case 'elected':
-      case 'adopted':
-        if (this.leader !== node) this.#add({ type: 'leads', node }, atMs);
-        this.leader = node;
-        break;
-      case 'configured':
-        this.#configure(effect.configuration);
-        break;
+  #foldEvent(node: NodeId, event: StepEvent, atMs: number): void {
+    if (event.type === 'accepted') this.#foldVotes(node, event, atMs);
+    else if (event.type === 'configured') this.#configure(event.configuration);
+    else if (event.type === 'became-leader' && this.leader !== node) {
+      this.leader = node;
+      this.#add({ type: 'leads', node }, atMs);
     }
   }
 
-  #foldPersist(node: NodeId, record: PersistRecord, atMs: number): void {
-    if (isSingleDecreeRecord(record)) {
-      if (record.type !== 'accepted') return;
-      const { decree, proposal } = record;
-      const voters = this.#vote(node, decree, proposal, this.quorum);
-      if (voters !== null) this.#add({ type: 'chosen', decree, count: 1, proposal, voters }, atMs);
-      return;
-    }
-    if (record.type !== 'log-accepted') return;
-    const { ballot, first, values } = record;
+  #foldVotes(node: NodeId, event: StepEvent & { type: 'accepted' }, atMs: number): void {
+    const { ballot, first, values } = event;
     const chosen: ChosenValue[] = [];
     for (const [index, value] of values.entries()) {
       const decree = decreeNumber(first + index);
-      const table = this.#configurationAt(decree);
-      const voters = table === null ? null : this.#voteAsMember(node, decree, { ballot, value }, table);
+      const quorum = event.decree === null ? this.#quorumForMember(node, decree) : this.quorum;
+      const voters = quorum === null ? null : this.#vote(node, decree, { ballot, value }, quorum);
       if (voters === null) continue;
       const last = chosen.at(-1);
       if (last !== undefined && last.decree + last.count === decree) {
@@ -171,14 +156,11 @@ export class TurningPointFold implements TurningPoints {
     for (const deed of chosen) this.#add(deed, atMs);
   }
 
-  #voteAsMember(
-    node: NodeId,
-    decree: Decree,
-    proposal: Proposal,
-    { members, quorums }: MemberConfiguration,
-  ): readonly NodeId[] | null {
-    const isMember = members.some((each) => each.node === node && each.disk === this.disks.get(node));
-    return isMember ? this.#vote(node, decree, proposal, quorums.phase2) : null;
+  /** Returns the size of the slot's quorum, or null if the node is not among the members that vote on the slot. */
+  #quorumForMember(node: NodeId, slot: number): number | null {
+    const configuration = this.configurations.findLast(({ from }) => from <= slot);
+    const isMember = configuration?.members.some((each) => each.node === node && each.disk === this.disks.get(node));
+    return configuration !== undefined && isMember ? configuration.quorums.phase2 : null;
   }
 
   /** Counts a vote. If this vote completes a quorum, returns the voters of the proposal, else null. */
@@ -203,10 +185,6 @@ export class TurningPointFold implements TurningPoints {
   #configure(table: MemberConfiguration): void {
     if (this.configurations.some(({ number }) => number === table.number)) return;
     this.configurations = [...this.configurations, table].sort((a, b) => a.number - b.number);
-  }
-
-  #configurationAt(slot: number): MemberConfiguration | null {
-    return this.configurations.findLast(({ from }) => from <= slot) ?? null;
   }
 
   #add(change: TurningPointEvent, atMs: number): void {
