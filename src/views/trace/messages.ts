@@ -25,6 +25,7 @@ import { nodeOfMemberId } from '../../paxos/members.js';
 import { keepNewest } from '../../paxos/update.js';
 import { findSentMessage, messageKeyText, type SentCopy, sentCopiesOf } from './step.js';
 import { forkInto } from './fork.js';
+import { readEffect } from './step-events.js';
 
 export type MessageState =
   | 'in flight'
@@ -161,9 +162,9 @@ class MessageFold implements MessagesView {
     }
     this.lateLogMessages.fold(record);
     for (const effect of effects) {
-      if (effect.type !== 'persist' || effect.record.type !== 'round') continue;
-      const { decree, round } = effect.record;
-      this.ballots.set(record.node, { decree, ballot: { round, node: record.node } });
+      const event = readEffect(effect);
+      if (event.type !== 'began-round' || event.decree === null) continue;
+      this.ballots.set(record.node, { decree: event.decree, ballot: { round: event.round, node: record.node } });
     }
     for (const copy of sentCopiesOf(record)) this.#send(copy, record.atMs);
     this.#trim();

@@ -3,13 +3,12 @@
  * the decision, and the replicas that executed it. Only the latest slots are kept.
  */
 import { type Ballot, compareBallots, decreeNumber, type NodeId, type Slot } from '../../paxos/ballot.js';
-import { isSingleDecreeRecord, type LogRecord } from '../../paxos/effect.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import { digestOfText } from '../../paxos/encoding/digest.js';
-import { protocolEventOf } from '../../schema/facts.js';
-import type { ProtocolEventsRecord, ProtocolEvent, StepRecord, TraceRecord } from '../../schema/trace.js';
+import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { keepNewest } from '../../paxos/update.js';
 import { forkInto } from './fork.js';
+import { readDisk, readEffect, readFact, type ReportedEvent } from './step-events.js';
 
 /** The value that was proposed for a slot in one ballot. */
 export type SlotProposal = {
@@ -109,58 +108,47 @@ class SlotsFold implements UpdatableSlotsView {
   }
 
   fold(record: TraceRecord): void {
-    if (record.kind === 'step') this.#foldStep(record);
-    if (record.kind === 'facts') this.#foldProtocolEvents(record);
+    if (record.kind === 'step') {
+      this.sessions.fold(record);
+      for (const effect of record.effects) this.#foldEvent(record.node, readEffect(effect), record.atMs);
+    } else if (record.kind === 'facts') {
+      for (const fact of record.facts) this.#foldEvent(record.node, readFact(fact), record.atMs);
+    }
   }
 
-  #foldStep(record: StepRecord): void {
-    const { node, effects, atMs } = record;
-    this.sessions.fold(record);
-    for (const effect of effects) {
-      if (effect.type === 'persist') {
-        if (!isSingleDecreeRecord(effect.record)) this.#foldPersist(node, effect.record, atMs);
-      } else if (effect.type === 'propose') {
-        const { decree, proposal, adoptedFrom } = effect;
+  #foldEvent(node: NodeId, event: ReportedEvent, atMs: number): void {
+    switch (event.type) {
+      case 'propose': {
+        const { decree, proposal, adoptedFrom } = event;
         this.#propose(decree, { ...proposal, digest: digestOfText(proposal.value), adoptedFrom }, null, atMs);
-      } else if (effect.type === 'decide') {
-        this.#decide(effect.decree, effect.proposal, digestOfText(effect.proposal.value), atMs);
-      } else {
-        const event = protocolEventOf(effect);
-        if (event !== null) this.#foldFact(node, event, atMs);
+        break;
       }
-    }
-  }
-
-  #foldPersist(node: NodeId, record: LogRecord, atMs: number): void {
-    if (record.type === 'checkpoint') for (const each of record.records) this.#foldPersist(node, each, atMs);
-    if (record.type !== 'log-accepted') return;
-    const { ballot, first, values } = record;
-    for (const [index, value] of values.entries()) {
-      this.#propose(first + index, { ballot, value, digest: digestOfText(value), adoptedFrom: null }, node, atMs);
-    }
-  }
-
-  #foldProtocolEvents({ node, facts, atMs }: ProtocolEventsRecord): void {
-    for (const fact of facts) this.#foldFact(node, fact, atMs);
-  }
-
-  #foldFact(node: NodeId, fact: ProtocolEvent, atMs: number): void {
-    switch (fact.type) {
       case 'proposed':
-      case 'accepted':
-        for (const [index, digest] of fact.digests.entries()) {
-          const proposal = { ballot: fact.ballot, value: null, digest, adoptedFrom: null };
-          this.#propose(fact.first + index, proposal, fact.type === 'accepted' ? node : null, atMs);
+      case 'accepted': {
+        if ('proposal' in event) break; // Votes in a single decree are not listed.
+        const { ballot, first } = event;
+        const voter = event.type === 'accepted' ? node : null;
+        for (const [index, each] of ('values' in event ? event.values : event.digests).entries()) {
+          const value = typeof each === 'string' ? each : null;
+          const digest = typeof each === 'string' ? digestOfText(each) : each;
+          this.#propose(first + index, { ballot, value, digest, adoptedFrom: null }, voter, atMs);
         }
         break;
+      }
+      case 'checkpoint':
+        for (const each of readDisk(event.records)) this.#foldEvent(node, each, atMs);
+        break;
+      case 'learned':
+        if (!event.asProposer) this.#decide(event.decree, event.proposal, digestOfText(event.proposal.value), atMs);
+        break;
       case 'applied':
-        this.#apply(node, fact.slot, fact.digest, atMs);
+        this.#apply(node, event.decree, event.digest, atMs);
         break;
       case 'snapshot':
-        this.#snapshot(node, fact.slot, atMs);
+        this.#snapshot(node, event.decree, atMs);
         break;
       case 'configured':
-        this.#configure(fact.configuration, atMs);
+        this.#configure(event.configuration, atMs);
         break;
     }
   }
