@@ -32,7 +32,7 @@ export function appendProtocolEvents(facts: ProtocolEvent[], input: Input, effec
 }
 
 /** Returns the protocol event that the effect stands for, or null if there is none. */
-export function protocolEventOf(effect: Effect): ProtocolEvent | null {
+function protocolEventOf(effect: Effect): ProtocolEvent | null {
   switch (effect.type) {
     case 'persist':
       return protocolEventOfRecord(effect.record);

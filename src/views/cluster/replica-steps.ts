@@ -1,13 +1,11 @@
 /** Updates the rows of replicas and clients from the steps and protocol events of a replicated log. */
 import { type Ballot, compareBallots, decreeNumber, type NodeId, type Slot, higherBallot } from '../../paxos/ballot.js';
-import { type Effect, isSingleDecreeRecord, type LogRecord, type PersistRecord } from '../../paxos/effect.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import type { Message } from '../../paxos/message.js';
 import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import type { Workload } from '../../paxos/settings/workload.js';
-import { protocolEventOf } from '../../schema/facts.js';
 import type { ClientPlan } from '../../schema/preset.js';
-import type { ActivityCountsRecord, ProtocolEventsRecord, ProtocolEvent, StepRecord } from '../../schema/trace.js';
+import type { ActivityCountsRecord, ProtocolEventsRecord, StepRecord } from '../../schema/trace.js';
 import { sentCopiesCount } from './node-steps.js';
 import {
   emptyClientView,
@@ -17,6 +15,7 @@ import {
   type MutableNode,
 } from '../trace/node-view.js';
 import { update } from '../../paxos/update.js';
+import { readDisk, readEffect, readFact, type ReportedEvent } from '../trace/step-events.js';
 
 /** Adds the replica or client fields to a new node view. */
 export function addReplicaState(node: MutableNode, log: LogClusterFold): MutableNode {
@@ -86,11 +85,11 @@ export class LogClusterFold implements LogClusterView {
       return this.leader;
     }
     if (node.replica === null) return this.leader;
-    if (input.type === 'boot') this.#boot(node, input.disk ?? null, input.recovered);
+    if (input.type === 'boot') this.#boot(node, input.disk ?? null, readDisk(input.recovered));
     // Copy on write: earlier copies of the node share `node.replica`. `Object.assign` is much faster than a spread.
     const replica: MutableReplica = Object.assign({}, node.replica);
     node.replica = replica;
-    for (const effect of effects) this.#foldEffect(node, replica, effect);
+    for (const effect of effects) this.#foldEvent(node, replica, readEffect(effect));
     this.#updateCatchUp(replica);
     return this.leader;
   }
@@ -102,7 +101,7 @@ export class LogClusterFold implements LogClusterView {
       if (fact.type === 'booted') this.#boot(node, fact.disk, []);
       const replica: MutableReplica = { ...node.replica };
       node.replica = replica;
-      this.#foldFact(node, replica, fact);
+      this.#foldEvent(node, replica, readFact(fact));
       this.#updateCatchUp(replica);
     }
     return this.leader;
@@ -115,58 +114,86 @@ export class LogClusterFold implements LogClusterView {
       node.replica = { ...node.replica, state: 'idle', isCatchingUp: false, nodesBlockingStart: [] };
   }
 
-  #boot(node: MutableNode, diskId: string | null, recovered: readonly PersistRecord[]): void {
+  #boot(node: MutableNode, diskId: string | null, recovered: readonly ReportedEvent[]): void {
     if (this.leader === node.node) this.leader = null;
     node.ballot = null;
     node.promisedBallot = null;
     const replica: MutableReplica = { ...emptyReplicaView, diskId };
     node.replica = replica;
-    for (const record of recovered) if (!isSingleDecreeRecord(record)) this.#recover(node, replica, record);
-  }
-
-  #recover(node: MutableNode, replica: MutableReplica, record: LogRecord): void {
-    this.#foldPersist(node, replica, record);
-    if (record.type === 'log-snapshot' && record.slot > 0) {
-      replica.lastAppliedSlot = higherSlot(replica.lastAppliedSlot, slotBefore(record.slot));
+    for (const event of recovered) {
+      this.#foldEvent(node, replica, event);
+      if (event.type === 'saved-snapshot' && event.end > 0)
+        replica.lastAppliedSlot = higherSlot(replica.lastAppliedSlot, slotBefore(event.end));
     }
   }
 
-  #foldEffect(node: MutableNode, replica: MutableReplica, effect: Effect): void {
-    switch (effect.type) {
-      case 'persist':
-        if (!isSingleDecreeRecord(effect.record)) this.#foldPersist(node, replica, effect.record);
+  /** Proposals change nothing here: the row is updated when the leader accepts its own proposal. */
+  #foldEvent(node: MutableNode, replica: MutableReplica, event: ReportedEvent): void {
+    switch (event.type) {
+      case 'booted':
+        node.promisedBallot = event.promised;
+        replica.lastAppliedSlot = event.applied > 0 ? slotBefore(event.applied) : null;
         break;
       case 'scout':
         replica.state = 'scouting';
-        node.ballot = effect.ballot;
+        node.ballot = event.ballot;
+        break;
+      case 'promised':
+        this.#promise(node, replica, event.ballot);
+        break;
+      case 'became-leader':
+        if (event.ballot !== null) this.#becomeLeader(node, replica, event.ballot);
         break;
       case 'preempted':
-        this.#preempt(node, replica, effect.ballot);
+        this.#preempt(node, replica, event.ballot);
         break;
       case 'leader-changed':
         // A null ballot means that this node steps down as leader, because it has lost contact with a quorum.
-        if (effect.ballot === null) this.#stepDown(node, replica);
-        else if (nodeOfMemberId(effect.ballot.node) !== node.node) replica.state = 'following';
-        node.ballot = effect.ballot ?? node.ballot;
+        if (event.ballot === null) this.#stepDown(node, replica);
+        else if (nodeOfMemberId(event.ballot.node) !== node.node) replica.state = 'following';
+        node.ballot = event.ballot ?? node.ballot;
         replica.nodesBlockingStart = [];
         break;
-      case 'decide':
-        this.#decide(replica, effect.decree);
+      case 'accepted': {
+        const { length } = 'values' in event ? event.values : event.digests;
+        this.#promise(node, replica, event.ballot);
+        replica.lastAcceptedSlot = higherSlot(replica.lastAcceptedSlot, lastSlotOf(event.first, length));
+        break;
+      }
+      case 'learned':
+        this.#decide(replica, event.decree);
+        break;
+      case 'saved-decisions':
+        if (event.end > 0) this.#decide(replica, slotBefore(event.end));
+        break;
+      case 'applied':
+        this.#apply(replica, event.decree, event.history);
+        break;
+      case 'snapshot':
+        this.#install(replica, event.decree, event.history, event.installed);
+        break;
+      case 'saved-snapshot':
+        replica.snapshotSlot = higherSlot(replica.snapshotSlot, event.end);
+        if (event.end > 0) this.#decide(replica, slotBefore(event.end));
+        break;
+      case 'checkpoint':
+        for (const each of readDisk(event.records)) this.#foldEvent(node, replica, each);
+        break;
+      case 'configured':
+        this.#configure(replica, event.configuration);
+        replica.nodesBlockingStart = [];
+        break;
+      case 'saved-members':
+        for (const configuration of event.configurations) this.#configure(replica, configuration);
         break;
       case 'blocked':
         // A 'blocked' effect has two uses. If it has the field `leaving` or `change`, a membership change is waiting.
         // Otherwise the node's startup is waiting, and only that case belongs in `nodesBlockingStart`.
-        if (effect.leaving === undefined && effect.change === undefined) replica.nodesBlockingStart = effect.nodes;
+        if (event.leaving === undefined && event.change === undefined) replica.nodesBlockingStart = event.nodes;
         break;
       case 'send':
-        this.#foldSend(replica, effect.message);
+        this.#foldSend(replica, event.message);
         break;
-      case 'propose':
-        break; // The row is updated when the node accepts its own proposal.
-      default: {
-        const event = protocolEventOf(effect);
-        if (event !== null) this.#foldFact(node, replica, event);
-      }
     }
   }
 
@@ -175,67 +202,6 @@ export class LogClusterFold implements LogClusterView {
     if (message.type === 'catch-up' || message.type === 'snapshot-request') replica.isCatchingUp = true;
     if (message.type === 'acceptor-status')
       update(replica, { decidedBelow: message.decidedBelow, endSlot: message.endSlot });
-  }
-
-  #foldFact(node: MutableNode, replica: MutableReplica, fact: ProtocolEvent): void {
-    switch (fact.type) {
-      case 'booted':
-        node.promisedBallot = fact.promised;
-        replica.lastAppliedSlot = fact.applied > 0 ? slotBefore(fact.applied) : null;
-        break;
-      case 'promised':
-        this.#promise(node, replica, fact.ballot);
-        break;
-      case 'adopted':
-        this.#becomeLeader(node, replica, fact.ballot);
-        break;
-      case 'accepted':
-        this.#promise(node, replica, fact.ballot);
-        replica.lastAcceptedSlot = higherSlot(replica.lastAcceptedSlot, lastSlotOf(fact.first, fact.digests.length));
-        break;
-      case 'proposed':
-        break; // Nothing to do. The leader also accepts its own proposal, and the case 'accepted' handles that.
-      case 'applied':
-        this.#apply(replica, fact.slot, fact.history);
-        break;
-      case 'snapshot':
-        this.#install(replica, fact.slot, fact.history, fact.installed);
-        break;
-      case 'configured':
-        this.#configure(replica, fact.configuration);
-        replica.nodesBlockingStart = [];
-        break;
-    }
-  }
-
-  #foldPersist(node: MutableNode, replica: MutableReplica, record: LogRecord): void {
-    switch (record.type) {
-      case 'log-promised':
-        this.#promise(node, replica, record.ballot);
-        break;
-      case 'log-accepted':
-        this.#promise(node, replica, record.ballot);
-        replica.lastAcceptedSlot = higherSlot(replica.lastAcceptedSlot, lastSlotOf(record.first, record.values.length));
-        break;
-      case 'log-decided':
-        this.#decide(replica, lastSlotOf(record.first, record.proposals.length));
-        break;
-      case 'log-known':
-        if (record.decided > 0) this.#decide(replica, slotBefore(record.decided));
-        break;
-      case 'log-snapshot':
-        replica.snapshotSlot = higherSlot(replica.snapshotSlot, record.slot);
-        if (record.slot > 0) this.#decide(replica, slotBefore(record.slot));
-        break;
-      case 'log-members':
-        for (const configuration of record.configurations) this.#configure(replica, configuration);
-        break;
-      case 'checkpoint':
-        for (const each of record.records) this.#foldPersist(node, replica, each);
-        break;
-      case 'log-round':
-        break; // The node's new round is taken from the 'scout' effect (the start of phase 1) instead.
-    }
   }
 
   /** Sets the promised ballot. A leader that promised a higher ballot no longer leads. */
