@@ -9,7 +9,7 @@ import {
   type Role,
   rolesOf,
 } from '../../paxos/configuration.js';
-import { type Effect, unreachable } from '../../paxos/effect.js';
+import { unreachable } from '../../paxos/effect.js';
 import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import { type PaceName, paces } from '../../faults/pace.js';
 import type { FaultRule, FaultSettings } from '../../faults/settings.js';
@@ -27,9 +27,8 @@ import {
   addHostedState,
   foldStudentProgramStep,
   foldHostedStep,
-  applyEffect,
+  applyEvent,
   applyInput,
-  applyPersist,
   applySentAnswer,
   createNodeView,
   resetDecreeState,
@@ -43,6 +42,7 @@ import { formatExit, stateAfterExit } from '../sentences/process-sentences.js';
 import { faultsAfterExit, withNodeFault } from '../faults/node-fault-kinds.js';
 import { stretchWaits, waitsAfterStep } from './waits.js';
 import { forkInto } from '../trace/fork.js';
+import { readEffect, type StepEvent } from '../trace/step-events.js';
 
 export type UpdatableClusterView = ClusterView & {
   fold(record: TraceRecord): void;
@@ -178,30 +178,26 @@ class ClusterFold implements UpdatableClusterView {
       return;
     }
     applyInput(node, record, this.decree);
-    for (const effect of effects) this.#foldEffect(node, effect);
+    for (const effect of effects) this.#foldEvent(node, readEffect(effect));
   }
 
-  #foldEffect(node: MutableNode, effect: Effect): void {
-    switch (effect.type) {
+  #foldEvent(node: MutableNode, event: StepEvent): void {
+    switch (event.type) {
       case 'send':
-        node.sentMessages += sentCopiesCount(effect, node.node);
-        applySentAnswer(node, effect.message, this.decree);
-        return;
-      case 'persist':
-        applyPersist(node, effect.record, this.decree);
-        return;
-      case 'elected':
-        this.#setElectedLeader(node.node, effect.election);
-        return;
-      case 'started':
-        this.#setElectedLeader(effect.leader, effect.election);
+        node.sentMessages += sentCopiesCount(event, node.node);
+        applySentAnswer(node, event.message, this.decree);
         break;
-      case 'chosen':
-      case 'decide':
-        if (effect.decree === this.decree) this.chosenProposal ??= effect.proposal;
+      case 'became-leader':
+        if (event.ballot === null) this.#setElectedLeader(node.node, event.election);
+        break;
+      case 'started':
+        this.#setElectedLeader(event.leader, event.election);
+        break;
+      case 'learned':
+        if (event.decree === this.decree) this.chosenProposal ??= event.proposal;
         break;
     }
-    applyEffect(node, effect, this.decree);
+    applyEvent(node, event, this.decree);
   }
 
   #foldProtocolEvents(record: ProtocolEventsRecord): void {

@@ -2,15 +2,16 @@
  * Creates and updates the node table's rows for single-decree Paxos, and for nodes that run a user's own program. A row
  * shows only the current decree, so late reports about older decrees are ignored.
  */
-import { type Decree, type NodeId, compareBallots } from '../../paxos/ballot.js';
+import { type Decree, type NodeId, compareBallots, higherBallot } from '../../paxos/ballot.js';
 import type { Role } from '../../paxos/configuration.js';
-import { type Effect, isSingleDecreeRecord, type PersistRecord, type SendEffect } from '../../paxos/effect.js';
+import type { SendEffect } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { type MutableNode, emptyClientView, type HostedNodeView } from '../trace/node-view.js';
 import { hostedMessageWords } from '../words/hosted-words.js';
 import { askedProgram } from '../trace/step.js';
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
+import { readDisk, type StepEvent } from '../trace/step-events.js';
 
 /** Creates the row of a node that has not reported yet. */
 export const createNodeView = (node: NodeId, label: string, roles: readonly Role[]): MutableNode => ({
@@ -64,37 +65,48 @@ export function applyInput(node: MutableNode, { input, effects }: StepRecord, de
   node.hasAssignedRole = false;
   // After a restart, the node knows only what its disk contains.
   resetDecreeState(node);
-  for (const record of input.recovered) applyPersist(node, record, decree);
-  node.ballot = null; // Discard any ballot that `applyPersist` restored: a restarted node never reuses one.
+  for (const event of readDisk(input.recovered)) applyEvent(node, event, decree);
+  node.ballot = null; // Discard any ballot that `applyEvent` restored: a restarted node never reuses one.
   node.ballotPhase = '';
 }
 
-export function applyPersist(node: MutableNode, record: PersistRecord, decree: Decree): void {
-  if (!isSingleDecreeRecord(record) || record.decree !== decree) return;
-  switch (record.type) {
-    case 'round':
-      node.ballot = { round: record.round, node: node.node };
+export function applyEvent(node: MutableNode, event: StepEvent, decree: Decree): void {
+  if (event.type === 'started') node.hasAssignedRole = true;
+  if (!('decree' in event) || event.decree !== decree) return;
+  switch (event.type) {
+    case 'began-round':
+      node.ballot = { round: event.round, node: node.node };
       node.ballotPhase = 'preparing';
       break;
     case 'promised':
-      node.promisedBallot = record.ballot;
+      node.promisedBallot = event.ballot;
       break;
-    case 'accepted': {
-      const { ballot } = record.proposal;
-      node.acceptedProposal = record.proposal;
-      // An acceptor that accepts a ballot also promises it.
-      if (node.promisedBallot === null || compareBallots(ballot, node.promisedBallot) > 0) node.promisedBallot = ballot;
+    case 'propose':
+      node.ballot = event.proposal.ballot;
+      node.ballotPhase = 'accepting';
       break;
-    }
-    case 'decided':
-      node.decidedProposal = record.proposal;
+    case 'accepted':
+      node.acceptedProposal = event.proposal;
+      node.promisedBallot = higherBallot(node.promisedBallot, event.ballot);
+      break;
+    case 'preempted':
+      node.ballotPhase = 'backing off';
+      break;
+    case 'learned':
+      node.decidedProposal = event.proposal;
+      if (event.asProposer) node.ballotPhase = 'chosen';
+      if (node.ballot === null || node.ballotPhase === '' || node.ballotPhase === 'chosen') break;
+      node.ballotPhase = compareBallots(node.ballot, event.proposal.ballot) === 0 ? 'chosen' : 'given up';
+      break;
+    case 'saved-decisions':
+      node.decidedProposal = event.proposal;
       break;
   }
 }
 
 /**
  * Updates the node's promised ballot and accepted proposal from a `promise` or `accepted` message that it sends. This
- * matters only for deliberately broken nodes. For a correct node, `applyPersist` has already set both fields.
+ * matters only for deliberately broken nodes. For a correct node, `applyEvent` has already set both fields.
  *
  * A broken node may also answer a ballot that is lower than its promise. Such an answer does not change what the node
  * has stored, so we ignore it.
@@ -105,33 +117,6 @@ export function applySentAnswer(node: MutableNode, message: Message, decree: Dec
   if (node.promisedBallot !== null && compareBallots(ballot, node.promisedBallot) < 0) return;
   node.promisedBallot = ballot;
   if (message.type === 'accepted') node.acceptedProposal = message.proposal;
-}
-
-export function applyEffect(node: MutableNode, effect: Effect, decree: Decree): void {
-  switch (effect.type) {
-    case 'started':
-      node.hasAssignedRole = true;
-      break;
-    case 'propose':
-      if (effect.decree !== decree) break;
-      node.ballot = effect.proposal.ballot;
-      node.ballotPhase = 'accepting';
-      break;
-    case 'preempted':
-      if (effect.decree === decree) node.ballotPhase = 'backing off';
-      break;
-    case 'chosen':
-      if (effect.decree !== decree) break;
-      node.ballotPhase = 'chosen';
-      node.decidedProposal = effect.proposal;
-      break;
-    case 'decide':
-      if (effect.decree !== decree) break;
-      node.decidedProposal = effect.proposal;
-      if (node.ballot === null || node.ballotPhase === '' || node.ballotPhase === 'chosen') break;
-      node.ballotPhase = compareBallots(node.ballot, effect.proposal.ballot) === 0 ? 'chosen' : 'given up';
-      break;
-  }
 }
 
 /** Returns the number of receivers of a message, not counting the sender itself. */

@@ -11,11 +11,12 @@ import {
   nodeNames,
   type Naming,
 } from './explanation-words.js';
-import { applyPersist, createNodeView } from '../cluster/node-steps.js';
+import { applyEvent, createNodeView } from '../cluster/node-steps.js';
 import type { NodeView } from '../trace/node-view.js';
 import type { VotingStatus } from './voting-status.js';
 import { formatQuantity, formatList } from '../words/words.js';
-import { findSentMessage, hasEffect, persistsRecord, receiversOf } from '../trace/step.js';
+import { findSentMessage, hasEffect, receiversOf } from '../trace/step.js';
+import { hasEvent, readDisk } from '../trace/step-events.js';
 
 export function explainSubmit(step: StepToExplain, value: string, proposer: NodeId | null): string[] {
   const { record, statusBefore } = step;
@@ -49,7 +50,7 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
         `A ballot must never be used for two values, so ${self} must not propose.`,
     ];
   }
-  if (!persistsRecord(step.record, 'round')) {
+  if (!hasEvent(step.record, 'began-round')) {
     const own = statusBefore.requestedValues.get(record.node);
     const kept = own === undefined || own === value ? '' : `, and still wants ${own}`;
     return [`${self} has a ballot in progress${kept}. So this request starts no new ballot.`];
@@ -101,7 +102,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
         ? [`${self} asked a proposer to propose a value, but got no answer. So ${self} asks another proposer.`]
         : [
             `${self} has not heard of a decision yet, and sends the request again.`,
-            ...(persistsRecord(step.record, 'round') ? explainNewBallot(step) : []),
+            ...(hasEvent(step.record, 'began-round') ? explainNewBallot(step) : []),
           ];
     case 'token-resend':
     case 'election-silence':
@@ -151,7 +152,7 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
   const who = step.label(from);
   if (receiversOf(step.record, 'decision').length > 0)
     return [`${self} ${knownDecisionText(step, step.record.node)}, and sends that decision to ${who}.`];
-  const inquiry = persistsRecord(step.record, 'round')
+  const inquiry = hasEvent(step.record, 'began-round')
     ? [`To find out whether a value was chosen, ${self} starts a new ballot.`]
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
@@ -179,7 +180,8 @@ export function explainRestart(step: StepToExplain): string[] {
   const { decree } = step.statusBefore;
   const before = step.statusBefore.clusterView.nodes.get(record.node);
   const disk = createNodeView(record.node, self, []);
-  for (const written of input.recovered) applyPersist(disk, written, decree);
+  const recovered = readDisk(input.recovered);
+  for (const event of recovered) applyEvent(disk, event, decree);
   const kept = durableStateTexts(disk, step);
   const gone = before === undefined ? [] : durableStateTexts(before, step).filter((each) => !kept.includes(each));
   if (gone.length > 0) {
@@ -191,14 +193,11 @@ export function explainRestart(step: StepToExplain): string[] {
   }
   const why = 'So the restart has erased no promise and no vote';
   const what = kept.length === 0 ? 'no promise and no vote on disk' : `${formatList(kept)} on disk. ${why}`;
-  return [`${self} restarts, and finds ${what}.`, ...explainUsedRound(step, self)];
-}
-
-function explainUsedRound({ record: { input, node }, ballotText }: StepToExplain, self: string): string[] {
-  const used = input.type === 'boot' ? input.recovered.findLast(({ type }) => type === 'round') : undefined;
-  if (used?.type !== 'round') return [];
-  const ballot = ballotText({ round: used.round, node });
-  return [`${self}'s last ballot, ${ballot}, is on disk. So ${self} will pick a higher ballot next time.`];
+  const finds = `${self} restarts, and finds ${what}.`;
+  const used = recovered.findLast((event) => event.type === 'began-round');
+  if (used === undefined) return [finds];
+  const ballot = step.ballotText({ round: used.round, node: record.node });
+  return [finds, `${self}'s last ballot, ${ballot}, is on disk. So ${self} will pick a higher ballot next time.`];
 }
 
 function durableStateTexts(
