@@ -14,7 +14,8 @@ import {
 } from './explanation-words.js';
 import { type BallotProgress, highestProposalInPromises } from './voting-status.js';
 import { formatList } from '../words/words.js';
-import { findSentMessage, hasEffect, persistsRecord, receiversOf } from '../trace/step.js';
+import { findSentMessage, hasEffect, receiversOf } from '../trace/step.js';
+import { hasEvent } from '../trace/step-events.js';
 
 type PromiseMessage = Extract<SingleDecreeMessage, { type: 'promise' }>;
 
@@ -261,7 +262,7 @@ export function explainPrepare(
     const higher = step.ballotText(promised);
     return [`${self} wrongly promises ${what}, although ${self} has promised the higher ballot ${higher}.`, report];
   }
-  if (!persistsRecord(step.record, 'promised')) {
+  if (!hasEvent(step.record, 'promised')) {
     return [`${self} promises ${what}, but does not write the promise to disk: a crash would erase it.`, report];
   }
   const promise = `${self} promises ${what}: from now on ${self} must reject all lower ballots`;
@@ -301,7 +302,7 @@ export function explainAccept(
         'in the lower ballot, each ballot could choose its own value.',
     ];
   }
-  const isVote = persistsRecord(step.record, 'accepted');
+  const isVote = hasEvent(step.record, 'accepted');
   if (!isVote && hasAcceptedBefore(step, proposal))
     return [`${self} has already accepted this proposal, and sends the same vote again.`];
   const isBelow = promised !== null && compareBallots(proposal.ballot, promised) < 0;

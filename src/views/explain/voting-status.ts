@@ -11,7 +11,6 @@ import {
   type NodeId,
   type Proposal,
 } from '../../paxos/ballot.js';
-import { type Effect, isSingleDecreeRecord, type PersistRecord } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
 import { singleDecreeQuorums } from '../../paxos/configuration.js';
 import { quorumsIntersect } from '../../paxos/quorum.js';
@@ -20,6 +19,7 @@ import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { createClusterView } from '../cluster/cluster-view.js';
 import { breaksPaxos } from '../faults/node-fault-kinds.js';
 import type { ClusterView } from '../trace/node-view.js';
+import { readEffect, type StepEvent } from '../trace/step-events.js';
 
 export type ProposalInPromise = { readonly reporter: NodeId; readonly proposal: Proposal };
 
@@ -134,41 +134,32 @@ export class VotingStatus {
         this.forgottenPromises.set(node, promised);
     }
     if (input.type === 'message') this.#foldMessage(node, input.from, record);
-    for (const effect of effects) this.#foldEffect(node, effect);
+    for (const effect of effects) this.#foldEvent(node, readEffect(effect));
   }
 
-  #foldEffect(node: NodeId, effect: Effect): void {
-    switch (effect.type) {
-      case 'submit':
-        if (!this.submitterByValue.has(effect.value)) this.submitterByValue.set(effect.value, node);
-        break;
-      case 'persist':
-        if (isSingleDecreeRecord(effect.record) && effect.record.decree === this.decree)
-          this.#foldPersist(node, effect.record);
-        break;
-      case 'send':
-        this.#foldSend(node, effect.message);
+  #foldEvent(node: NodeId, event: StepEvent): void {
+    if (event.type === 'submit' && !this.submitterByValue.has(event.value))
+      this.submitterByValue.set(event.value, node);
+    if (event.type === 'send') this.#foldSend(node, event.message);
+    if (!('decree' in event) || event.decree !== this.decree) return;
+    switch (event.type) {
+      case 'began-round':
+        this.#startBallot(node, event.round);
         break;
       case 'propose':
-        if (effect.decree === this.decree)
-          this.#updateProgress(node, { phase: 'accepting', proposal: effect.proposal });
+        this.#updateProgress(node, { phase: 'accepting', proposal: event.proposal });
+        break;
+      case 'accepted':
+        this.#recordVote(node, event.proposal);
         break;
       case 'preempted':
-        if (effect.decree === this.decree) this.#updateProgress(node, { phase: 'backing off' });
+        this.#updateProgress(node, { phase: 'backing off' });
         break;
-      case 'chosen':
-        if (effect.decree === this.decree) this.#updateProgress(node, { phase: 'chosen' });
-        break;
-      case 'decide':
-        if (effect.decree !== this.decree || this.progressByProposer.get(node)?.phase === 'chosen') break;
-        this.#updateProgress(node, { phase: 'over' });
+      case 'learned':
+        if (this.progressByProposer.get(node)?.phase !== 'chosen')
+          this.#updateProgress(node, { phase: event.asProposer ? 'chosen' : 'over' });
         break;
     }
-  }
-
-  #foldPersist(node: NodeId, record: PersistRecord): void {
-    if (record.type === 'round') this.#startBallot(node, record.round);
-    if (record.type === 'accepted') this.#recordVote(node, record.proposal);
   }
 
   /**

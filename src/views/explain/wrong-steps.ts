@@ -3,12 +3,13 @@
  * use only the trace, never the name of an injected bug. Each function returns null for a correct step.
  */
 import { type Ballot, isSameBallot, type NodeId, type Proposal } from '../../paxos/ballot.js';
-import type { Effect, Input } from '../../paxos/effect.js';
+import type { Input } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
 import { chosenValuesText, type StepToExplain, nodeNames, quorumProgressText } from './explanation-words.js';
 import { highestProposalInPromises, type ProposalInPromise } from './voting-status.js';
-import { findSentMessage, hasEffect, persistsRecord } from '../trace/step.js';
+import { findSentMessage, hasEffect } from '../trace/step.js';
 import { formatQuantity } from '../words/words.js';
+import { hasEvent, readEffect } from '../trace/step-events.js';
 
 /**
  * Explains a step that breaks a rule of Paxos. Call this function first: all other explanations assume that nodes
@@ -32,11 +33,8 @@ export function explainWrongStep(step: StepToExplain, input: Input): string[] | 
 /** Explains a wrong step: the node considers a value chosen, although it lacks a quorum of votes. */
 function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Message | null): string[] | null {
   const { record, statusBefore } = step;
-  const belief = record.effects.find(
-    (effect): effect is Extract<Effect, { type: 'chosen' | 'decide' }> =>
-      (effect.type === 'chosen' || (effect.type === 'decide' && effect.counted)) &&
-      effect.decree === statusBefore.decree,
-  );
+  const learned = record.effects.map(readEffect).filter((event) => event.type === 'learned');
+  const belief = learned.find(({ counted, decree }) => counted && decree === statusBefore.decree);
   if (belief === undefined) return null;
   const { ballot, value } = belief.proposal;
   const isVote = message?.type === 'accepted' && isSameBallot(message.proposal.ballot, ballot);
@@ -119,7 +117,7 @@ function explainIgnoredPromise(
 function explainUnsavedBallot(step: StepToExplain, input: Input): string[] | null {
   const isResend = input.type === 'timer' && input.timer.type === 'phase-resend';
   const prepare = findSentMessage(step.record, 'prepare');
-  if (prepare === null || isResend || persistsRecord(step.record, 'round')) return null;
+  if (prepare === null || isResend || hasEvent(step.record, 'began-round')) return null;
   const self = step.label(step.record.node);
   const ballot = step.ballotText(prepare.ballot);
   return [
