@@ -4,7 +4,6 @@ import {
   type Effect,
   type Input,
   isBroadcastTimer,
-  isSingleDecreeRecord,
   isLogEffect,
   isLogTimer,
   type PersistRecord,
@@ -16,10 +15,10 @@ import { noOp } from '../../paxos/encoding/command.js';
 import {
   batchWords,
   logEffectWords,
-  logRecordWords,
   logTimerWords,
   shortOperation,
   slotValueWords,
+  slotWords,
 } from '../../views/words/log-words.js';
 import {
   broadcastTimerWords,
@@ -125,6 +124,7 @@ export function formatTimer(timer: Timer, ballotText: BallotFormatter = formatBa
   }
 }
 
+/** Describes a disk record as it is stored, since scenarios show what each write puts on the disk. */
 export function formatPersist(
   record: PersistRecord,
   ballotText: BallotFormatter,
@@ -132,16 +132,29 @@ export function formatPersist(
 ): string {
   const own = formattersByProtocol[protocol].record(record, ballotText);
   if (own !== null) return own;
-  if (!isSingleDecreeRecord(record)) return logRecordWords(record, ballotText);
-  const decree = decreeSuffix(record.decree);
+  const decree = decreeSuffix('decree' in record ? record.decree : null);
   switch (record.type) {
     case 'round':
+    case 'log-round':
       return `round ${record.round}${decree}`;
     case 'promised':
+    case 'log-promised':
       return `promised ${ballotText(record.ballot)}${decree}`;
     case 'accepted':
     case 'decided':
       return `${record.type} ${formatProposal(record.proposal, ballotText)}${decree}`;
+    case 'log-accepted':
+      return `accepted ${ballotText(record.ballot)} in ${slotWords(record.first, record.values.length)}`;
+    case 'log-decided':
+      return `decided ${slotWords(record.first, record.proposals.length)}`;
+    case 'log-known':
+      return `decided below slot ${record.decided}`;
+    case 'log-members':
+      return `members of ${record.configurations.map(({ number }) => `configuration ${number}`).join(', ')}`;
+    case 'log-snapshot':
+      return `snapshot below slot ${record.slot}`;
+    case 'checkpoint':
+      return `checkpoint of ${record.records.map((each) => formatPersist(each, ballotText)).join(', ')}`;
     default:
       return unreachable(record);
   }
