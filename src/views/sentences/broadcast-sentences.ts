@@ -1,8 +1,8 @@
 /** Sentences about the nodes of an atomic broadcast. Those shared with the replicated log are in log-sentences.ts. */
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
-import { type Effect, type Input, isSingleDecreeRecord } from '../../paxos/effect.js';
+import type { Effect, Input } from '../../paxos/effect.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { recoveredLogWords, shortOperation } from '../words/log-words.js';
+import { shortOperation } from '../words/log-words.js';
 import { formatFirstValues, formatNodes, formatQuantity, restartText } from '../words/words.js';
 import {
   decisionSentences,
@@ -10,10 +10,12 @@ import {
   leadershipSentence,
   type LogSentenceContext,
   proposalSentences,
+  recoveredLogWords,
   sendSentence,
 } from './log-sentences.js';
 import type { LogTracker } from './log-tracker.js';
 import { debug, info, type Sentence, type SentenceContext, warning } from './sentence.js';
+import { readDisk } from '../trace/step-events.js';
 
 /** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function broadcastSentences(
@@ -52,10 +54,7 @@ function inputSentence(
   if (role === 'a' && !canVote) {
     return warning(`${starts} without its original disk: it may have forgotten promises, so its votes no longer count`);
   }
-  const held = recoveredLogWords(
-    recovered.filter((each) => !isSingleDecreeRecord(each)),
-    ballotText,
-  );
+  const held = recoveredLogWords(readDisk(recovered), ballotText);
   return info(held === '' ? starts : `${starts}; its disk held ${held}`);
 }
 

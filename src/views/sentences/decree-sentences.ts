@@ -7,23 +7,16 @@ import {
   type NodeId,
   type Proposal,
 } from '../../paxos/ballot.js';
-import {
-  type Effect,
-  type Input,
-  isSingleDecreeRecord,
-  isLogEffect,
-  type PersistRecord,
-  unreachable,
-  type SendEffect,
-} from '../../paxos/effect.js';
+import { type Effect, type Input, isLogEffect, unreachable, type SendEffect } from '../../paxos/effect.js';
 import type { Message, RoleLists } from '../../paxos/message.js';
 import { isSlotMessage } from '../../schema/wire/messages.js';
 import type { StepRecord } from '../../schema/trace.js';
-import { findSentMessage, hasEffect, persistsRecord } from '../trace/step.js';
+import { findSentMessage, hasEffect } from '../trace/step.js';
 import { type Sentence, type SentenceContext, debug, info, warning } from './sentence.js';
-import { logEffectWords, logRecordWords } from '../words/log-words.js';
+import { logEffectWords } from '../words/log-words.js';
 import { ignoredReasonWords, messageWords } from '../words/message-words.js';
 import { formatList, formatNodes, proposalWords, restartText } from '../words/words.js';
+import { type DiskEvent, hasEvent, readDisk } from '../trace/step-events.js';
 
 type NodeLabel = (node: NodeId) => string;
 
@@ -93,23 +86,22 @@ function bootSentence(
     return warning(`${restarts}: it might break a promise or reuse a ballot, so it no longer votes or proposes`);
   }
   if (input.incarnation === 1 && input.recovered.length === 0) return debug('starts');
-  const held = recoveredStateText(input.recovered, ballotText);
+  const held = recoveredStateText(readDisk(input.recovered), ballotText);
   return info(`${restartText(input.incarnation)}; its disk held ${held === '' ? 'nothing yet' : held}`);
 }
 
 /**
- * Describes the recovered state. The disk may hold records from several decrees, so only the newest record of each type
+ * Describes the recovered state. The disk may hold records from several decrees, so only the newest event of each type
  * is shown.
  */
-function recoveredStateText(recovered: readonly PersistRecord[], ballotText: BallotFormatter): string {
+function recoveredStateText(recovered: readonly DiskEvent[], ballotText: BallotFormatter): string {
   const last = new Map<string, string>();
-  for (const record of recovered) {
-    if (!isSingleDecreeRecord(record)) last.set(record.type, logRecordWords(record, ballotText));
-    else if (record.type === 'round') last.set(record.type, `its last round number (${record.round})`);
-    else if (record.type === 'promised') last.set(record.type, `its promise for ballot ${ballotText(record.ballot)}`);
-    else {
-      const what = record.type === 'accepted' ? 'its vote for' : 'the decision';
-      last.set(record.type, `${what} ${proposalWords(record.proposal, ballotText)}`);
+  for (const event of recovered) {
+    if (event.type === 'began-round') last.set(event.type, `its last round number (${event.round})`);
+    else if (event.type === 'promised') last.set(event.type, `its promise for ballot ${ballotText(event.ballot)}`);
+    else if ('proposal' in event) {
+      const what = event.type === 'accepted' ? 'its vote for' : 'the decision';
+      last.set(event.type, `${what} ${proposalWords(event.proposal, ballotText)}`);
     }
   }
   return formatList([...last.values()]);
@@ -313,7 +305,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'request':
       return hasEffect(record, 'submit') ? null : repeatedMessageSentence(to, message, context);
     case 'prepare':
-      if (!persistsRecord(record, 'round')) return repeatedMessageSentence(to, message, context);
+      if (!hasEvent(record, 'began-round')) return repeatedMessageSentence(to, message, context);
       return info(`prepares ballot ${ballotText(message.ballot)}: asks ${formatNodes(to, label)} for promises`);
     case 'promise':
       return promiseSentence(to, message, record, context);
@@ -380,7 +372,7 @@ const isRepeatedVote = (
   message: Message,
   record: StepRecord,
   { voteTracker }: SentenceContext,
-): boolean => !persistsRecord(record, written) && voteTracker?.hasSentBefore(record.node, message) !== false;
+): boolean => !hasEvent(record, written) && voteTracker?.hasSentBefore(record.node, message) !== false;
 
 function rejectionText(
   to: readonly NodeId[],

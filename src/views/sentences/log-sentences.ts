@@ -17,6 +17,7 @@ import {
 import type { LogTracker } from './log-tracker.js';
 import { findSentMessage } from '../trace/step.js';
 import { debug, info, type Sentence, type SentenceContext, warning } from './sentence.js';
+import type { DiskEvent } from '../trace/step-events.js';
 
 export type LogSentenceContext = {
   readonly record: StepRecord;
@@ -45,6 +46,24 @@ export const isPrepareInput = (input: Input): boolean =>
  */
 export const infoOnce = (logTracker: LogTracker, text: string, key: string, detail?: string): Sentence =>
   logTracker.isFirstMention(key, detail) ? info(text) : debug(text);
+
+/** Describes the state that a node's disk contained at its start. The text is empty for an empty disk. */
+export function recoveredLogWords(recovered: readonly DiskEvent[], ballotText: BallotFormatter): string {
+  let promised: string | null = null;
+  let snapshot: string | null = null;
+  let [accepted, decided] = [-1, -1];
+  for (const event of recovered) {
+    if ('ballot' in event) promised = `its promise for ballot ${ballotText(event.ballot)}`;
+    if (event.type === 'accepted') accepted = Math.max(accepted, event.first + event.values.length - 1);
+    if (event.type === 'saved-decisions') decided = Math.max(decided, event.end - 1);
+    if (event.type === 'saved-snapshot') snapshot = `a snapshot of the slots below ${event.end}`;
+  }
+  const parts = [promised, snapshot].filter((part) => part !== null);
+  if (accepted >= 0) parts.push(`its votes up to slot ${accepted}`);
+  if (decided >= 0) parts.push(`decisions up to slot ${decided}`);
+  if (parts.length === 0 && recovered.some(({ type }) => type === 'saved-members')) return 'the list of members';
+  return formatList(parts);
+}
 
 // Sentences about leaders.
 

@@ -3,10 +3,10 @@
  * log-sentences.ts.
  */
 import type { NodeId, Slot } from '../../paxos/ballot.js';
-import { type Effect, type Input, isSingleDecreeRecord } from '../../paxos/effect.js';
+import type { Effect, Input } from '../../paxos/effect.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { isChatPoll } from '../words/app-usage.js';
-import { formatSlots, recoveredLogWords, shortOperation, workloadWords } from '../words/log-words.js';
+import { formatSlots, shortOperation, workloadWords } from '../words/log-words.js';
 import { plainResult } from '../words/recorded-words.js';
 import { formatNodes, restartText } from '../words/words.js';
 import {
@@ -18,12 +18,14 @@ import {
   type LogSentenceContext,
   membersSentence,
   proposalSentences,
+  recoveredLogWords,
   sendSentence,
   snapshotSentence,
 } from './log-sentences.js';
 import type { LogTracker } from './log-tracker.js';
 import { findSentMessage, hasEffect, receiversOf } from '../trace/step.js';
 import { debug, info, type Sentence, type SentenceContext, warning } from './sentence.js';
+import { readDisk } from '../trace/step-events.js';
 
 /** Returns the event log's sentences for one step of a node. Call `logTracker.fold(record)` first. */
 export function replicaSentences(
@@ -95,8 +97,7 @@ function bootSentence(
     );
   }
   if (incarnation === 1 && recovered.length === 0) return info('starts');
-  const records = recovered.flatMap((each) => (isSingleDecreeRecord(each) ? [] : [each]));
-  const held = recoveredLogWords(records, ballotText) || 'nothing yet';
+  const held = recoveredLogWords(readDisk(recovered), ballotText) || 'nothing yet';
   return info(isStateDump(record) ? `${wasRunning}; it holds ${held}` : `${restarts}; its disk held ${held}`);
 }
 

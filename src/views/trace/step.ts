@@ -1,6 +1,6 @@
-/** Reads a step of the trace: which effects it had, what it persisted, and who sent what to whom. */
+/** Reads a step of the trace: which effects it had, and who sent what to whom. */
 import type { NodeId } from '../../paxos/ballot.js';
-import type { Effect, PersistRecord } from '../../paxos/effect.js';
+import type { Effect } from '../../paxos/effect.js';
 import type { Message, MessageType } from '../../paxos/message.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
@@ -9,9 +9,6 @@ type StepEffects = Pick<StepRecord, 'effects'>;
 
 export const hasEffect = ({ effects }: StepEffects, type: Effect['type']): boolean =>
   effects.some((effect) => effect.type === type);
-
-export const persistsRecord = ({ effects }: StepEffects, type: PersistRecord['type']): boolean =>
-  effects.some((effect) => effect.type === 'persist' && effect.record.type === type);
 
 /** Returns the first message of this type that the step sends, or null. */
 export function findSentMessage<Type extends MessageType>(

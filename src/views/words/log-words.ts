@@ -1,13 +1,6 @@
-/** Short descriptions of the timers, disk records and effects of a replicated log. */
+/** Short descriptions of the timers and effects of a replicated log. */
 import type { BallotFormatter, NodeId, Proposal, Slot } from '../../paxos/ballot.js';
-import {
-  type Effect,
-  type LogEffect,
-  type LogRecord,
-  type LogTimer,
-  type Timer,
-  unreachable,
-} from '../../paxos/effect.js';
+import { type Effect, type LogEffect, type LogTimer, type Timer, unreachable } from '../../paxos/effect.js';
 import { type Command, commandsOf, noOp } from '../../paxos/encoding/command.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
 import type { Workload } from '../../paxos/settings/workload.js';
@@ -132,29 +125,6 @@ const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   learn: 'asks for the slots that it has missed',
 };
 
-export function logRecordWords(record: LogRecord, ballotText: BallotFormatter): string {
-  switch (record.type) {
-    case 'log-round':
-      return `round ${record.round}`;
-    case 'log-promised':
-      return `promised ${ballotText(record.ballot)}`;
-    case 'log-accepted':
-      return `accepted ${ballotText(record.ballot)} in ${slotWords(record.first, record.values.length)}`;
-    case 'log-decided':
-      return `decided ${slotWords(record.first, record.proposals.length)}`;
-    case 'log-known':
-      return `decided below slot ${record.decided}`;
-    case 'log-members':
-      return `members of ${record.configurations.map(({ number }) => `configuration ${number}`).join(', ')}`;
-    case 'log-snapshot':
-      return `snapshot below slot ${record.slot}`;
-    case 'checkpoint':
-      return `checkpoint of ${record.records.map((each) => logRecordWords(each, ballotText)).join(', ')}`;
-    default:
-      return unreachable(record);
-  }
-}
-
 /**
  * Describes an effect. Scenario files store these descriptions, and a replay compares against them. If you change a
  * description, add the old wording to src/sim/scenario/released-wording.ts, so that older scenarios still pass.
@@ -214,30 +184,6 @@ export function formatSlots(slots: readonly number[]): string {
 }
 
 export const formatDigest = (digest: number): string => digest.toString(16).padStart(8, '0');
-
-/** Describes the state that a replica's disk contained at its start. The text is empty for an empty disk. */
-export function recoveredLogWords(records: readonly LogRecord[], ballotText: BallotFormatter): string {
-  let promised: string | null = null;
-  let members: string | null = null;
-  let snapshot: string | null = null;
-  let [accepted, decided] = [-1, -1];
-  for (const record of records.flatMap((each) => (each.type === 'checkpoint' ? each.records : [each]))) {
-    if (record.type === 'log-promised') promised = `its promise for ballot ${ballotText(record.ballot)}`;
-    if (record.type === 'log-members') members = 'the list of members';
-    if (record.type === 'log-snapshot') snapshot = `a snapshot of the slots below ${record.slot}`;
-    if (record.type === 'log-accepted') {
-      promised = `its promise for ballot ${ballotText(record.ballot)}`;
-      accepted = Math.max(accepted, record.first + record.values.length - 1);
-    }
-    if (record.type === 'log-decided') decided = Math.max(decided, record.first + record.proposals.length - 1);
-    if (record.type === 'log-known') decided = Math.max(decided, record.decided - 1);
-  }
-  const parts = [promised, snapshot];
-  if (accepted >= 0) parts.push(`its votes up to slot ${accepted}`);
-  if (decided >= 0) parts.push(`decisions up to slot ${decided}`);
-  const told = parts.flatMap((part) => part ?? []);
-  return formatList(told.length === 0 && members !== null ? [members] : told);
-}
 
 /**
  * Describes a workload, as in "16 at a time, 64 bytes each, 20% reads" or "4 operations in 2 sequences".
