@@ -5,11 +5,11 @@
 import type { BallotFormatter } from '../../paxos/ballot.js';
 import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import type { Protocol } from '../../paxos/configuration.js';
-import type { Effect, PersistRecord } from '../../paxos/effect.js';
 import type { ProcessRecord, StepRecord } from '../../schema/trace.js';
 import { shortHostedMessageWords } from '../../views/words/hosted-words.js';
 import { batchWords, shortOperation, slotWords } from '../../views/words/log-words.js';
 import { proposalWords } from '../../views/words/words.js';
+import { readEffect, type StepEvent } from '../../views/trace/step-events.js';
 
 export type MarkType =
   | 'submit'
@@ -27,12 +27,16 @@ export type MarkType =
 
 export type Mark = { readonly type: MarkType; readonly text: string };
 
+type MarkOfEvent = (event: StepEvent, ballotText: BallotFormatter) => Mark | null;
+
 export function marksOfStep(
   { input, effects }: StepRecord,
   protocol: Protocol,
   ballotText: BallotFormatter,
 ): readonly Mark[] {
-  const marks = abbreviateMarks(effects.flatMap((effect) => markByProtocol[protocol](effect, ballotText) ?? []));
+  const marks = abbreviateMarks(
+    effects.flatMap((effect) => markByProtocol[protocol](readEffect(effect), ballotText) ?? []),
+  );
   if (input.type !== 'boot' || input.incarnation === 1) return marks;
   return [{ type: 'restart', text: input.canVote ? 'restarted' : 'restarted, no vote' }, ...marks];
 }
@@ -59,23 +63,30 @@ function abbreviateMarks(marks: readonly Mark[]): readonly Mark[] {
 }
 
 /**
- * Returns a function that turns an effect into a mark, a short text on the node's lifeline. `isLog` selects the
+ * Returns a function that turns an event into a mark, a short text on the node's lifeline. `isLog` selects the
  * wording: a slot of a replicated log holds a batch of commands, while a single decree holds one value.
  */
 const paxosMark =
-  (isLog: boolean) =>
-  (effect: Effect, ballotText: BallotFormatter): Mark | null => {
-    switch (effect.type) {
+  (isLog: boolean): MarkOfEvent =>
+  (event, ballotText) => {
+    switch (event.type) {
       case 'submit':
-        return { type: 'submit', text: `wants ${effect.value}` };
+        return { type: 'submit', text: `wants ${event.value}` };
       case 'invoke':
-        return { type: 'submit', text: `wants ${shortOperation(effect.operation)}` };
+        return { type: 'submit', text: `wants ${shortOperation(event.operation)}` };
       case 'respond':
-        return { type: 'submit', text: `gets ${shortOperation(effect.result)}` };
-      case 'persist':
-        return persistRecordMark(effect.record, ballotText);
+        return { type: 'submit', text: `gets ${shortOperation(event.result)}` };
+      case 'promised':
+        return { type: 'promise', text: `promised ${ballotText(event.ballot)}` };
+      case 'accepted': {
+        if (event.decree !== null)
+          return { type: 'accept', text: `accepted ${proposalWords(event.proposal, ballotText)}` };
+        const { ballot, first, values } = event;
+        const what = values.length === 1 ? `: ${batchWords(values[0] ?? '')}` : '';
+        return { type: 'accept', text: `accepted ${ballotText(ballot)} ${slotWords(first, values.length)}${what}` };
+      }
       case 'propose': {
-        const { decree, proposal, adoptedFrom } = effect;
+        const { decree, proposal, adoptedFrom } = event;
         const { ballot, value } = proposal;
         const what = isLog
           ? `slot ${decree}: ${batchWords(value)} in ${ballotText(ballot)}`
@@ -83,46 +94,26 @@ const paxosMark =
         return { type: 'propose', text: `${adoptedFrom === null ? 'proposes' : 'adopts'} ${what}` };
       }
       case 'preempted':
-        return { type: 'preempted', text: `pre-empted by ${ballotText(effect.by)}` };
-      case 'elected':
-        return { type: 'lead', text: 'wins the election' };
-      case 'adopted':
-        return { type: 'lead', text: `leads with ballot ${ballotText(effect.ballot)}` };
-      case 'chosen':
-        return { type: 'decide', text: `chosen ${effect.proposal.value}` };
-      case 'decide': {
-        const { decree, proposal, counted } = effect;
+        return { type: 'preempted', text: `pre-empted by ${ballotText(event.by)}` };
+      case 'became-leader':
+        if (event.ballot === null) return { type: 'lead', text: 'wins the election' };
+        return { type: 'lead', text: `leads with ballot ${ballotText(event.ballot)}` };
+      case 'learned': {
+        const { decree, proposal, counted, asProposer } = event;
         const what = isLog ? `slot ${decree}: ${batchWords(proposal.value)}` : proposal.value;
-        return { type: 'decide', text: `${counted ? 'learns' : 'told'} ${what}` };
+        return { type: 'decide', text: `${asProposer ? 'chosen' : counted ? 'learns' : 'told'} ${what}` };
       }
       case 'snapshot':
         return {
           type: 'keep',
-          text: `${effect.installed ? 'installs' : 'takes'} a snapshot of the slots below ${effect.decree}`,
+          text: `${event.installed ? 'installs' : 'takes'} a snapshot of the slots below ${event.decree}`,
         };
       default:
         return null; // Everything else gets no mark.
     }
   };
 
-function persistRecordMark(record: PersistRecord, ballotText: BallotFormatter): Mark | null {
-  switch (record.type) {
-    case 'promised':
-    case 'log-promised':
-      return { type: 'promise', text: `promised ${ballotText(record.ballot)}` };
-    case 'accepted':
-      return { type: 'accept', text: `accepted ${proposalWords(record.proposal, ballotText)}` };
-    case 'log-accepted': {
-      const { ballot, first, values } = record;
-      const what = values.length === 1 ? `: ${batchWords(values[0] ?? '')}` : '';
-      return { type: 'accept', text: `accepted ${ballotText(ballot)} ${slotWords(first, values.length)}${what}` };
-    }
-    default:
-      return null;
-  }
-}
-
-const markByProtocol: { readonly [Name in Protocol]: (effect: Effect, ballotText: BallotFormatter) => Mark | null } = {
+const markByProtocol: { readonly [Name in Protocol]: MarkOfEvent } = {
   decrees: paxosMark(false),
   log: paxosMark(true),
   broadcast: paxosMark(true),
@@ -130,16 +121,16 @@ const markByProtocol: { readonly [Name in Protocol]: (effect: Effect, ballotText
   course: studentProgramMark,
 };
 
-function hostedProgramMark(effect: Effect): Mark | null {
-  if (effect.type === 'decide') return { type: 'decide', text: `decides ${effect.proposal.value}` };
-  if (effect.type === 'invoke') return { type: 'submit', text: `wants ${shortHostedMessageWords(effect.operation)}` };
-  return effect.type === 'respond' ? { type: 'submit', text: `gets ${shortHostedMessageWords(effect.result)}` } : null;
+function hostedProgramMark(event: StepEvent): Mark | null {
+  if (event.type === 'learned') return { type: 'decide', text: `decides ${event.proposal.value}` };
+  if (event.type === 'invoke') return { type: 'submit', text: `wants ${shortHostedMessageWords(event.operation)}` };
+  return event.type === 'respond' ? { type: 'submit', text: `gets ${shortHostedMessageWords(event.result)}` } : null;
 }
 
-function studentProgramMark(effect: Effect): Mark | null {
-  if (effect.type === 'invoke') return { type: 'submit', text: `submits ${textOfBytes(effect.operation)}` };
-  if (effect.type !== 'chat-log' || effect.lines.length === 0) return null;
-  return { type: 'decide', text: `learns ${effect.lines.map(textOfBytes).join(', ')}` };
+function studentProgramMark(event: StepEvent): Mark | null {
+  if (event.type === 'invoke') return { type: 'submit', text: `submits ${textOfBytes(event.operation)}` };
+  if (event.type !== 'chat-log' || event.lines.length === 0) return null;
+  return { type: 'decide', text: `learns ${event.lines.map(textOfBytes).join(', ')}` };
 }
 
 export function markOfProcess({ event }: ProcessRecord): Mark | null {
