@@ -5,8 +5,8 @@
 import type { Decree } from '../paxos/ballot.js';
 import type { StepRecord, TraceRecord, ProcessEvent } from '../schema/trace.js';
 import { type DecisionUnit, decisionUnitOf } from '../paxos/configuration.js';
-import type { Effect } from '../paxos/effect.js';
 import { keepNewest } from '../paxos/update.js';
+import { readEffect, type StepEvent } from '../views/trace/step-events.js';
 
 /** Number of events between two index entries. */
 const defaultIndexSpacing = 8_000;
@@ -126,9 +126,10 @@ function changesClusterState(record: TraceRecord): boolean {
 
 function stepChangesClusterState({ input, effects }: StepRecord): boolean {
   if (input.type === 'boot' || (input.type === 'message' && input.message.type === 'slot-promise')) return true;
-  return effects.some(
-    (effect) => effect.type === 'configured' || (effect.type === 'persist' && effect.record.type === 'log-promised'),
-  );
+  return effects.some((effect) => {
+    const event = readEffect(effect);
+    return event.type === 'configured' || (event.type === 'promised' && event.decree === null);
+  });
 }
 
 function highestDecreeIn(record: TraceRecord): number {
@@ -168,7 +169,7 @@ export class Milestones {
         return false;
       case 'step': {
         let isFound = false;
-        for (const effect of record.effects) if (this.#isMilestone(effect)) isFound = true;
+        for (const effect of record.effects) if (this.#isMilestone(readEffect(effect))) isFound = true;
         return isFound;
       }
       case 'process':
@@ -186,32 +187,30 @@ export class Milestones {
     }
   }
 
-  #isMilestone(effect: Effect): boolean {
-    switch (effect.type) {
-      case 'elected':
+  #isMilestone(event: StepEvent): boolean {
+    switch (event.type) {
       case 'preempted':
       case 'scout':
-      case 'adopted':
+      case 'became-leader':
         return true;
       case 'propose':
-        return effect.adoptedFrom !== null || areDecisionsMilestones[this.#decisionUnit];
+        return event.adoptedFrom !== null || areDecisionsMilestones[this.#decisionUnit];
       case 'snapshot':
-        return effect.installed;
+        return event.installed;
       case 'configured': {
-        const isFirst = effect.configuration.number > this.#configured;
-        this.#configured = Math.max(this.#configured, effect.configuration.number);
+        const isFirst = event.configuration.number > this.#configured;
+        this.#configured = Math.max(this.#configured, event.configuration.number);
         return isFirst;
       }
       case 'started': {
-        const isFirst = effect.election > this.#started;
-        this.#started = Math.max(this.#started, effect.election);
+        const isFirst = event.election > this.#started;
+        this.#started = Math.max(this.#started, event.election);
         return isFirst;
       }
-      case 'chosen':
-      case 'decide': {
+      case 'learned': {
         if (!areDecisionsMilestones[this.#decisionUnit]) return false;
-        const isFirst = !this.#decided.has(effect.decree);
-        this.#decided.add(effect.decree);
+        const isFirst = !this.#decided.has(event.decree);
+        this.#decided.add(event.decree);
         keepNewest(this.#decided, knownDecisionsMax);
         return isFirst;
       }
