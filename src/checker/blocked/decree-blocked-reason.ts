@@ -1,8 +1,7 @@
 /** Explains in one sentence why the current decree is not decided. */
 import { paces } from '../../faults/pace.js';
-import { formatBallot, type NodeId } from '../../paxos/ballot.js';
+import { type Ballot, formatBallot, type NodeId } from '../../paxos/ballot.js';
 import { singleDecreeQuorums, type Role } from '../../paxos/configuration.js';
-import { isSingleDecreeRecord, type PersistRecord } from '../../paxos/effect.js';
 import { majorityQuorums, type QuorumSizes } from '../../paxos/quorum.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import type { ClusterView, NodeView } from '../../views/trace/node-view.js';
@@ -16,6 +15,7 @@ import {
   obstacleWords,
 } from './obstacles.js';
 import { forkInto } from '../../views/trace/fork.js';
+import { readEffect } from '../../views/trace/step-events.js';
 
 /** A duel of proposers is reported after this number of pre-emptions. One or two pre-emptions are normal. */
 const duelPreemptionsMin = 4;
@@ -56,20 +56,20 @@ export class DecreeBlockedReason {
       if (!effects.some(({ type }) => type === 'ignored')) this.nodesWithValue.add(node);
     }
     for (const effect of effects) {
-      if (effect.type === 'started') this.activityCount++;
-      if (!('decree' in effect) || effect.decree !== this.decree) {
-        if (effect.type === 'persist') this.#readPersisted(node, effect.record, view);
-        continue;
-      }
-      if (effect.type === 'submit') {
+      const event = readEffect(effect);
+      if (event.type === 'started') this.activityCount++;
+      if (!('decree' in event) || event.decree !== this.decree) continue;
+      if (event.type === 'submit') {
         this.nodesWithValue.add(node);
         this.activityCount++;
-      } else if (effect.type === 'decide' || effect.type === 'chosen') this.activityCount++;
-      else if (effect.type === 'preempted') {
+      } else if (event.type === 'began-round') this.ballots++;
+      else if (event.type === 'accepted') this.#countVote(node, event.ballot, view);
+      else if (event.type === 'learned') this.activityCount++;
+      else if (event.type === 'preempted') {
         this.preemptions++;
         this.preemptedAtMs = atMs;
         this.rivals.add(node);
-        this.rivals.add(effect.by.node);
+        this.rivals.add(event.by.node);
       }
     }
   }
@@ -121,13 +121,10 @@ export class DecreeBlockedReason {
     });
   }
 
-  #readPersisted(node: NodeId, record: PersistRecord, view: ClusterView): void {
-    if (!isSingleDecreeRecord(record) || record.decree !== this.decree) return;
-    if (record.type === 'round') this.ballots++;
-    if (record.type !== 'accepted') return;
-    const ballot = formatBallot(record.proposal.ballot);
-    const voters = (this.votes.get(ballot) ?? new Set()).add(node);
-    this.votes.set(ballot, voters);
+  #countVote(node: NodeId, ballot: Ballot, view: ClusterView): void {
+    const key = formatBallot(ballot);
+    const voters = (this.votes.get(key) ?? new Set()).add(node);
+    this.votes.set(key, voters);
     this.isChosen ||= voters.size >= quorumsOf(view).phase2;
   }
 

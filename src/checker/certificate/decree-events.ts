@@ -9,11 +9,12 @@ import {
   compareBallots,
   formatBallot,
 } from '../../paxos/ballot.js';
-import { type Effect, type Input, isSingleDecreeRecord, type PersistRecord } from '../../paxos/effect.js';
+import type { Input } from '../../paxos/effect.js';
 import type { QuorumSizes } from '../../paxos/quorum.js';
 import type { Message } from '../../paxos/message.js';
 import type { NodeRecord, StepRecord } from '../../schema/trace.js';
 import { getOrAdd } from '../../paxos/update.js';
+import { readDisk, readEffect, type StepEvent } from '../../views/trace/step-events.js';
 
 /** The voters of a decree or slot, and the sizes of their quorums. */
 export type VoterSet = { readonly acceptors: readonly NodeId[]; readonly quorum: QuorumSizes };
@@ -186,7 +187,7 @@ export class LatestDecrees {
     return getOrAdd(this.#eventsByDecree, decree, () => new DecreeEvents(decree));
   }
 
-  recordDecide({ decree, proposal, counted }: Effect & { type: 'decide' }, { node, atMs }: StepRecord): void {
+  recordLearned({ decree, proposal, counted }: StepEvent & { type: 'learned' }, { node, atMs }: StepRecord): void {
     this.getOrAdd(decree)?.recordLearnedDecision({ node, proposal, how: counted ? 'counted' : 'told', atMs });
   }
 }
@@ -201,28 +202,28 @@ export class DecreeEventsFold {
     if (record.kind !== 'step') return;
     if (record.input.type === 'boot') this.#boot(record, record.input);
     if (record.input.type === 'message') this.#message(record, record.input, senderLost);
-    for (const effect of record.effects) this.#effect(record, effect);
+    for (const effect of record.effects) this.#event(record, readEffect(effect));
   }
 
   #boot(record: StepRecord, { recovered, canVote }: Extract<Input, { type: 'boot' }>): void {
     const { node, atMs } = record;
     for (const { promises } of this.latest.allEvents()) promises.restart(node);
-    for (const written of recovered.filter(isSingleDecreeRecord)) {
-      const events = this.latest.getOrAdd(written.decree);
-      if (events === null) continue;
-      if (canVote) this.#persist(events, record, written, true);
-      if (written.type === 'decided')
-        events.recordLearnedDecision({ node, proposal: written.proposal, how: 'recovered', atMs });
+    for (const event of readDisk(recovered)) {
+      if (!('decree' in event) || event.decree === null) continue;
+      const events = this.latest.getOrAdd(event.decree);
+      if (events !== null && canVote) this.#promiseOrVote(events, record, event, true);
+      if (event.type === 'saved-decisions')
+        events?.recordLearnedDecision({ node, proposal: event.proposal, how: 'recovered', atMs });
     }
   }
 
-  #persist(events: DecreeEvents, { node, atMs }: StepRecord, written: PersistRecord, isRecovered = false): void {
+  #promiseOrVote(events: DecreeEvents, { node, atMs }: StepRecord, event: StepEvent, isRecovered: boolean): void {
     if (!this.acceptors.has(node)) return;
-    if (written.type === 'promised') events.promises.record(node, written.ballot);
-    if (written.type !== 'accepted') return;
-    const vote = { acceptor: node, atMs, ...events.promises.beforeVoteOf(node), heardBy: null };
-    events.recordVote(written.proposal, isRecovered ? { ...vote, isRecovered } : vote);
-    events.promises.record(node, written.proposal.ballot);
+    if (event.type === 'accepted' && event.decree !== null) {
+      const vote = { acceptor: node, atMs, ...events.promises.beforeVoteOf(node), heardBy: null };
+      events.recordVote(event.proposal, isRecovered ? { ...vote, isRecovered } : vote);
+    }
+    if (event.type === 'promised' || event.type === 'accepted') events.promises.record(node, event.ballot);
   }
 
   #message(record: StepRecord, input: Extract<Input, { type: 'message' }>, senderLost: boolean): void {
@@ -241,44 +242,32 @@ export class DecreeEventsFold {
     if (senderLost) inferLostReport(events, record, from, message, this.acceptors);
   }
 
-  #effect(record: StepRecord, effect: Effect): void {
+  #event(record: StepRecord, event: StepEvent): void {
     const { node, atMs } = record;
-    switch (effect.type) {
-      case 'persist': {
-        const written = effect.record;
-        if (!isSingleDecreeRecord(written)) break;
-        const events = this.latest.getOrAdd(written.decree);
-        if (written.type === 'round') events?.ballot({ round: written.round, node });
-        else if (events !== null) this.#persist(events, record, written);
+    // Record sent promises, too: a broken acceptor may send one that it never wrote to disk.
+    if (event.type === 'send' && event.message.type === 'promise' && this.acceptors.has(node))
+      this.latest.getOrAdd(event.message.decree)?.promises.record(node, event.message.ballot);
+    if (!('decree' in event) || event.decree === null) return;
+    const events = this.latest.getOrAdd(event.decree);
+    if (events === null) return;
+    switch (event.type) {
+      case 'submit':
+        events.recordSubmission({ client: node, proposer: event.proposer, value: event.value, atMs });
         break;
-      }
-      case 'send':
-        // Record sent promises, too: a broken acceptor may send one that it never wrote to disk.
-        if (effect.message.type === 'promise' && this.acceptors.has(node))
-          this.latest.getOrAdd(effect.message.decree)?.promises.record(node, effect.message.ballot);
+      case 'began-round':
+        events.ballot({ round: event.round, node });
         break;
-      case 'submit': {
-        const { proposer, value, decree } = effect;
-        this.latest.getOrAdd(decree)?.recordSubmission({ client: node, proposer, value, atMs });
+      case 'promised':
+      case 'accepted':
+        this.#promiseOrVote(events, record, event, false);
         break;
-      }
       case 'propose': {
-        const events = this.latest.getOrAdd(effect.decree);
-        if (events === null) break;
-        const promises = [...events.ballot(effect.proposal.ballot).promises];
-        events.proposal(effect.proposal).phaseTwoStart ??= { atMs, adoptedFrom: effect.adoptedFrom, promises };
+        const promises = [...events.ballot(event.proposal.ballot).promises];
+        events.proposal(event.proposal).phaseTwoStart ??= { atMs, adoptedFrom: event.adoptedFrom, promises };
         break;
       }
-      case 'chosen':
-        this.latest.getOrAdd(effect.decree)?.recordLearnedDecision({
-          node,
-          proposal: effect.proposal,
-          how: 'counted',
-          atMs,
-        });
-        break;
-      case 'decide':
-        this.latest.recordDecide(effect, record);
+      case 'learned':
+        this.latest.recordLearned(event, record);
         break;
     }
   }

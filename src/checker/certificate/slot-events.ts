@@ -12,7 +12,7 @@ import {
   decreeNumber,
   formatBallot,
 } from '../../paxos/ballot.js';
-import type { Effect, Input } from '../../paxos/effect.js';
+import type { Input } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
 import { commandsOf } from '../../paxos/encoding/command.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
@@ -27,6 +27,7 @@ import {
 } from './decree-events.js';
 import { diskContentOf } from '../log/recovery.js';
 import { getOrAdd, keepNewest } from '../../paxos/update.js';
+import { readEffect, type StepEvent } from '../../views/trace/step-events.js';
 
 /** A command that a client sent. */
 export type ClientCall = {
@@ -76,7 +77,7 @@ export class SlotEventsFold {
     const { input } = record;
     if (input.type === 'boot') this.#boot(record, input);
     if (input.type === 'message') this.#message(record, input.from, input.message, senderLost);
-    for (const effect of record.effects) this.#effect(record, effect);
+    for (const effect of record.effects) this.#event(record, readEffect(effect));
   }
 
   #boot({ node, atMs }: StepRecord, { recovered }: Input & { type: 'boot' }): void {
@@ -116,14 +117,14 @@ export class SlotEventsFold {
     }
   }
 
-  #effect(record: StepRecord, effect: Effect): void {
+  #event(record: StepRecord, event: StepEvent): void {
     const { node, atMs } = record;
-    switch (effect.type) {
-      case 'persist': {
-        const written = effect.record;
-        if (written.type === 'log-promised') this.#highestPromises.record(node, written.ballot);
-        if (written.type !== 'log-accepted') break;
-        const { ballot, first, values } = written;
+    switch (event.type) {
+      case 'promised':
+        this.#highestPromises.record(node, event.ballot);
+        break;
+      case 'accepted': {
+        const { ballot, first, values } = event;
         const vote = { acceptor: node, atMs, ...this.#highestPromises.beforeVoteOf(node), heardBy: null };
         for (const [index, value] of values.entries())
           this.latest.getOrAdd(decreeNumber(first + index))?.recordVote({ ballot, value }, vote);
@@ -131,24 +132,24 @@ export class SlotEventsFold {
         break;
       }
       case 'propose': {
-        const { decree, proposal, adoptedFrom } = effect;
+        const { decree, proposal, adoptedFrom } = event;
         const promises = this.#promisesFor(proposal.ballot, decree);
         const events = this.latest.getOrAdd(decree);
         if (events !== null) events.proposal(proposal).phaseTwoStart ??= { atMs, adoptedFrom, promises };
         break;
       }
-      case 'decide':
-        this.latest.recordDecide(effect, record);
+      case 'learned':
+        this.latest.recordLearned(event, record);
         break;
       case 'configured': {
-        const { configuration } = effect;
+        const { configuration } = event;
         if (this.#configurations.some(({ number }) => number === configuration.number)) break;
         this.#configurations.push(configuration);
         this.#configurations.sort((a, b) => a.number - b.number);
         break;
       }
       case 'invoke':
-        this.#calls.set(`${effect.session}.${effect.sequence}`, { client: node, operation: effect.operation, atMs });
+        this.#calls.set(`${event.session}.${event.sequence}`, { client: node, operation: event.operation, atMs });
         keepNewest(this.#calls, callsMax);
         break;
     }
