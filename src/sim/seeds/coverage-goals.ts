@@ -13,6 +13,7 @@ import type { Message } from '../../paxos/message.js';
 import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import { memberIdStride } from '../../paxos/members.js';
 import { getOrAdd } from '../../paxos/update.js';
+import { hasEvent, readDisk } from '../../views/trace/step-events.js';
 
 /** The goals, in the order of the report. */
 const logOnlyCoverageGoals = [
@@ -43,11 +44,9 @@ const logOnlyCoverageGoals = [
 type LogCoverageGoal = (typeof logOnlyCoverageGoals)[number];
 
 /**
- * Whether the effect shows that a node has learned a new decision. Learners emit `decide`. The acceptors of an atomic
- * broadcast instead persist a `log-known` record, which says up to which slot the log is decided.
+ * Whether a node learns a new decision in the step. The acceptors of an atomic broadcast only save it to their disk.
  */
-const isNewDecision = (effect: Effect): boolean =>
-  effect.type === 'decide' || (effect.type === 'persist' && effect.record.type === 'log-known');
+const hasNewDecision = (step: StepRecord): boolean => hasEvent(step, 'learned') || hasEvent(step, 'saved-decisions');
 
 const acceptsMoreSlotsThan =
   (slots: number) =>
@@ -70,16 +69,17 @@ class LogCoverage {
 
   constructor(private readonly markCovered: (name: LogCoverageGoal) => void) {}
 
-  observeStep({ node, input, effects, incarnation }: StepRecord): void {
+  observeStep(step: StepRecord): void {
+    const { node, input, effects, incarnation } = step;
     if (input.type === 'boot') {
       this.#disks.set(node, input.disk ?? '');
-      if (input.recovered.some(({ type }) => type === 'log-snapshot' || type === 'checkpoint')) {
+      if (readDisk(input.recovered).some(({ type }) => type === 'saved-snapshot')) {
         this.markCovered('a restart from a snapshot');
       }
     }
     if (input.type === 'message') {
       this.#message(input.message);
-      if (input.message.type === 'heartbeat' && effects.some(isNewDecision))
+      if (input.message.type === 'heartbeat' && hasNewDecision(step))
         this.markCovered('a decision told with a heartbeat');
       if (input.message.type === 'slot-accept' && effects.some(acceptsMoreSlotsThan(input.message.values.length))) {
         this.markCovered('votes of several steps in one message');
