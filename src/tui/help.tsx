@@ -84,8 +84,8 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '● ►',
     text:
-      'in the diagram, the dot marks the node that sends or acts. An arrow ends at the node that received the ' +
-      'message ("3►" stands for three messages)',
+      'in the diagram, a message goes from the dot (its sender) to the arrowhead (its receiver). "3►" stands for ' +
+      'three messages. A dot without an arrow marks a node that acts without sending',
     hint: 'arrows',
   },
   {
@@ -146,15 +146,15 @@ const symbolHelp: readonly HelpLine[] = [
   },
   {
     keys: 'in 6 s',
-    text: "a countdown: the node's next request is due in at most this time (here 6 seconds)",
+    text: 'a countdown: the node will send its next request within 6 s',
   },
   { keys: 'retry 6s', text: 'the node got no answer, and will send its message again within 6 s' },
   { keys: 'wait 6s', text: 'the node waits for a timer that fires within 6 s, for example to start an election' },
   {
     keys: 'sent token 10',
     text:
-      "at startup, the nodes hold an election by sending candidates' ids from neighbour to neighbour. This node " +
-      'has sent the id 10 to its neighbour',
+      'this node has nominated node 10 in the startup election. Each nomination (a "token") is passed on from node ' +
+      'to node',
   },
   { keys: 'asks 55', text: 'the client wants the value 55 to be chosen' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
@@ -211,9 +211,7 @@ const logWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'bootstrap-empty',
-    text:
-      'before replicas form a new cluster, they check that they have not formed one before. This reply means "my ' +
-      'disk is empty, and I know of no cluster"',
+    text: 'the reply to bootstrap-probe that means "my disk is empty, and I know of no cluster"',
   },
   { keys: 'catch-up', text: 'a message that asks other nodes for decisions that the sender may have missed' },
   { keys: 'catching up', text: 'the node is behind, and is fetching the decisions that it missed' },
@@ -248,14 +246,14 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'top',
     text:
-      'this column shows where the acceptor\'s unused slots begin. For example, "42" means that all of the ' +
-      "acceptor's votes are in slots below 42",
+      'this column shows how far the acceptor has voted. For example, "42" means that its votes are all in slots ' +
+      'below 42',
   },
   {
     keys: '1 check pending',
     text:
-      'paxos-tui checks what the learners print, and one of its checks has no result yet. For example, a learner ' +
-      'may still be printing values',
+      'one check of the learners\' output has neither passed nor failed yet. For example, the check "all learned" ' +
+      'waits until the learners have printed every value',
   },
   {
     keys: 'same order',
@@ -285,9 +283,9 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'burst',
     text:
-      'a burst is a short outage of a link. With "burst 5% leave 25% lose 80%", at each message a working link ' +
-      'has a 5% chance to fail, and a failed link has a 25% chance to recover; a failed link loses 80% of the ' +
-      'messages (default: all)',
+      'a burst is a short outage of a link. "burst 5%" gives each message a 5% chance to start a burst. "leave 25%" ' +
+      'gives each later message a 25% chance to end the burst. A burst loses all of its messages, unless you set a ' +
+      'share such as "lose 80%"',
   },
   {
     keys: 'load 100 64b 20%',
@@ -337,12 +335,12 @@ const playWordHelp: readonly HelpLine[] = [
   {
     keys: '1.Amy',
     text:
-      "Amy's ballot in round 1. The higher round wins, so 2.Amy beats 1.Ben. If the rounds are equal, " +
-      'the name that is listed later in the Friends table wins',
+      "this is Amy's ballot in round 1. A higher round wins, so 2.Amy beats 1.Ben. Within a round, 1.Ben beats " +
+      '1.Amy, because Ben comes after Amy in the Friends table',
   },
   {
     keys: 'promised',
-    text: 'the node has promised to reject all ballots below the ballot in this column, even after a crash',
+    text: 'the highest ballot that the node has promised. The node rejects all lower ballots, even after a crash',
   },
   {
     keys: 'accepted',

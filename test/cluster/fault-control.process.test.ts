@@ -102,7 +102,7 @@ describe('faults of a running cluster', () => {
       'at 2 ms, as planned in the preset: end the partition',
       'at 3 ms, as planned in the preset: cut the link from p0 to a1',
       'at 4 ms, as planned in the preset: ' +
-        'a2 will crash on receiving the next prepare message, halfway through writing to disk',
+        'a2 will crash while handling the next prepare message, halfway through writing to disk',
       'at 5 ms, as planned in the preset: a lying disk for a3',
     ]);
   });

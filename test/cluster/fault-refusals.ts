@@ -37,7 +37,7 @@ export const faultRefusals: readonly (readonly [SessionRequest, string])[] = [
   ],
   [
     { type: 'plan-crash', node: at(1), crash: { ...crash, nth: 0 } },
-    'the message count must be 1 or more, not 0: 1 crashes at the next message of this type, 2 at the one after it',
+    'the message count must be 1 or more, not 0. Use 1 to crash at the next message of this type',
   ],
   [{ type: 'disk-lies', node: at(8), lies: true }, 'there is no node 8 in this cluster'],
   [{ type: 'disk-lies', node: at(1), lies: false }, 'a1 has an honest disk already'],

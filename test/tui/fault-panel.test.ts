@@ -35,7 +35,7 @@ describe('the panel', () => {
     const text = textOf(run);
     expect(text).toMatch(/In force now\n › loss 20 % on all links +loss 20%\n/);
     expect(text).toMatch(/cut from p0 to a3 +cut p0 -> a3\n/);
-    expect(text).toMatch(/a4 will crash on receiving the next accept message, before writing to disk/);
+    expect(text).toMatch(/a4 will crash while handling the next accept message, before writing to disk/);
     expect(text).toMatch(/a2 has a lying disk now: a crash erases data that the disk reported as saved/);
   });
 

@@ -133,7 +133,7 @@ describe('an invalid fault command has an error message', () => {
     [
       'crash a3',
       'Crash at which point? Choose from ' +
-        'before-persist, torn or after-persist (before, during or after a write to disk), or ' +
+        'before-persist (before a disk write), torn (during the write), after-persist (after the write) or ' +
         'before-send (before sending a message).',
     ],
     ['crash a3 befor-persist accept', '"befor-persist" is not a crash point; did you mean before-persist?'],

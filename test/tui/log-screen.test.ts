@@ -309,8 +309,8 @@ describe('a load', () => {
     ['load 120%', 'The share of reads must be 0 to 100 %, not 120.'],
     [
       'load much',
-      '"much" is not understood. Example: "load 100 64b 20% c3" makes client c3 keep 100 operations pending, ' +
-        'of 64 bytes each, with 20% reads. Every part is optional. "load off" stops the load.',
+      '"much" is not understood. Try "load 100" to keep 100 operations pending. You can add a size ("64b"), a share ' +
+        'of reads ("20%") or a client ("c3"). "load off" stops the load.',
     ],
   ])('%s is refused', (text, reason) => {
     expect(commanded(text)).toBe(reason);

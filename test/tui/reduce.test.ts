@@ -167,7 +167,7 @@ describe('the input line', () => {
     expect(requests(['p', '9', '9', 'space', 'p', '7', 'enter'])).toEqual([]);
     expect(requests(['p', 'enter'])).toEqual([]);
     expect(press(run, facts, 'p', 'p', '0', 'enter').state.overlay).toMatchObject({
-      problem: 'Type a value before the proposer\'s name. For example, "99 p0" lets p0 propose 99.',
+      problem: 'The value is missing. To make p0 propose the value 99, type "99 p0".',
     });
   });
 

@@ -31,14 +31,14 @@ test('every typed fault takes effect, and each U undoes the latest one', () => {
   expect(run.requests.at(-1)).toEqual({ type: 'resume', node: p1 });
   expect(run.press('U').notice).toBe('Undone: a2 has a lying disk.');
   expect(run.press('U').notice).toMatch(
-    /^Undone: a4 will crash on receiving the next accept message, halfway through writing to disk/,
+    /^Undone: a4 will crash while handling the next accept message, halfway through writing to disk/,
   );
   expect(inForce(run)).toEqual(typed.slice(0, 3));
   run.press('U', 'U');
   expect(inForce(run)).toEqual(['loss 20%']);
   expect(run.press('U').notice).toBe('Undone: loss of 20 % on all links.');
   expect(inForce(run)).toEqual([]);
-  expect(run.press('U').notice).toBe('There is nothing to undo: no change from this dashboard is left.');
+  expect(run.press('U').notice).toBe('There is nothing to undo. You can undo only changes made in this dashboard.');
 });
 
 test('undoing any sequence of fault changes restores the initial faults', () => {
@@ -123,7 +123,7 @@ test('a refused request affects neither later requests nor undo', () => {
   run.command('reorder 30%');
   expect(inForce(run)).toEqual(['reorder 30%']);
   run.press('U', 'U');
-  expect(run.notice).toBe('There is nothing to undo: no change from this dashboard is left.');
+  expect(run.notice).toBe('There is nothing to undo. You can undo only changes made in this dashboard.');
 });
 
 test('a command that changed nothing adds no undo step', () => {
@@ -132,7 +132,7 @@ test('a command that changed nothing adds no undo step', () => {
   run.press('U');
   expect(inForce(run)).toEqual([]);
   run.command('heal').press('U');
-  expect(run.notice).toBe('There is nothing to undo: no change from this dashboard is left.');
+  expect(run.notice).toBe('There is nothing to undo. You can undo only changes made in this dashboard.');
 });
 
 test('heal removes network faults, and keeps the faults of nodes', () => {
@@ -156,7 +156,7 @@ test('commands that are malformed or have nothing to act on are refused', () => 
   for (const [text, reason] of [
     ['honest a2', 'a2 has an honest disk.'],
     ['spare a2', 'a2 has no planned crash.'],
-    ['undo', 'There is nothing to undo: no change from this dashboard is left.'],
+    ['undo', 'There is nothing to undo. You can undo only changes made in this dashboard.'],
     ['release all', 'Nothing is held.'],
     ['release a2', 'To release all held messages, type "release all". To release only one, press Esc and then h.'],
     ['heal now', '"now" is not understood.'],

@@ -22,11 +22,11 @@ describe('faults that the user sets', () => {
   });
 
   test.each([
-    ['before-persist', 'a2 will crash on receiving the 2nd prepare message from now, before writing to disk'],
-    ['torn-persist', 'a2 will crash on receiving the 2nd prepare message from now, halfway through writing to disk'],
+    ['before-persist', 'a2 will crash while handling the 2nd prepare message from now, before writing to disk'],
+    ['torn-persist', 'a2 will crash while handling the 2nd prepare message from now, halfway through writing to disk'],
     [
       'after-persist',
-      'a2 will crash on receiving the 2nd prepare message from now, after writing to disk but before replying',
+      'a2 will crash while handling the 2nd prepare message from now, after writing to disk but before replying',
     ],
     ['before-send', 'a2 will crash just before sending the 2nd prepare message from now'],
   ] as const)('a crash planned %s', (point, text) => {

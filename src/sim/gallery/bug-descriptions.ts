@@ -83,8 +83,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'wiped-disk-votes': describeBug(
     'promise-monotone',
     'Bug: a node that lost its disk continues to vote, as if it had never promised anything.',
-    'Paxos Made Live (2007), section 5.1, describes this problem and a cure: after losing its disk, a replica ' +
-      'does not vote until it has seen all of Paxos run for a slot that began after its recovery.',
+    'Paxos Made Live (2007), section 5.1, describes this problem and a cure. A replica that lost its disk first only ' +
+      'watches. It votes again after the others have started and decided a new slot.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
@@ -98,8 +98,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'small-phase-2-quorum': describeBug(
     'chosen-means-quorum',
-    'Bug: a value is treated as chosen when the acceptors that voted for it are one short of a quorum. The next ' +
-      'proposer may hear from none of these acceptors, and get a different value chosen.',
+    'A value is chosen only when a quorum has voted for it. Bug: a value is treated as chosen with one vote too few. ' +
+      'So a later ballot may choose a different value.',
   ),
   'skips-prepare': describeBug(
     'safe-at',
@@ -232,9 +232,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'A promise can say "slot 2 is decided, and I deleted it". The leader then proposes nothing for slot 2, and ' +
-      'waits to be told the decision. Bug: after a restart, r2 says this although no other replica knows the ' +
-      'decision. If r2 crashes, the leader waits forever.',
+    'An acceptor may delete a decided slot only when enough replicas have stored the decision. Bug: after a restart, ' +
+      'an acceptor reports a slot as deleted too early. So a new leader may wait forever for that decision.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -266,15 +265,13 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'Leader r0 proposes x for a slot, but leader r1 gets y chosen. Bug: r0 learns of y, but does not step down. ' +
-      'It announces "this slot is decided" without naming the value. A replica that accepted x from r0 assumes that ' +
-      'r0 means x.',
+    'A leader must step down when it learns of a decision in a higher ballot. Bug: the old leader keeps leading. So ' +
+      "a replica may mistake the old leader's proposal for the chosen value.",
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'When a leader announces "slot 5 is decided", replicas assume that its own proposal won. Bug: a leader also ' +
-      'announces this after it loads a snapshot (a copy of the state) that covers slot 5. But the snapshot may ' +
-      "contain another leader's value.",
+    'A leader must step down if it loads a snapshot (a copy of the state) that covers its undecided proposals. Bug: ' +
+      'the leader keeps leading. So a replica may execute a proposal that was never chosen.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -326,9 +323,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A leader works on several slots at once, so a membership change must wait several slots. Bug: a change ' +
-      'decided in slot 5 applies from slot 6. So slot 6 may be decided with the vote of a replica that was just ' +
-      'removed.',
+    'A membership change must not affect slots that may already be in progress. Bug: the change applies from the ' +
+      'very next slot. So the vote of a removed replica may decide a slot.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -336,8 +332,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'A replica that waits to join a cluster already copies the log. Then all members lose their disks and start a ' +
-      'new log. Bug: the members copy old decisions from the waiting replica into the new log.',
+    'A cluster that was set up again from scratch must ignore its old log. Bug: the members copy decisions from a ' +
+      'replica that still has the old log.',
   ),
 };
 
@@ -370,9 +366,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'Two lists of voting acceptors are proposed. Acceptor a1 saves list A, but the cluster adopts list B. Bug: ' +
-      'after a restart, a1 treats list A as adopted, and refuses proposers that use list B. These proposers may ' +
-      'never get a quorum.',
+      'An acceptor must remember which list of voting acceptors is in use. Bug: after a restart, an acceptor follows ' +
+      'a list that was proposed but never adopted. So it refuses proposers that use the correct list.',
     known: null,
   },
   'heeds-unseated-proposers': {
@@ -385,9 +380,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Bug: acceptors tell a new leader "this slot is decided" before they save the decision to disk. So the ' +
-      'leader will never propose for that slot. If the acceptors then restart and forget the decision, nobody can ' +
-      'tell the learners the value.',
+      'An acceptor must save a decision to disk before it reports the slot as decided. Bug: acceptors report the ' +
+      'slot without saving the decision. After they restart, the learners may never get the value.',
     known: null,
   },
   'counts-twins-promises': {
@@ -400,16 +394,15 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer has forgotten its last ballot, so it asks the acceptors what they promised. Bug: it ' +
-      'ignores acceptors that it does not yet know as members. If only those report its last ballot, the proposer ' +
-      'uses that ballot again.',
+      'A restarted proposer must pick a ballot higher than any that the acceptors report. Bug: the proposer ignores ' +
+      'the reports of acceptors that are missing from its list of members. So it may use the same ballot twice.',
     known: null,
   },
   'counts-votes-without-digest': {
     breaks: 'agreement',
     sentence:
-      'To save space, a vote names its value only by a checksum. The value itself reaches learners in another ' +
-      'message. Bug: a learner ignores the checksum. If it has received y, it counts votes for x as votes for y.',
+      'A vote contains a checksum that identifies its value. Bug: a learner ignores the checksum. So the learner may ' +
+      'count votes for one value as votes for another.',
     known: null,
   },
   'tells-each-value-once': {

@@ -168,7 +168,7 @@ const commandPatterns: readonly CommandPattern[] = [
   [
     /^copy (\S+)->(\S+) (.+)$/,
     (from, to, message) =>
-      `${messageWords(from, to, message)} is duplicated. The copy arrives, but the network holds the original.`,
+      `${messageWords(from, to, message)} is duplicated. One copy arrives now, and the other is still held back.`,
   ],
 ];
 

@@ -147,7 +147,9 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
     runWithNode(cluster, name, (node) =>
       completeHeldSync(cluster.world, node)
         ? describeNewRecords(scenario, cluster)
-        : requestRejected(`${name} has no disk write to finish; "sync" finishes a write that "hold-disk" has held`),
+        : requestRejected(
+            `${name} has no disk write to finish. Use "hold-disk" first, to make its next write wait for "sync"`,
+          ),
     ),
   state: (_stage, cluster, [name]) =>
     runWithNode(cluster, name, (node) => commandSucceeded([describeDiskState(cluster, node)])),

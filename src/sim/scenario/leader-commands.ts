@@ -238,7 +238,7 @@ function campaignInBroadcast(election: ScenarioElection): string | null {
   }
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} did not start phase 1: it first asks which acceptors are available, and too few are`;
+    : `${cluster.label(candidate)} did not start phase 1, because it found too few available acceptors`;
 }
 
 /** Completes the election: delivers the candidate's prepares, the voters' promises and the first heartbeat. */

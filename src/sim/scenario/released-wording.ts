@@ -73,6 +73,10 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     datagramRefusalWords({ reason: 'not for this disk' }),
   ],
   [
+    'the message names another receiver (a node that loses its disk gets a new identity)',
+    datagramRefusalWords({ reason: 'not for this disk' }),
+  ],
+  [
     'the sender and this replica have different logs; one log is left over from an earlier run of the cluster',
     plainIgnoredReason('the log of another run of this cluster'),
   ],
@@ -149,6 +153,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/ no longer delays ([^"].*)$/, ' no longer delays "$1"'],
   [/ delays (.+): no answer from /, ' delays "$1", because it gets no answer from '],
   [/, because it gets no answer from (.+)$/, ', because the new members would have no quorum (no answer from $1)'],
+  ['the new members would have no quorum (', 'the cluster would then have no quorum ('],
   [
     / know (?:the (?:first|initial) members|which replicas the cluster starts with)/,
     ' know which replicas are members of the cluster',
@@ -170,6 +175,10 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [
     /; until then, (.+) must keep running despite being removed$/,
     '. Keep $1 running: the log may have to be copied from a removed member',
+  ],
+  [
+    /Keep (.+) running: the log may have to be copied from a removed member$/,
+    'Do not stop $1 yet: other replicas may still need to copy the log from there',
   ],
   [
     /Start node (\d+), which then asks automatically, and repeat/,

@@ -402,8 +402,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
   walk.stepDescriptions.push(
-    `${processNamesOf([leader, ...late])} restart. ${leader.name} asks for the list of acceptors. At first it ` +
-      `can reach only ${behind.name}, which has the old list`,
+    `${processNamesOf([leader, ...late])} restart. At first, the only acceptor that ${leader.name} can reach is ` +
+      `${behind.name}, whose list of acceptors is outdated`,
   );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');
@@ -432,7 +432,7 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
   walk.deliverAll();
   walk.stepDescriptions.push(
     `${leader.name} tries to add ${late.name} to the list of acceptors, but only ${heard.name} receives the new ` +
-      `list. Then ${late.name} loses its disk`,
+      `list. While this change is unfinished, ${late.name} loses its disk`,
   );
 };
 

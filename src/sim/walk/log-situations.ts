@@ -50,8 +50,8 @@ function restartMemberWithoutVotes(logWalk: LogWalk): boolean {
   for (const node of [leader, away]) walk.cluster.restartProcess(node);
   walk.deliverAll({ lostTypes: ['pre-vote'] });
   walk.stepDescriptions.push(
-    `${leader.name} leads, but cannot reach ${away.name}. Later, ${away.name} fetches the decisions that it ` +
-      `missed. Then ${leader.name} and ${away.name} restart`,
+    `${away.name} is cut off from the leader ${leader.name}, and later fetches the decisions that it missed. Then ` +
+      'both replicas restart',
   );
   return true;
 }
@@ -104,8 +104,8 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
-    `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}, with ` +
-      `the old log. ${behind.name} must not copy old decisions into the new log`,
+    `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. Any ` +
+      `decisions from there belong to the old log, so ${behind.name} must ignore them`,
   );
   return true;
 }
@@ -149,9 +149,8 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   for (const inFlight of late) if (inFlight.to === node) walk.deliverMessage(inFlight);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `The leader ${node.name} sends a heartbeat, but the replies are delayed. Meanwhile ${next.name} takes over. ` +
-      `The client ${reader.name} sends a read to the old leader, and then the replies arrive. The old leader must ` +
-      'not take them as proof that it still leads',
+    `${next.name} replaces ${node.name} as the leader. The client ${reader.name} sends a read to ${node.name}. Then ` +
+      `${node.name} gets late replies to an old heartbeat. These replies do not prove that ${node.name} still leads`,
   );
   return true;
 }
@@ -295,8 +294,7 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
   walk.deliverAll();
   walk.stepDescriptions.push(
     `${node.name} restarts and begins phase 1, but the promises are delayed. Meanwhile ${next.name} becomes the ` +
-      `leader, and tells ${node.name} about newly decided slots. The delayed promises arrive last, and do not ` +
-      'mention these decisions',
+      `leader, and tells ${node.name} about newly decided slots. So the promises are outdated when they arrive`,
   );
   for (const told of [catchUp(logWalk, node), sendHeartbeat(logWalk, node)])
     if (told !== null) walk.stepDescriptions.push(told);

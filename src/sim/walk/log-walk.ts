@@ -91,7 +91,7 @@ export function requestOperation(logWalk: LogWalk, node: ManualProcess, operatio
   });
   const receivers = processNamesOf([node, ...heard]);
   return (
-    `${client.name} sends "${operation}" to ${node.name}. If the leader proposes it, the proposal can reach only ` +
+    `${client.name} sends "${operation}" to ${node.name}. For now, the network delivers accept messages only to ` +
     `${receivers}`
   );
 }
@@ -124,7 +124,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
   const isFar = walk.chanceOneIn(2);
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
   walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: (inFlight) => isFar && isOfPast(inFlight) });
-  const note = isFar ? '; the test lets these requests and their replies cross any cut link' : '';
+  const note = isFar ? '; as an exception, these messages get through even where a link is cut' : '';
   return `${node.name} asks for any decisions that it missed${note}`;
 };
 

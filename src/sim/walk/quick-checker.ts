@@ -112,8 +112,8 @@ export class QuickChecker {
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
-        `a replica lost the command in slot ${applied} when it restarted. It had already reported all slots up to ` +
-        `${claimed - 1} as executed, so the other replicas may have deleted that command`;
+        `a replica lost the command in slot ${applied} when it restarted. The other replicas may have deleted their ` +
+        `copies, because this replica had reported all slots up to ${claimed - 1} as executed`;
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {
@@ -172,8 +172,8 @@ export class QuickChecker {
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
         const text =
-          `a read is stale: the command in slot ${floor - 1} was answered before the read began, but the read did ` +
-          'not see that command';
+          `a read is stale: it missed the command in slot ${floor - 1}, although that command had completed before ` +
+          'the read began';
         return effect.index < floor ? { text, slot: null } : null;
       }
       case 'send': {

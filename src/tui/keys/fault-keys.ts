@@ -102,7 +102,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' Next time, press "2" to duplicate; "d" is the old key.'),
+        effect: releaseChosenMessage('duplicate', ' "d" still works, but the new key for this is "2".'),
         whyUnavailable: mayReleaseMessages,
       },
       {
@@ -167,7 +167,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = 'There is nothing to undo. This page shows the details of the run.';
+  const text = 'There is nothing to undo, so "u" opened the details of the run instead.';
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 

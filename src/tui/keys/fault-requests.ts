@@ -252,7 +252,9 @@ const withoutEqualItems = <Item>(items: readonly Item[], others: readonly Item[]
 
 export const mayUndoChange: Permission = (state, facts) =>
   mayControl(state, facts) ??
-  (state.undoableChanges.length === 0 ? 'There is nothing to undo: no change from this dashboard is left.' : null);
+  (state.undoableChanges.length === 0
+    ? 'There is nothing to undo. You can undo only changes made in this dashboard.'
+    : null);
 
 /**
  * Undoes the last change. If another user has changed the same fault in the meantime, nothing is undone, and the footer

@@ -25,7 +25,7 @@ const maySimulateChosenEntry: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   return chosenEntry(state.home)?.target.type === 'preset'
     ? null
-    : 'This entry is not a preset (a ready-made cluster), so it cannot be simulated. Press Enter instead.';
+    : 'Only a preset (a ready-made cluster) can be simulated. Press Enter to open this entry.';
 };
 
 export const homeKeys: KeySection = {
@@ -79,7 +79,7 @@ export function openChosenEntry(before: State, isSimulated: boolean): Transition
 }
 
 const leaveKeyLabel =
-  'close this page. If the page shows an event, a message or a violation, also go to the time when it happened';
+  'close this page. On the page of an event, a message or a violation, this key also jumps to that moment of the run';
 const closeKeyLabel = 'close the open page, or clear the search and the filter. This key never quits the program';
 
 export const programKeys: readonly KeySection[] = [

@@ -121,7 +121,8 @@ export const timeKeys: KeySection = {
       keys: 'A',
       hint: 'continue here',
       label:
-        'start a branch: continue from the past event on the screen, to try other faults. The original run is kept',
+        'start a branch: go back in time first, then press this key to try other faults from there. The original run ' +
+        'is kept',
       effect: branch,
       whyUnavailable: mayBranch,
     },

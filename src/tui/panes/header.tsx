@@ -301,7 +301,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     return { text: `${viewedEventText(facts)}Not decided: ${verdict.stuck}`, look: looks.warn, isUrgent: true };
   }
   if (verdict.isOnlyUnwatched) {
-    const text = 'No violation since this dashboard attached; the past is unknown (i for details)';
+    const text = 'No violation seen, but this dashboard missed earlier events (i for details)';
     return { text, look: looks.dim, isUrgent: false };
   }
   if (verdict.state === 'unknown' && verdict.unknown[0] !== undefined) {

@@ -205,8 +205,8 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    "do not erase another acceptor's disk. The acceptors with empty disks would then be a quorum, and could " +
-      'choose a second value for a decided slot.',
+    'do not erase any more disks of acceptors. With one more empty disk, a whole quorum could have forgotten a ' +
+      'decision, and could choose a second value for that slot.',
   ),
 ];
 
@@ -241,9 +241,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
     ),
     pageRow(
       'empty slots',
-      replica.endSlot === null
-        ? 'not reported yet'
-        : `this acceptor has not voted in slot ${replica.endSlot} or any later slot`,
+      replica.endSlot === null ? 'not reported yet' : `from slot ${replica.endSlot} on, this acceptor has no votes`,
     ),
   ];
 }

@@ -146,8 +146,8 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       pageRow(
         'election',
         node.isLeader
-          ? 'at startup, this node was elected to give each node its role. This job does not make it a Paxos leader'
-          : 'at startup, one node is elected to give each node its role. This node does not have that job',
+          ? 'this node won the startup election. The winner only gives each node its role, and is not a Paxos leader'
+          : 'the winner of the startup election gives each node its role. This node is not the winner',
       ),
       pageRow('disk', disk),
     ],
@@ -173,9 +173,7 @@ function parseProposal(text: string, _state: State, facts: RunFacts): ParsedComm
   const trimmed = text.trim();
   if (trimmed === '') return requestRejected('Type a value, such as 99. To send it to proposer p1, type "99 p1".');
   if (nodesOf(facts).some((node) => node.label === trimmed && node.roles.includes('proposer'))) {
-    return requestRejected(
-      `Type a value before the proposer's name. For example, "99 ${trimmed}" lets ${trimmed} propose 99.`,
-    );
+    return requestRejected(`The value is missing. To make ${trimmed} propose the value 99, type "99 ${trimmed}".`);
   }
   const match = /^(.+)\s+p(\d+)$/.exec(trimmed);
   if (match === null) return parsedCommands(proposeValue(facts, trimmed, null));

@@ -111,8 +111,8 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? 'It will forget its promises, so it must not vote. To let it vote again, remove it and add it as a new ' +
-        `member: ":members remove r${node.node} add r${node.node}".`
+      ? 'The replica will forget its promises, so it may vote again only as a new member. To make it one, type ' +
+        `":members remove r${node.node} add r${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
   statisticsRowsWanted: trafficRowsWanted,

@@ -143,8 +143,8 @@ export const tourSteps: readonly TourStep[] = [
       'and select Cal with Down. Press p, then Enter, to let him propose. Deliver messages until he has the ' +
       'promises of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, from the higher ballot: for all he knows, Barbie is chosen. Alien cannot win the ' +
-      'lower ballot: Ben and Cal did not vote in that ballot, and have promised to reject it.',
+      'Cal must propose Barbie, the vote with the higher ballot. The two promises leave open whether Barbie is ' +
+      'chosen. But Alien is surely not chosen, or else Ben would have had to propose Alien too.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -454,9 +454,8 @@ export const logTourSteps: readonly TourStep[] = [
       'press X to kill it. Press R, then y, to restart it with an empty disk. Then type ":members remove r2 add ' +
       'r2" and press Enter.',
     explanation:
-      'r2 now counts as a new member. Your command is in the log, so all replicas agree on the first slot in ' +
-      'which r2 may vote again. r2 made its forgotten promises as the old member, which has no say from that slot ' +
-      'on.',
+      'r2 now counts as a new member, and a new member has no old promises to keep. Your command is in the log, so ' +
+      'all replicas agree on the first slot in which r2 may vote again.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {

@@ -245,7 +245,7 @@ export function explainLostMessages(lost: readonly ManuallyMovedMessage[], namin
     const to = nodeNames(naming, new Set(copies.map((copy) => copy.to)));
     // After a `drop` command, the Story has just said that this message is lost. So we begin with the consequence.
     if (copies.length === 1 && (type === 'prepare' || type === 'accept')) {
-      return `${to} cannot answer ${from}'s ${messageNoun(type)}, which never arrives.`;
+      return `${to} never gets ${from}'s ${messageNoun(type)}, and so cannot answer it.`;
     }
     const [noun, verb] =
       copies.length === 1

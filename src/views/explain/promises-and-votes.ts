@@ -43,8 +43,8 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     const { value } = accepted;
     const ignored = `The promise reports a vote for ${value}, but ${self} ignores that vote.`;
     const safe =
-      ` This is safe. Any two quorums overlap, so if a lower ballot had chosen ${value}, ${self}'s quorum would ` +
-      `have reported ${value} too.`;
+      ` This is safe: any two quorums overlap, so ${self}'s quorum cannot have missed a value chosen in a lower ` +
+      'ballot.';
     return [`${late} ${ignored}${statusBefore.isPaxosIntact ? safe : ''}`];
   }
   if (tally.promisedBy.includes(from)) {
@@ -69,8 +69,8 @@ function explainPromiseCount(
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
     const proof =
-      `${nodeNames(step, promisedBy)} had not voted, and the other acceptors are too few for a quorum. So no ` +
-      `ballot below ${step.ballotText(ballot)} has chosen a value`;
+      `${nodeNames(step, promisedBy)} reported no vote, and every quorum includes at least one of these acceptors. ` +
+      `So no ballot below ${step.ballotText(ballot)} has chosen a value`;
     const why = ` ${self} started this ballot only to learn whether a value is chosen. ${proof}.`;
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
@@ -100,9 +100,9 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none = `These acceptors had not voted, and now reject ballots below ${step.ballotText(ballot)}.`;
+      const none = `These acceptors report no vote, and reject ballots below ${step.ballotText(ballot)}.`;
       const picks = own === null ? '' : `, and picks ${own}`;
-      const overlap = 'Without them, no lower ballot can get a quorum of votes.';
+      const overlap = 'Every quorum includes one of them, so no lower ballot can win.';
       return [quorum, `${none} ${overlap} ${self} may propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
@@ -110,7 +110,7 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
     const chosen = statusBefore.chosenProposals.length === 1 ? 'the value' : 'the values';
     const isChosenEarlier = statusBefore.chosenProposals.some((choice) => compareBallots(choice.ballot, ballot) < 0);
     const missed = isChosenEarlier
-      ? ' Any two quorums overlap, so in correct Paxos one of these promises would report a vote.'
+      ? ' In correct Paxos, one of these promises would report the chosen value, because any two quorums overlap.'
       : '';
     return [
       `A quorum has promised: ${nodeNames(step, promisedBy)}.`,
@@ -224,7 +224,7 @@ function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): stri
   const [winner, loser] = [step.label(higher.node), step.label(lower.node)];
   // A label such as "p1" shows the node's number. A name such as "Amy" does not.
   const isNumbered = winner.slice(1) === String(higher.node);
-  const rule = isNumbered ? 'the higher node number wins' : 'the name that is listed later wins';
+  const rule = isNumbered ? 'the higher node number wins' : 'the order of the nodes breaks the tie';
   return ` (if the rounds are equal, ${rule}: ${winner} beats ${loser})`;
 }
 
@@ -298,8 +298,8 @@ export function explainAccept(
     const why = `${self} has promised ballot ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
-      `In that higher ballot, ${rival} may propose a value other than ${proposal.value}. If acceptors still voted ` +
-        'in the lower ballot, each ballot could choose its own value.',
+      `${rival} relies on that promise, and may propose a value other than ${proposal.value}. If acceptors broke ` +
+        'their promises, both values could be chosen.',
     ];
   }
   const isVote = hasEvent(step.record, 'accepted');

@@ -318,9 +318,9 @@ function upcomingMessageText(name: string, nth: number): string {
 }
 
 const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => string } = {
-  'before-persist': (which) => `on receiving ${which}, before writing to disk`,
-  'torn-persist': (which) => `on receiving ${which}, halfway through writing to disk`,
-  'after-persist': (which) => `on receiving ${which}, after writing to disk but before replying`,
+  'before-persist': (which) => `while handling ${which}, before writing to disk`,
+  'torn-persist': (which) => `while handling ${which}, halfway through writing to disk`,
+  'after-persist': (which) => `while handling ${which}, after writing to disk but before replying`,
   'before-send': (which) => `just before sending ${which}`,
 };
 
@@ -345,8 +345,8 @@ function parsePlannedCrash(
   const where = crashPointByWord.get(point);
   if (where === undefined) {
     const all =
-      'before-persist, torn or after-persist (before, during or after a write to disk), or before-send (before ' +
-      'sending a message)';
+      'before-persist (before a disk write), torn (during the write), after-persist (after the write) or before-send ' +
+      '(before sending a message)';
     if (point === '') return requestRejected(`Crash at which point? Choose from ${all}.`);
     return requestRejected(
       `"${point}" is not a crash point${didYouMean(point, crashPointWords) || `. Choose from ${all}.`}`,

@@ -35,7 +35,7 @@ export const faultUsage: readonly string[] = [
   'delay 80-120ms [FROM -> TO] [of TYPE]',
   'duplicate 20% [FROM -> TO] [of TYPE]',
   'reorder 30% [FROM -> TO] [of TYPE]',
-  'cut FROM -> TO, or cut NODE to isolate it',
+  'cut FROM -> TO (one link), or cut NODE (all its links)',
   'partition NODE NODE | NODE NODE ("|" separates groups)',
   'hold [TYPE] [FROM -> TO]',
   ...nodeFaultUsage,
@@ -43,7 +43,7 @@ export const faultUsage: readonly string[] = [
 
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
-  usage.startsWith('burst ') ? 'at each message, a link fails with a 5% chance, or recovers with a 25% chance' : '';
+  usage.startsWith('burst ') ? 'each message has a 5% chance to start an outage, or a 25% chance to end one' : '';
 
 /**
  * Defaults for burst loss: a burst drops every message, and has a 25% chance to end at each message. So an average

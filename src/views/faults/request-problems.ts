@@ -96,10 +96,7 @@ export function problemOfGroups(configuration: ClusterLayout, groups: FaultSetti
 export function problemOfCrash(configuration: ClusterLayout, node: NodeId, crash: Crash): string | null {
   const { point, on, nth } = crash;
   if (nth < 1)
-    return (
-      `the message count must be 1 or more, not ${nth}: 1 crashes at the next message of this type, 2 at the one ` +
-      'after it'
-    );
+    return `the message count must be 1 or more, not ${nth}. Use 1 to crash at the next message of this type`;
   const roles = rolesOf(configuration, node);
   const { from, to } = messageTraits(on)[protocolOf(configuration)] ?? { from: [], to: [] };
   const able = point === 'before-send' ? from : to;

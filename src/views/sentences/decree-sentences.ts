@@ -261,7 +261,7 @@ function unansweredMessageSentence(
   switch (message.type) {
     case 'token':
       return debug(
-        `does not pass on ${tokenWords(message.candidate, label)}, ` +
+        `does not forward ${tokenWords(message.candidate, label)}, ` +
           (message.candidate < self
             ? `since ${label(self)} has a higher id and the highest id wins`
             : `since ${label(self)} has seen it before`),
@@ -340,7 +340,7 @@ function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: str
   const token = tokenWords(candidate, label);
   if (isRepeat) return `sends ${token} to ${next} again`;
   return candidate === self
-    ? `nominates itself to assign the roles, and sends the nomination (a "token") to ${next}`
+    ? `nominates itself in the startup election, and sends this nomination ("token") to ${next}`
     : `passes ${token} on to ${next}; the nominee with the highest id wins`;
 }
 

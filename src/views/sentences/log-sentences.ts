@@ -200,7 +200,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       // sentence leaves these ids out.
       const text = isActive
         ? `announces that the acceptors are ${names}`
-        : `sets up the cluster: asks ${names} to record that they are its acceptors`;
+        : `sets up the cluster: asks ${names} to store the list of acceptors`;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
     default:
@@ -236,7 +236,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     );
   }
   if (holes.length > 0) {
-    const whySafe = logTracker.lacksRule ? '' : '; this is safe, since phase 1 found no value to keep';
+    const whySafe = logTracker.lacksRule ? '' : '; this is safe, since no promise reported a vote there';
     const fills = `fills ${slots(holes)} with ${noOps(holes)} ("do nothing")`;
     sentences.push(info(`${fills}, so that later slots can be executed${whySafe}`));
   }
@@ -350,7 +350,7 @@ export function blockedSentence(
     const operation = shortOperation(change);
     return info(
       labels.length === 0
-        ? `can go ahead with "${operation}": a quorum of the new members now answers`
+        ? `no longer delays "${operation}": enough replicas answer to form a quorum after this change`
         : memberChangeBlockedText(operation, labels),
     );
   }
@@ -358,7 +358,7 @@ export function blockedSentence(
     const done = 'completes the membership change: a quorum of the new members has the whole log';
     return info(labels.length === 0 ? done : memberChangeIncompleteText(leaving.map(label), labels));
   }
-  if (labels.length === 0) return debug('has the answers that it needed to start or join the cluster');
+  if (labels.length === 0) return debug('no longer waits for other replicas before it starts or joins the cluster');
   const names = formatNodes(nodes, label);
   const isSeed = logTracker.settings.members[0] === record.node;
   const text = `cannot ${isSeed ? 'start' : 'join'} the cluster yet: it waits for an answer from ${names}`;

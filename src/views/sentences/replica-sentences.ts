@@ -92,8 +92,8 @@ function bootSentence(
   }
   if (!canVote) {
     return warning(
-      `${restarts} without its original disk: it may have forgotten promises, ` +
-        'so it cannot vote. Remove it and add it again, so that it counts as a new member',
+      `${restarts} without its original disk: it may have forgotten promises, so it cannot vote. To make the replica ` +
+        'a new member, remove it from the cluster and add it again',
     );
   }
   if (incarnation === 1 && recovered.length === 0) return info('starts');

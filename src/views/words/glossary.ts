@@ -86,9 +86,9 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'accept',
     text:
-      'In phase 2, a proposer asks the acceptors to accept (vote for) a value, and they do so unless they have ' +
-      'promised a higher ballot. The proposer must use the value of the highest earlier vote that it heard of in ' +
-      'phase 1; if it heard of none, it picks its own value.',
+      'In phase 2, each acceptor accepts (votes for) the proposed value, unless that acceptor has promised a higher ' +
+      'ballot. The proposer may pick the value only if no promise reported a vote; otherwise it must use the ' +
+      'reported value with the highest ballot.',
     screenLocation: 'the "accepted" column of the node table',
   },
   {
@@ -154,7 +154,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that starts a ballot, collects promises, and asks the acceptors to accept one value. Several ' +
       'may try at once, and a higher ballot stops a lower one.',
-    screenLocation: 'the node table, with a name such as p0',
+    screenLocation: 'the node table (look for names such as p0)',
     runWords: 'what do proposers, acceptors and learners do',
   },
   {
@@ -162,7 +162,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that makes promises and casts votes. It saves each promise and vote to disk before it ' +
       'answers. If it loses its disk, it must not vote again.',
-    screenLocation: 'the node table, with a name such as a3',
+    screenLocation: 'the node table (look for names such as a3)',
   },
   {
     word: 'learner',
@@ -176,7 +176,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The program that wants something done: it sends a value or a command, and waits for the answer. A client does ' +
       'not vote.',
-    screenLocation: 'the node table, with a name such as c9',
+    screenLocation: 'the node table (look for names such as c9)',
   },
   {
     word: 'leader',
@@ -202,7 +202,7 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'replica, follower',
     text: 'A replica is a node that executes the commands of a log. A follower is a replica that does not lead.',
-    screenLocation: 'the node table of a replicated log, with a name such as r0',
+    screenLocation: 'the node table of a replicated log (look for names such as r0)',
     runWords: 'do all servers have the same data',
   },
   {
@@ -239,9 +239,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'lag',
     text:
-      "A replica's lag is the number of decided slots that it has not executed yet, for example after a crash. " +
-      'In an atomic broadcast, the lag counts values, not slots: ' +
-      'the submitted values that a learner has not printed yet.',
+      'A replica with lag 3 is behind: it has yet to execute 3 decided slots. In an atomic broadcast, a learner with ' +
+      'lag 3 has yet to print 3 submitted values.',
     screenLocation: 'the "lag" column of the node table',
   },
   {

@@ -67,7 +67,7 @@ describe('lead', () => {
 
   test('is refused without a quorum, for a node that is not a proposer, and if an acceptor hears a leader', () => {
     expect(failure(cluster, 'lead p1 with a1')).toBe(
-      'p1 did not start phase 1: it first asks which acceptors are available, and too few are',
+      'p1 did not start phase 1, because it found too few available acceptors',
     );
     expect(failure(cluster, 'lead a1')).toBe('a1 is not a proposer');
     expect(failure(cluster, 'lead p1', 'pause a3', 'lead p2 with a2,a3')).toBe(

@@ -30,7 +30,7 @@ const told = lines.filter(({ level }) => level !== 'debug').map(({ label, text }
 test('the log shows the steps of the leader election in order', () => {
   const steps = [
     /^p\d asks which acceptors are running, and whether they are in contact with a leader$/,
-    /^p\d sets up the cluster: asks a1, a2, a3 to record that they are its acceptors$/,
+    /^p\d sets up the cluster: asks a1, a2, a3 to store the list of acceptors$/,
     /^p\d prepares ballot \d+\.p\d \(phase 1\): asks for promises that cover slot 0 and all later slots$/,
     /^a\d promises \d+\.p\d to p\d; had accepted no value in slot 0 or later$/,
     /^p\d leads with ballot \d+\.p\d: a\d(, a\d)? and a\d promised that ballot for slot 0 and all later slots; from now on each value needs only phase 2$/,

@@ -99,11 +99,11 @@ describe('the election', () => {
       send([p0], { type: 'role', election: 1, leader: l5, roles }),
     );
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
-      'l5 nominates itself to assign the roles, and sends the nomination (a "token") to p0',
+      'l5 nominates itself in the startup election, and sends this nomination ("token") to p0',
       'p0 sends token-ack 5 of election 1 to l5',
       'p0 passes the nomination of l5 on to p1; the nominee with the highest id wins',
-      'p0 nominates itself to assign the roles, and sends the nomination (a "token") to p1',
-      'p1 does not pass on the nomination of p0, since p1 has a higher id and the highest id wins',
+      'p0 nominates itself in the startup election, and sends this nomination ("token") to p1',
+      'p1 does not forward the nomination of p0, since p1 has a higher id and the highest id wins',
       'p1 sends token-ack 0 of election 1 to p0',
       'p1 wins election 1: it has the highest id of all reachable nodes',
       'p1 gives p0 their roles',
@@ -195,10 +195,14 @@ describe('restarts and exits', () => {
 
   test.each([
     ['info', 'has ended (SIGKILL)', {}],
-    ['warning', 'crashed as planned on receiving a message, before writing to disk', { crashPoint: 'before-persist' }],
     [
       'warning',
-      'crashed as planned on receiving the prepare message, before writing to disk',
+      'crashed as planned while handling a message, before writing to disk',
+      { crashPoint: 'before-persist' },
+    ],
+    [
+      'warning',
+      'crashed as planned while handling the prepare message, before writing to disk',
       { crashPoint: 'before-persist of slot-prepare number 1' },
     ],
     [
@@ -245,10 +249,9 @@ describe('users, faults and refusals', () => {
       ],
     ],
     [
-      'the network delivers 10 % of all messages out of order; ' +
-        'loses accept messages in bursts (a burst loses about 4 messages in a row; ' +
-        'each message has a chance of 5 % to start one); ' +
-        'holds back all prepare messages to a3 until you release them',
+      'the network delivers 10 % of all messages out of order; loses accept messages in bursts (5 % of messages ' +
+        'start a burst, which drops about 4 messages in a row); holds back all prepare messages to a3 until you ' +
+        'release them',
       [
         { ...noFault, reorderRatio: 0.1 },
         { ...noFault, types: ['accept'], burst: { enterRatio: 0.05, leaveRatio: 0.25, lossRatio: 1 } },

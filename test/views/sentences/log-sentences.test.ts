@@ -126,7 +126,7 @@ describe('a replica that restarts', () => {
     const lines = added((script) => script.restarts(r1, [], false), ['warning']);
     expect(lines).toEqual([
       'r1 restarts (its 2nd start) without its original disk: it may have forgotten promises, ' +
-        'so it cannot vote. Remove it and add it again, so that it counts as a new member',
+        'so it cannot vote. To make the replica a new member, remove it from the cluster and add it again',
     ]);
   });
 });

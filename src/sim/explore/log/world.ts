@@ -440,7 +440,7 @@ export function logStateSpaceOf(world: LogWorld): StateSpace {
           for (let place = 0; place < count; place++) {
             const number = own[states[at + place] ?? -1];
             if (number === undefined)
-              throw new RangeError('bug in "explore": one thread sent another an unknown id for a replica\'s state');
+              throw new RangeError('bug in "explore": a thread received an unknown id for a replica\'s state');
             states[at + place] = number;
           }
         }

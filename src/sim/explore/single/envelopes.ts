@@ -86,8 +86,7 @@ export function createProposerLearnerLinks(envelopes: Envelopes): ProposerLearne
         const { from, to } = itemOf(envelopes, parcel);
         if (from === null || to === null)
           throw new Error(
-            'bug in "explore": a message to or from an acceptor was stored with those between proposers and ' +
-              'learners',
+            'bug in "explore": the set of messages between proposers and learners contains an acceptor\'s message',
           );
         return { envelopeId: parcel, from, to, remainingLinksId: add(withoutEnvelope(set, parcel)) };
       });

@@ -278,7 +278,7 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);
-      const risk = 'another value may have been chosen in a lower ballot, or may still be chosen there';
+      const risk = 'a lower ballot may have chosen another value, or may still do so';
       const text = `${labelOf(configuration, node)} proposes ${what}. This proposal is not safe, because ${risk}`;
       return { property: 'safe-at', text };
     }

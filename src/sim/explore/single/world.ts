@@ -218,8 +218,7 @@ function createStateReceiver({
   const own = { parcels: [] as number[], nodes: [] as number[], columns: [] as number[], middle: [] as number[] };
   const numberOf = (numbers: readonly number[], theirs: number): number => {
     const number = numbers[theirs];
-    if (number === undefined)
-      throw new RangeError(`bug in "explore": one thread sent another an unknown id (${theirs})`);
+    if (number === undefined) throw new RangeError(`bug in "explore": a thread received an unknown id (${theirs})`);
     return number;
   };
   const set = (theirs: EnvelopeSet): EnvelopeSet =>
