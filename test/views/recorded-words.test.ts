@@ -34,6 +34,17 @@ test('the number of a refused read is named as a request', () => {
   );
 });
 
+test.each([
+  ['a saved state has no field at character 3 of 9', 'a part of it is damaged (at character 3 of 9)'],
+  ['this is no membership: x', 'its list of members is not valid (x)'],
+  ['a saved bank holds 9 where 10 was expected', 'its bank accounts add up to 9, but must add up to 10'],
+  ['a saved register has 2 fields where one was expected', 'it has 2 values, but the register app stores only one'],
+])('an unreadable snapshot is explained: %s', (recorded, shown) => {
+  expect(plainIgnoredReason(`a snapshot that cannot be read: ${recorded}`)).toBe(
+    `the received snapshot cannot be read: ${shown}`,
+  );
+});
+
 test('other texts stay as they are', () => {
   for (const result of ['ok', 'not done: nobody would be left']) expect(plainResult(result)).toBe(result);
   expect(plainIgnoredReason('the operation is empty')).toBe('the operation is empty');

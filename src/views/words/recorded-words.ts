@@ -176,6 +176,22 @@ const ignoredReasons: readonly Rewording[] = [
     /^a snapshot that cannot be read: a saved state ends after (\d+) pairs' first half$/,
     'the received snapshot cannot be read: a list in it breaks off in the middle of an entry (at position $1)',
   ],
+  [
+    /^a snapshot that cannot be read: a saved state has no field at character (\d+) of (\d+)$/,
+    'the received snapshot cannot be read: a part of it is damaged (at character $1 of $2)',
+  ],
+  [
+    /^a snapshot that cannot be read: this is no membership: (.*)$/s,
+    'the received snapshot cannot be read: its list of members is not valid ($1)',
+  ],
+  [
+    /^a snapshot that cannot be read: a saved bank holds (\S+) where (\d+) was expected$/,
+    'the received snapshot cannot be read: its bank accounts add up to $1, but must add up to $2',
+  ],
+  [
+    /^a snapshot that cannot be read: a saved register has (\d+) fields where one was expected$/,
+    'the received snapshot cannot be read: it has $1 values, but the register app stores only one',
+  ],
   [/^read (\d+): (".*") is not a read$/, 'request $1 is marked as read-only, but its command $2 is not a read'],
   [/^a snapshot that cannot be read: (.*)$/, 'the received snapshot cannot be read ($1)'],
   [
