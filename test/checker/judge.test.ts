@@ -225,7 +225,9 @@ describe('rules for proposers', () => {
     const prepared = script.prepares('1.0', 'x');
     script.proposes(script.promises(a2, prepared, '1.0', null), '1.0', 'x', null);
     expect(broken(script)).toEqual(['safe-at']);
-    expect(verdictOf(script.records).violations[0]?.text).toContain('but has too few promises');
+    expect(verdictOf(script.records).violations[0]?.text).toContain(
+      'but does not have the required quorum of promises',
+    );
   });
 
   test('safe-at: a proposer counts a duplicated promise twice', () => {

@@ -101,7 +101,9 @@ describe('a preset with a quirk', () => {
   test('runs broken workers, reports the violation, and exits with code 1', async () => {
     const wrong = file('wrong.yaml', preset('A cluster that skips-prepare', 'skips-prepare'));
     const { code, stdout, stderr } = await runHere(wrong, '--headless');
-    expect(stdout).toContain('safe-at: p0 proposes x in ballot 1.p0, but has too few promises');
+    expect(stdout).toContain(
+      'safe-at: p0 proposes x in ballot 1.p0, but does not have the required quorum of promises',
+    );
     expect(stderr).toContain('this Paxos is broken on purpose: skips-prepare');
     expect(code).toBe(1);
   });

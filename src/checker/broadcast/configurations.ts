@@ -174,7 +174,7 @@ export class ConfigurationChecker {
       return `${sizes}. ${rule}, so that any two quorums overlap`;
     }
     if (from !== 0)
-      return `its acceptors vote only from slot ${from} on, but in this protocol they must vote on every slot`;
+      return `it starts at slot ${from}, but in an atomic broadcast every configuration must start at the first slot`;
     return null;
   }
 
@@ -187,7 +187,7 @@ export class ConfigurationChecker {
     });
     if (members.length - missing.length >= quorums.phase1) return;
     const who = `${this.#names(missing)} had not stored that configuration`;
-    const text = `configuration ${number} (a list of acceptors) is used before a quorum has stored it. ${who}`;
+    const text = `configuration ${number} is used too early: a quorum of its acceptors must store it first. ${who}`;
     this.violations.addMissingEvent(
       'membership',
       text,

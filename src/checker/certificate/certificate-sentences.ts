@@ -82,7 +82,7 @@ export function progressSentence(progress: DecreeProgress | null, configuration:
   const isChosen = votes >= quorum.phase2;
   const unknown = isChosen ? '. That is a quorum, so the value is chosen, but no node knows this yet' : '';
   const value = wordingByProtocol[protocolOf(configuration)].value(proposal.value);
-  return `${highest}. Its value, ${value}, was accepted in that ballot by ${votes} ${of}${unknown}`;
+  return `${highest}. In this ballot, the value ${value} was accepted by ${votes} ${of}${unknown}`;
 }
 
 function chosenSentence(certificate: Certificate, certificateNames: CertificateNames): string {
@@ -136,8 +136,8 @@ function earlierPromiseText(
 ): string {
   if (heardBy !== null)
     return (
-      `${certificateNames.nodeLabel(heardBy)} received this vote. ` +
-      `The recording does not show whether the promises of ${certificateNames.nodeLabel(acceptor)} allowed the vote`
+      `${certificateNames.nodeLabel(heardBy)} received this vote, ` +
+      `but the recording does not show what ${certificateNames.nodeLabel(acceptor)} had promised before voting`
     );
   const who = certificateNames.nodeLabel(acceptor);
   if (promised === null) return `${who} had made no promise before, and so was free to accept`;

@@ -83,7 +83,7 @@ export class HostedAnswerTracker {
   #problemOfShare(availability = 0): string | null {
     if (this.#outcomeCounts.fulfilled >= availability * this.#requestCount) return null;
     const wished = availability === 1 ? 'all requests' : `${Number((100 * availability).toFixed(3))} % of the requests`;
-    return `too few requests succeeded: the availability setting requires ${wished} to succeed, even during faults`;
+    return `too few requests succeeded: --availability demands that ${wished} succeed, even during faults`;
   }
 
   /**

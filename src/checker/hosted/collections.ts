@@ -242,8 +242,8 @@ export class CounterChecker extends FinalReadChecker {
       const open =
         this.#open.size === 0
           ? ''
-          : `. Clients also sent ${formatQuantity(this.#open.size, 'addition')} without getting a confirmation, ` +
-            'which cannot explain the difference';
+          : `. Clients also sent ${formatQuantity(this.#open.size, 'unconfirmed addition')}, ` +
+            `but the sum cannot be ${value} with or without unconfirmed additions`;
       const who = this.violations.label(read.node);
       const sum = `the confirmed additions sum to ${this.#acknowledged}`;
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;

@@ -169,8 +169,8 @@ export class KafkaChecker implements WorkloadChecker {
       const offset = offsets.get(key) ?? -1;
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
-        const past = highestCommit < 0 ? 'any position' : `a position higher than ${highestCommit}`;
-        const known = `no client had asked to commit ${past} in this log`;
+        const highest = `the highest position that a client had asked to save is ${highestCommit}`;
+        const known = highestCommit < 0 ? 'no client had asked to save a position yet' : highest;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
@@ -182,7 +182,7 @@ export class KafkaChecker implements WorkloadChecker {
     const [who, where] = [this.#label(operation.node), this.#label(poll.node)];
     const text =
       `log "${key}" has lost an entry. ${who} confirmed storing ${shortenedText(message)} ` +
-      `at position ${offset}, but ${where} left that entry out of a read and continued at position ${before}`;
+      `at position ${offset}. But a read at ${where} skipped position ${offset} and jumped to ${before}`;
     this.#report('nothing-skipped', text, key, operation, poll);
   }
 
@@ -223,7 +223,7 @@ export class KafkaChecker implements WorkloadChecker {
           `Node ${where} returns these [position, message] pairs: ${part(answer.msgs)}`
         );
       case 'commit_offsets':
-        return `${who} commits position ${part(request.offsets)} in log "${key}", and ${where} confirms the commit`;
+        return `${who} saves (commits) its read position ${part(request.offsets)} in log "${key}". ${where} confirms`;
       default:
         return `${where} tells ${who} that ${committedOffsetText(key, part(answer.offsets))}`;
     }

@@ -142,7 +142,7 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     const old = valueText(culprit.observedValue);
     return (
       `two operations both replaced the old value ${old} at key ${key}: ${one}, and ${other}. ` +
-      'A value can be replaced only once each time it is written'
+      'Both can succeed only if the old value is written again between them'
     );
   }
   const seen = valueSeenBy(culprit);
@@ -168,7 +168,7 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     return `${cas} reported that key ${key} did not hold the value ${shortenedText(seen)}. ${later}, ${noWrite}`;
   }
   const noOrder =
-    'If the operations had run one at a time, each between its request and its answer, some result would differ';
+    'The results contradict each other: a single server that handles one request at a time could not give them all';
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);
   return isWritten || seen === null ? `${what}. ${noOrder}` : `${what}, but nobody had written that value in this run`;
 }

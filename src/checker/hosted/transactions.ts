@@ -183,7 +183,7 @@ export class TransactionChecker implements WorkloadChecker {
         known.add(key);
       }
     }
-    const what = `for ${unordered} of ${formatQuantity(all, 'write')}, the previous write to the same key is unknown`;
+    const what = `the order of ${unordered} of ${formatQuantity(all, 'write')} is not fully known`;
     const why =
       'If a transaction writes a key without reading it first, the checker cannot tell which value was overwritten';
     return unordered === 0 ? [] : [`${what}. ${why}`];
@@ -216,14 +216,14 @@ export class TransactionChecker implements WorkloadChecker {
       const step = { isWrite: false, key, value: values.at(-1) ?? null };
       if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each))) {
         const contradiction = this.hasLists
-          ? 'but the list contains an element that T1 appends only after this read'
-          : "which is one of T1's own writes, but not its latest write before this read";
+          ? 'but T1 itself appended one of these elements later, so the read saw the future'
+          : 'but T1 either wrote that value only later, or had already overwritten it';
         return { ...step, contradiction };
       }
       if (isExpected) return step;
       const list = `${before.isWhole ? 'the list' : 'a list ending in'} ${listText(expected)}`;
       const known = this.hasLists ? list : (expected[0] ?? 'nothing');
-      return { ...step, contradiction: `but T1's earlier steps show that the key held ${known}` };
+      return { ...step, contradiction: `but after its own earlier reads and writes, T1 should have got ${known}` };
     });
   }
 

@@ -90,7 +90,7 @@ export class AppliedSlots {
     const verb = installed ? 'installs' : 'takes';
     if (replica !== undefined && (installed ? slot < next : slot !== next)) {
       const label = this.violations.label(node);
-      const applied = `${next < slot ? 'only' : 'already'} applied the slots below ${next}`;
+      const applied = `${next < slot ? 'applied only the' : 'already applied all'} slots below ${next}`;
       const rule = installed
         ? 'Installing an older snapshot undoes applied commands'
         : 'A snapshot must contain exactly the applied slots';

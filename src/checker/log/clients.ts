@@ -194,7 +194,7 @@ export class ClientChecker {
       'validity',
       text,
       first,
-      evidence(origin, `slot ${slot} has a different command, "${now}", under the same request id`, { slot }),
+      evidence(origin, `the command "${now}" in slot ${slot} reuses the id of that request`, { slot }),
     );
   }
 
@@ -530,11 +530,11 @@ export class ReadsOfKilledReplicas {
     const label = this.violations.label(client);
     const text =
       `${label} got the answer "${answer.result}" to "${operation}", ` +
-      `but that answer was not correct: no state of the data between request and answer gives it`;
+      'but that answer was not correct at any moment while the client was waiting';
     const first = evidence(
       origin,
       `${label} sent the request "${operation}". ` +
-        `The answer must reflect every command before slot ${from}, because those commands had already taken effect`,
+        `All commands before slot ${from} had already taken effect, so the read must see their changes`,
     );
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);

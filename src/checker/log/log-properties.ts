@@ -286,8 +286,8 @@ export class LogProperties {
       `Only members may vote, and a node that loses its disk is no longer a member`;
     const first = evidence(
       origin,
-      `${label} was never added to the cluster with its current disk (disk id ${acceptor.disk}). ` +
-        'A node with a new disk has forgotten its promises, so it may vote only as a new member',
+      `${label} uses a disk (id ${acceptor.disk}) that belongs to no member of the cluster. ` +
+        'A node with a new disk has forgotten its promises, so it must join again before it votes',
       { slot, nodes: [acceptor.node] },
     );
     this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${words}`));

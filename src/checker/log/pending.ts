@@ -213,7 +213,7 @@ export class PendingQuorums {
     if (this.#pending.has(history.slot)) return;
     if (this.#pending.size >= pendingQuorumsMax) {
       this.violations.addUnknownReason(
-        'some slots were not checked: their votes were not reported yet, and the checker had no room to wait for more',
+        'some slots were not checked: the checker was already waiting for the votes of too many other slots',
       );
       return;
     }

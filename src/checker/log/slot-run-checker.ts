@@ -215,8 +215,8 @@ export class SlotRunChecker {
     if (incarnation === 1) return;
     const label = this.violations.label(node);
     const text =
-      `${label} began reporting to the dashboard only after a restart (start number ${incarnation}), ` +
-      'so the steps before that restart were not recorded';
+      `${label} had been started ${incarnation} times when it first reported to the dashboard, ` +
+      'so its steps before the restart were not recorded';
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }
 }

@@ -212,8 +212,7 @@ function judgePromiseReport(
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
       `${label} promised ballot ${violations.ballotText(ballot)} but did not report its votes for the slots below ` +
-      `${compactedBelow}. An acceptor may leave out a slot only if it has a snapshot that includes the slot. ` +
-      `For some of these slots, ${label} has no such snapshot`;
+      `${compactedBelow}. That is allowed only if ${label} has a snapshot of all these slots, and it has none`;
     const first = evidence(record, `${label}'s snapshot covers only the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }

@@ -42,10 +42,10 @@ const properties = {
     broadcastSentence: 'each learner learned the slots in order, without a gap; a restarted learner starts over',
   },
   'applied-is-prefix': {
-    sentence: 'each replica applied a prefix of the decided log',
+    sentence: 'each replica applied the decided log, or the beginning of it',
     paperLabel: 'R3',
     needsOnlyDecisions: true,
-    broadcastSentence: 'each learner learned a prefix of the decided log',
+    broadcastSentence: 'each learner learned the decided log, or the beginning of it',
   },
   membership: {
     sentence: 'each slot was decided by a quorum of the nodes that were allowed to vote on that slot',
@@ -145,7 +145,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'no learner skipped a value; each learner learned every value if there was enough time without faults',
+    sentence: 'no learner skipped a value. Given enough time without faults, each learner learned every value',
     paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,

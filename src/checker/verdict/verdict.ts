@@ -161,7 +161,7 @@ const coursePropertySentences = {
   'one-order': 'no two learners printed different values at the same line number',
   'only-submitted': 'learners printed only what a client had submitted',
   'once-each': 'no learner printed a value more often than it was submitted',
-  'needs-quorum': 'a value was learned only if a quorum of acceptors was running at some time after its submission',
+  'needs-quorum': 'no value was learned without a quorum of running acceptors',
 } as const;
 
 export type CoursePropertyName = keyof typeof coursePropertySentences;
@@ -184,9 +184,7 @@ const hostedPropertySentences = {
   'unique-offsets': 'no two entries of a log got the same position (offset)',
   'nothing-skipped': 'no read of a log skipped over a successfully appended entry',
   'growing-offsets': 'each read of a log returned entries in ascending order, from the requested position on',
-  'committed-offsets':
-    'clients save how far they have read a log; each position that a node returned was at most one past ' +
-    'the highest position that a client had asked to save',
+  'committed-offsets': 'no node claimed that clients had read further in a log than they had reported (committed)',
   'read-uncommitted': 'all keys agree on the order in which the transactions wrote to them',
   'read-committed': 'no transaction saw the writes of an aborted or half-finished transaction',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',

@@ -213,7 +213,7 @@ export const forbiddenProposalText = (who: string, what: string, hasQuorum: bool
   hasQuorum
     ? `${who} proposes ${what}, but a promise reported a vote for a different value. ` +
       `${who} must propose the value of the reported vote with the highest ballot`
-    : `${who} proposes ${what}, but has too few promises that count for this proposal`;
+    : `${who} proposes ${what}, but does not have the required quorum of promises`;
 
 /** Example: "2 promises and 3 votes". */
 export const quorumAnswersText = ({ phase1, phase2 }: QuorumSizes): string =>

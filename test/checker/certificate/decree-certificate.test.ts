@@ -253,7 +253,7 @@ describe('certificates of broken or incomplete runs', () => {
     expect(certifier.certificatesOf(decreeNumber(7))).toEqual([]);
     expect(certifier.lastDecided()).toBeNull();
     expect(progressSentence(certifier.progressOf(decree), small)).toBe(
-      'the highest ballot is 1.p0. Its value, x, was accepted in that ballot by 1 of 3 acceptors',
+      'the highest ballot is 1.p0. In this ballot, the value x was accepted by 1 of 3 acceptors',
     );
     expect(progressSentence(certify(new TraceScript().records).progressOf(decree), small)).toBe(
       'no proposer has started a ballot',
@@ -263,7 +263,7 @@ describe('certificates of broken or incomplete runs', () => {
   test('a value that a quorum accepted is described as chosen before any node knows it', () => {
     const { script } = interrupted(a2, a3);
     expect(progressSentence(certify(script.records).progressOf(decree), small)).toBe(
-      'the highest ballot is 1.p0. Its value, x, was accepted in that ballot by 2 of 3 acceptors. That is a quorum, ' +
+      'the highest ballot is 1.p0. In this ballot, the value x was accepted by 2 of 3 acceptors. That is a quorum, ' +
         'so the value is chosen, but no node knows this yet',
     );
   });

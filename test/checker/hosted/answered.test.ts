@@ -84,10 +84,10 @@ test.each([
   [
     1,
     'failed',
-    'too few requests succeeded: the availability setting requires all requests to succeed, ' +
+    'too few requests succeeded: --availability demands that all requests succeed, ' +
       'even during faults; 2 of 3 requests succeeded',
   ],
-  [0.7, 'failed', '70 % of the requests to succeed'],
+  [0.7, 'failed', '70 % of the requests succeed'],
   [0.6, 'held', '2 of 3 requests succeeded'],
 ])('with a required availability of %d, the expectation has %s', (availability, state, text) => {
   const exchanges: readonly Exchange[] = [

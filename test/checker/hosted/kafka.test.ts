@@ -85,13 +85,13 @@ describe('wrong answers', () => {
           [7, 2],
         ]),
       ],
-      'nothing-skipped: log "k" has lost an entry. n1 confirmed storing 3 at position 6, ' +
-        'but n2 left that entry out of a read and continued at position 7',
+      'nothing-skipped: log "k" has lost an entry. n1 confirmed storing 3 at position 6. ' +
+        'But a read at n2 skipped position 6 and jumped to 7',
     ],
     [
       [send(2, 7), poll(5, [[7, 2]]), send(3, 6)],
-      'nothing-skipped: log "k" has lost an entry. n1 confirmed storing 3 at position 6, ' +
-        'but n2 left that entry out of a read and continued at position 7',
+      'nothing-skipped: log "k" has lost an entry. n1 confirmed storing 3 at position 6. ' +
+        'But a read at n2 skipped position 6 and jumped to 7',
     ],
     [
       [
@@ -116,12 +116,12 @@ describe('wrong answers', () => {
     [
       [commit(4), commit(2), committed(6)],
       'committed-offsets: n1 says that the committed position in log "k" (how far clients have read) is 6. ' +
-        'But no client had asked to commit a position higher than 4 in this log',
+        'But the highest position that a client had asked to save is 4',
     ],
     [
       [committed(1)],
       'committed-offsets: n1 says that the committed position in log "k" (how far clients have read) is 1. ' +
-        'But no client had asked to commit any position in this log',
+        'But no client had asked to save a position yet',
     ],
     [
       [

@@ -377,8 +377,7 @@ const cases: readonly Case[] = [
     levels: ['steps'],
     text:
       'r1 promised ballot 2.r1 but did not report its votes for the slots below 1. ' +
-      'An acceptor may leave out a slot only if it has a snapshot that includes the slot. ' +
-      'For some of these slots, r1 has no such snapshot',
+      'That is allowed only if r1 has a snapshot of all these slots, and it has none',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });

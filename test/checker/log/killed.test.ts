@@ -99,8 +99,8 @@ describe('records that are lost with a killed process', () => {
     const verdict = verdictOf(answeredByTheDead('get a', '(none)').told());
     expect(verdict.violations.map(({ property }) => property)).toContain('linearizability');
     const text =
-      'c3 got the answer "(none)" to "get a", but that answer was not correct: ' +
-      'no state of the data between request and answer gives it';
+      'c3 got the answer "(none)" to "get a", but that answer was not correct ' +
+      'at any moment while the client was waiting';
     expect(verdict.violations.map((each) => each.text)).toContainEqual(expect.stringContaining(text));
   });
 
