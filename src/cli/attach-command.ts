@@ -12,10 +12,10 @@ const helpText = `
 Without an argument, the dashboard connects to your running cluster. If you have
 several clusters, choose one from the list, or give its address as the argument.
 
-With --config FILE, the dashboard shows the nodes that you started yourself with
-that FILE. FILE can have any name, and one of two formats. It lists either the
-replicas (like config.txt and hosts.txt below), or the multicast addresses of
-proposers, acceptors, learners and clients (like paxos.conf).
+If you started the nodes yourself, give their config file with --config. The
+file can have any name. It lists one of the following:
+  - the addresses of the replicas, as for "paxos-tui replica"
+  - one multicast address for each role, as for "paxos-tui course"
 
 You can start the nodes and the dashboard in any order. The nodes find the
 dashboard within a second or so, and keep running when you close the dashboard.
@@ -70,7 +70,7 @@ export function addAttachCommand(
     )
     .option(
       '--acceptors <number>',
-      'if the config file lists multicast addresses: the number of acceptors that the nodes were told to expect',
+      'for nodes started with "paxos-tui course": give the same --acceptors as you gave them',
       wholeNumberParser(1, idsPerGroup - 1),
       3,
     )

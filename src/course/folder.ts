@@ -50,8 +50,8 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
   if (stats === undefined) return failureResult(`${folder}: there is no such folder`);
   if (!stats.isDirectory())
     return failureResult(
-      `${folder}: expected a folder with scripts such as acceptor.sh, found a file; ` +
-        'to test a single program, add -w to "grade", or use "host --bin" (see "paxos-tui host --help")',
+      `${folder}: expected a folder with scripts such as acceptor.sh, found a file. ` +
+        'To test a single program, use "paxos-tui host --bin" or "paxos-tui grade -w"',
     );
   const whole = path.resolve(folder);
   const place = { ok: true, name: path.basename(whole), folder: whole } as const;

@@ -110,7 +110,7 @@ export function presetOfCoursePlan(plan: CoursePlan): Preset {
   const isDecidable = acceptors.running > acceptors.max / 2;
   return {
     name,
-    title: `your Paxos programs, ${acceptors.running} of ${acceptors.max} acceptors run`,
+    title: `your Paxos programs, with ${acceptors.running} of ${acceptors.max} acceptors`,
     teaches: '',
     configuration: {
       clients: ids('clients', values.length + (plan.acceptsMoreValues ? 1 : 0)),

@@ -516,9 +516,8 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `messages from ${node.name} to other ${node.role} are lost. To forward them, paxos-tui must listen on ` +
-          `the same port as ${node.name}, but could not. To make this possible, install Node.js ` +
-          '22.12 or later, or install Perl, which paxos-tui can use to open the port',
+        `messages from ${node.name} to other ${node.role} are lost, because paxos-tui could not share the port ` +
+          `of ${node.name} to forward them. To fix this, install Perl, or Node.js 22.12 or later`,
       );
     }
     if (event.type === 'overflow') {
@@ -580,8 +579,8 @@ const valueBatchMax = 500;
 
 const externalTrafficText =
   "paxos-tui cannot isolate the network, so the programs' multicast messages might reach other computers.\n" +
-  'To prevent that, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1". ' +
-  'To allow the messages to leave this machine, add --may-leave';
+  'Either keep the messages on this machine with "ip route add 239.0.0.0/8 dev lo src 127.0.0.1", ' +
+  'or accept the risk with --may-leave';
 
 /**
  * Returns a multicast address and ports that no other node of this run uses. A unique address alone is not enough: some

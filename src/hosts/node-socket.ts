@@ -47,8 +47,8 @@ export async function openHostSocket(options: HostSocketOptions): Promise<HostSo
     const own = ownIndex ?? 0;
     const hint =
       replicaIdHint(own, hosts, places) ??
-      `the config file says that replica ${own} belongs on ${hosts[own]}. Start it on that host. To run it ` +
-        `on this host, its port must be free here: stop the program that is using the port`;
+      `start replica ${own} on ${hosts[own]}, as the config file says. ` +
+        'If you want to run the replica here instead, first stop the program that is using the port';
     throw new WorkerFailure(error.code, `${error.message}; ${hint}`, { cause: error });
   });
   if (ownIndex === null) return { socket, remoteDashboards, listenAddress: `port ${socket.port}` };
@@ -58,7 +58,9 @@ export async function openHostSocket(options: HostSocketOptions): Promise<HostSo
     const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
-  const whose = isStray ? `; this replica runs here, although the config file puts it on ${hosts[ownIndex]}` : '';
+  const whose = isStray
+    ? `; note that the config file lists a different host for this replica: ${hosts[ownIndex]}`
+    : '';
   const all = `port ${socket.port} on every network interface of this host (${localAddresses().join(', ')})${whose}`;
   return {
     socket,

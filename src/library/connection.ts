@@ -123,8 +123,8 @@ async function attachToOnly(
   const { preset } = only;
   if (preset.trace !== undefined && preset.trace !== 'steps')
     throw new PaxosError(
-      `this library cannot get answers from the cluster ${preset.name}, because the cluster runs with the setting ` +
-        `"trace: ${preset.trace}". Start the cluster again with "--set trace=steps"`,
+      `the cluster ${preset.name} runs with "trace: ${preset.trace}", so it does not report answers to your program. ` +
+        'Restart the cluster with "--set trace=steps"',
       false,
     );
   const attached = await attachSession(only.url);
@@ -159,7 +159,7 @@ async function attachToOnly(
 
 const noDecrees = async (): Promise<SessionAnswer> => ({
   ok: false,
-  reason: 'this cluster starts each new instance of Paxos by itself, so it refuses a request to start one',
+  reason: 'nextDecree() works only with single-decree Paxos; this cluster moves on to the next slot by itself',
 });
 
 async function openLogClient(

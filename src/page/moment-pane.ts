@@ -110,7 +110,7 @@ export function showVerdict(at: Verdict, final: Verdict | null, story: RunStory)
   elementById('judged').textContent = [
     'The safety checks cover the run up to this event.',
     ...verdict.unknown.map((reason) => `Unknown: ${reason}.`),
-    ...(isLater ? ['Later in this run, one of these properties is violated.'] : []),
+    ...(isLater ? ['Later in this run, a safety check fails.'] : []),
     ...(verdict.stuck === null ? [] : [`Not decided yet: ${verdict.stuck}.`]),
   ].join(' ');
   const sentences = propertySentencesOf(verdict.checked);

@@ -113,7 +113,7 @@ export function selectByProtocol<Result>(configuration: ClusterLayout, entries: 
 export function selectByPaxosProtocol<Result>(configuration: ClusterLayout, entries: ByPaxosProtocol<Result>): Result {
   const { log, multicast } = configuration;
   if (isHosted(configuration))
-    throw new RangeError('expected a cluster that runs the built-in Paxos, but it runs hosted programs');
+    throw new RangeError('expected a cluster that runs the built-in Paxos, but this cluster runs user programs');
   if (log === undefined) return entries.decrees();
   return multicast === undefined ? entries.log(log) : entries.broadcast(log, multicast);
 }

@@ -220,7 +220,9 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
   if (ports.length !== count && ports.length !== replicas) {
     // Client ports are optional: a client always sends first, so replicas learn its port from the datagram.
     const wish =
-      replicas === count ? 'one port for each node, including the clients' : 'one for each replica and each client';
+      replicas === count
+        ? 'one port for each node, including the clients'
+        : 'one port for each replica and each client';
     const shorter = replicas === count ? '' : ` or ${replicas} ports (one for each replica)`;
     return { path, text: `expected ${count} ports (${wish})${shorter}, found ${ports.length}` };
   }

@@ -28,8 +28,8 @@ export function presetKindOf(data: unknown): PresetKindResult {
   }
   if (ofDecrees !== undefined && ofLog !== undefined) {
     const text =
-      `this setting works only if "nodes" lists replicas, but here "nodes" lists ${ofDecrees}. Remove the ` +
-      'setting, or change "nodes" to something like "nodes: {replicas: 3}"';
+      `this setting needs replicas, but the preset has ${ofDecrees}. ` +
+      'Remove the setting, or use replicas, as in "nodes: {replicas: 3}"';
     return { ok: false, problem: { path: [ofLog], text } };
   }
   return { ok: true, kind: replicas !== undefined || ofLog !== undefined ? 'log' : 'decrees' };
@@ -43,9 +43,7 @@ function multicastKindOf(replicas: string | undefined, ofLog: string | undefined
     ok: false,
     problem: {
       path: [ofLog],
-      text:
-        'this setting is only for presets with replicas. A preset whose "transport" is multicast cannot have ' +
-        'replicas, so remove the setting',
+      text: 'this setting needs replicas, but a multicast preset has none. Remove the setting',
     },
   };
 }

@@ -115,8 +115,8 @@ export function problemOfClients(shape: LogShape): Problem | null {
     }
     if (!hasValidSessionEnd(client)) {
       const text =
-        `"${endSessionCommand}" must be the last operation in its list, and a client may send it only once. Note ` +
-        'that "times" repeats all operations, and "keys" repeats them once for each key';
+        `"${endSessionCommand}" must be the last operation in its list, and a client may send it only once. Check ` +
+        'that "times" or "keys" does not repeat it';
       return { path: [...path, 'lanes'], text };
     }
   }

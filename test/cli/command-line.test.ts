@@ -94,8 +94,8 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or the word "any"; see --help'],
   [
     'explore --loss --duplicate any',
-    '--loss does not work with "--duplicate any". Remove --loss. The search will still try runs in ' +
-      'which messages never arrive',
+    '--loss does not work with "--duplicate any". Remove --loss. You do not need it, ' +
+      'because the search always includes runs in which messages never arrive',
   ],
   [
     'explore --quirk answers-before-sync',

@@ -171,7 +171,7 @@ test.skipIf(bridge === null || !isLong)(
     await stray.waitFor(
       new RegExp(
         'on every network interface of this host \\(10\\.77\\.0\\.4\\); ' +
-          'this replica runs here, although the config file puts it on one',
+          'note that the config file lists a different host for this replica: one',
       ),
     );
     await stray.waitFor(/replicas 0, 1 and 2 keep the log/);

@@ -110,8 +110,8 @@ describe('membership and leadership', () => {
     expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
       'this replica cannot vote, because its disk is new, so it may have forgotten earlier promises. ' +
-        'It only learns decisions. To vote again, the replica must rejoin the cluster with its new disk. ' +
-        'To replace the old replica 0 with the new one, type "members add 0 remove 0" in a client',
+        'It only learns decisions. To vote again, the replica must be removed from the cluster and then added ' +
+        'with its new disk. To do both, type "members remove 0 add 0" in a client',
     );
   });
 

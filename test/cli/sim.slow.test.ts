@@ -198,7 +198,7 @@ describe('seeds on many machines', () => {
     expect(early.stderr).toBe(
       'paxos-tui: there are no results for 2 seeds (3..4). ' +
         `To simulate these seeds, run "paxos-tui ${missing}". ` +
-        'That command writes 3-4.json. Then merge again, and include that file\n',
+        'Then repeat --merge with 3-4.json added to the files\n',
     );
     const merged = await runHere('sim', '--merge', first, ...others, '--report', file('merged.json'));
     expect(merged).toMatchObject({ code: 0, stdout: whole.stdout, stderr: '' });

@@ -160,7 +160,7 @@ test.runIf(hasPython)(
         runWith('--bin env -- PYTHONUNBUFFERED=1 python3'),
       ]);
       expect(silent.text).toMatch(
-        /printed nothing\. .* flush the output .*\. Setting PYTHONUNBUFFERED is no substitute, .* does not pass/,
+        /printed nothing\. .* flush the output .*\. You have set .* PYTHONUNBUFFERED, .* does not pass/,
       );
       expect(silent.code).toBe(3);
       expect(asked.code).toBe(0);

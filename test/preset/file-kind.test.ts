@@ -106,7 +106,7 @@ describe('a file that is given to nodes that are started by hand', () => {
       'paxos.conf',
       conf,
       config,
-      /^paxos.conf: .* it lists multicast addresses. To start an acceptor, run: paxos-tui course acceptor 1 /,
+      /^paxos.conf: .* it lists multicast addresses. To start a node .*, run: paxos-tui course acceptor 1 /,
     ],
     [
       'config.txt',

@@ -107,8 +107,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a log without replicas',
     { nodes: { proposers: 1, acceptors: 3, learners: 1 }, log: {} },
-    'log: this setting works only if "nodes" lists replicas, but here "nodes" lists proposers. Remove the ' +
-      'setting, or change "nodes" to something like "nodes: {replicas: 3}"',
+    'log: this setting needs replicas, but the preset has proposers. ' +
+      'Remove the setting, or use replicas, as in "nodes: {replicas: 3}"',
   ],
   [
     'no number of replicas',
@@ -154,13 +154,14 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'lanes and load',
     { f: 1, clients: [{ lanes: [['a']], load: {} }] },
-    'clients[0]: a client can have "lanes" (operations that you list) or "load" (random operations), but not both',
+    'clients[0]: a client sends either your own operations ("lanes") or random ones ("load"); ' +
+      'remove one of the two settings',
   ],
   [
     'a pause without lanes',
     { f: 1, clients: [{ pause: '1s' }] },
-    'clients[0]: the settings "keys", "times" and "pause" work only together with "lanes", the setting that holds ' +
-      'the client\'s lists of operations. For one list of two operations, add "lanes: [[put A 9, get A]]"',
+    'clients[0]: "keys", "times" and "pause" need operations to work on. ' +
+      'List the operations in "lanes", as in "lanes: [[put A 9, get A]]"',
   ],
   [
     'an empty lane',
@@ -181,13 +182,13 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     'operations after the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
     'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
-      'Note that "times" repeats all operations, and "keys" repeats them once for each key',
+      'Check that "times" or "keys" does not repeat it',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
     'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
-      'Note that "times" repeats all operations, and "keys" repeats them once for each key',
+      'Check that "times" or "keys" does not repeat it',
   ],
   [
     'too many operations',
@@ -218,7 +219,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'too few ports',
     { f: 1, clients: [{}, {}], transport: { ports: [1, 2, 3, 4] } },
-    'transport.ports: expected 5 ports (one for each replica and each client) or 3 ports (one for each replica), ' +
+    'transport.ports: expected 5 ports (one port for each replica and each client) ' +
+      'or 3 ports (one for each replica), ' +
       'found 4',
   ],
 ];

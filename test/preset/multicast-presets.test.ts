@@ -149,8 +149,7 @@ describe('a mistake is refused in one sentence', () => {
       'a log',
       'clients:\n',
       'f: 1\nclients:\n',
-      '4: f: this setting is only for presets with replicas. A preset whose "transport" is multicast cannot have ' +
-        'replicas, so remove the setting',
+      '4: f: this setting needs replicas, but a multicast preset has none. Remove the setting',
     ],
     [
       'acceptors-max below the number of acceptors',

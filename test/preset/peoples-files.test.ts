@@ -230,8 +230,8 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'counts that do not add up',
     'ACCEPTORS 1',
     'ACCEPTORS 3',
-    ':10: 1 proposer, 3 acceptors and 1 learner make 5 nodes, but the file lists 3. ' +
-      'Each node needs one line that ends in "con" (consensus node)',
+    ':10: 1 proposer, 3 acceptors and 1 learner make 5 nodes, ' +
+      'so expected 5 lines that end in "con" (one for each node), found 3',
   ],
   [
     'a hosts.txt that is overwritten halfway',
@@ -307,15 +307,15 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'one node too few',
     'localhost 10002 con\n',
     '',
-    ':5: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but the file lists 2. ' +
-      'Each node needs one line that ends in "con" (consensus node)',
+    ':5: 1 proposer, 1 acceptor and 1 learner make 3 nodes, ' +
+      'so expected 3 lines that end in "con" (one for each node), found 2',
   ],
   [
     'one node too many',
     'localhost 10003 cli',
     'localhost 10003 con',
-    ':7: 1 proposer, 1 acceptor and 1 learner make 3 nodes, but the file lists 4. ' +
-      'Each node needs one line that ends in "con" (consensus node)',
+    ':7: 1 proposer, 1 acceptor and 1 learner make 3 nodes, ' +
+      'so expected 3 lines that end in "con" (one for each node), found 4',
   ],
   ['no acceptors', 'ACCEPTORS 1', 'ACCEPTORS 0', ':2: the number of ACCEPTORS must be at least 1, found 0'],
   [

@@ -29,7 +29,6 @@ export function parseAcceptors(text: string): { readonly running: number; readon
   const acceptors = { running: Number(running ?? Number.NaN), max: Number(max) };
   if (acceptors.running <= acceptors.max && acceptors.max > 0) return acceptors;
   throw new InvalidArgumentError(
-    'expected the number of running acceptors, such as 2/5 for two out of five. If you give only one number, ' +
-      'the total is 3',
+    'expected how many acceptors run, such as 2 (two out of three) or 2/5 (two out of five)',
   );
 }

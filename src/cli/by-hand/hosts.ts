@@ -90,7 +90,8 @@ function sshScript({ hosts, configFile, keyFile, app }: Deployment): string {
   const all = shellQuoted([...new Set(hosts)]);
   const own = shellQuoted(['--config', names[0], '--key', names[1], '--app', app]);
   return `#!/bin/sh
-# Starts each replica listed in ${names[0]} and prints its address. Every host needs paxos-tui. To stop replica 0:
+# Starts each replica listed in ${names[0]} and prints its address. Every host needs paxos-tui.
+# To stop replica 0:
 #   ssh HOST 'kill $(cat paxos-tui-cluster/replica0.pid)'
 ${clientHint('paxos-tui', configFile, keyFile)}
 set -e

@@ -22,9 +22,8 @@ Choosing an app:
 Files that replica 0 writes:
   logs/learner0.txt  the chat messages
   disks/replica0/    its "disk": a folder with its promises and votes
-  --log-dir replaces the folder logs/. The folder disks/ is created next to it,
-  so "--log-dir out/logs" writes to out/logs/ and out/disks/.
-  "--storage FOLDER" moves only the disk.
+  To move both folders, use --log-dir: "--log-dir out/logs" writes to out/logs/
+  and out/disks/. To choose the folder of the disk separately, use --storage.
 
 Restarting a replica:
   Run the same command again. The replica reads its promises from its disk.

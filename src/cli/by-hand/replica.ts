@@ -171,8 +171,8 @@ function createDelayedPrinter() {
 
 /** Explains how a member with a new disk becomes a voter again. */
 const rejoinAdvice = (id: number): string =>
-  'To vote again, the replica must rejoin the cluster with its new disk. ' +
-  `To replace the old replica ${id} with the new one, type "members add ${id} remove ${id}" in a client`;
+  'To vote again, the replica must be removed from the cluster and then added with its new disk. ' +
+  `To do both, type "members remove ${id} add ${id}" in a client`;
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {

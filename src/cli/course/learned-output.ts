@@ -27,7 +27,7 @@ export function createLearnedValueWriter(
       if (effect.type !== 'chat-log' || effect.lines.length === 0) continue;
       if (effect.from !== count)
         throw new Error(
-          `values were learned out of order: line ${count + 1} of the output was due, but line ${effect.from + 1} came`,
+          `values were learned out of order: expected value number ${count + 1}, but got number ${effect.from + 1}`,
         );
       count += effect.lines.length;
       output.write(Buffer.from(`${effect.lines.join('\n')}\n`, 'latin1'));
@@ -106,8 +106,8 @@ export function openLearnedValuesFile(path: string, fail: (reason: string) => vo
     const other = findDifference(file, bytes, known, bytesLearned);
     if (other !== null) {
       stopWithReason(
-        `${path}:${linesLearned + other.line}: ${other.description}. So the file holds the output of an earlier run; ` +
-          'write to a new file with --out',
+        `${path}:${linesLearned + other.line}: ${other.description}. The file must be left over from an earlier run; ` +
+          'choose a new file with --out',
       );
       return;
     }

@@ -180,7 +180,7 @@ export async function loadAllEntries(
       name: '',
       title: question,
       words,
-      teaches: [answer, 'Press Enter for an example run, then one where nodes break a Paxos rule.'],
+      teaches: [answer, 'Press Enter for an example run. Then press ] for a run that breaks a rule.'],
       target: { type: 'question', number, withoutRule: 0 } as const,
     })),
     ...glossary.flatMap((term) => {

@@ -157,7 +157,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
     // The commands could not be replayed. Real processes may fire their timers in an order that a scenario cannot
     // repeat.
     return {
-      problem: 'A scenario cannot repeat this run. To save its events, type :record.',
+      problem: 'This run cannot be saved as a scenario. Save it with :record.',
     };
   }
 }

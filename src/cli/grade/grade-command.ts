@@ -8,11 +8,11 @@ import type { RunOptions } from '../basics/run-options.js';
 import type { GradeOptions } from './grade.js';
 
 const helpText = `
-A submission for the atomic broadcast course is a folder with acceptor.sh,
-proposer.sh, learner.sh and client.sh. Each test runs in a copy of the folder,
-on an isolated network. (A submission can also be a single program: see below.)
+Grading projects of the atomic broadcast course:
 
-The tests for a folder are named:
+Each submission is a folder with acceptor.sh, proposer.sh, learner.sh and
+client.sh. Each test runs in a copy of the folder, on an isolated network.
+The tests are:
 
   run            each of two clients sends 100 values
   run-1000       each of two clients sends 1,000 values
@@ -24,15 +24,9 @@ The tests for a folder are named:
   acceptor-dies  one acceptor is killed while clients send values
   leader-dies    the leader (a proposer) is killed while clients send values
 
-In the table of results:
+Grading single programs (-w):
 
-  FAILED    values were not learned in time
-  WRONG     safety was violated; for example, learners disagree on the order,
-            or a value was learned twice or without a quorum
-  too busy  no verdict: the test did not pass, but other software was
-            slowing this machine down
-
-A submission can also be a single program, which is started once per node (see
+Each submission is one program, which is started once per node (see
 "paxos-tui host --help"). Use -w to choose the workload: the kind of requests
 that clients send. List the program files on the command line. If you list
 folders instead, --bin names the program in each folder.
@@ -40,6 +34,14 @@ folders instead, --bin names the program in each folder.
 A single program gets the test "calm" (no faults), and one test for each fault:
 
   delay, loss, partition, pause, kill
+
+Reading the table of results:
+
+  FAILED    values were not learned in time
+  WRONG     safety was violated; for example, learners disagree on the order,
+            or a learner learned the same value twice
+  too busy  no verdict: the test did not pass, but other software was
+            slowing this machine down
 
 Examples:
   paxos-tui grade ./submissions/* --csv grades.csv
@@ -78,7 +80,7 @@ export function addGradeCommand(
     .addOption(
       new Option(
         '-w, --workload <name>',
-        'grade submissions that are single programs, by sending them this kind of requests (see below)',
+        'the kind of requests that clients send; only if each submission is one program (see below)',
       ).choices(hostedWorkloads),
     )
     .option('--bin <file>', 'the name of the program in each folder')

@@ -51,8 +51,9 @@ Output without a dashboard:
   standard error, add "--log-level info". A recording (--record) includes the
   nodes' standard error at every log level.
 
-Testing a course project on atomic broadcast, instead of a single program:
-  Give --course a folder that contains one of the following:
+Testing a course project (--course):
+  Instead of one program, you can test a project from the university course on
+  atomic broadcast. Give --course a folder that contains one of the following:
   - the four scripts acceptor.sh, proposer.sh, learner.sh and client.sh
   - src/main.py, for the 2025 edition of the course
   The programs are started as in the course's own tests. With --course, network
@@ -140,8 +141,8 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--latency-dist <name>',
-        'how delays vary: with --latency 100, "uniform" picks 0 to 200 ms; "exponential" is mostly short, ' +
-          'sometimes long',
+        'how delays vary around the average set by --latency: "uniform" picks from 0 to twice the average; ' +
+          '"exponential" is mostly short, sometimes long',
       )
         .choices(latencyDistributions)
         .default('constant'),
@@ -213,7 +214,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--acceptors <n>',
-        'with --course: how many acceptors to start, such as 2/5 for two out of five; the total is 3 if you omit it',
+        'with --course: how many acceptors to start, such as 2 (two out of three) or 2/5 (two out of five)',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),

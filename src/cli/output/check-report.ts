@@ -150,15 +150,14 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   return [
     `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}. ` +
       `The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s. ` +
-      `To find that step, search the recording for a line with the JSON fields "incarnation":${incarnation} ` +
-      `and "sequence":${sequence}`,
+      `In the recording, the line of that step contains "incarnation":${incarnation} and "sequence":${sequence}`,
     ...recorded.map((line) => `  - ${line}`),
     ...(now ?? [`(in the replay, ${node} fails with an error at this step)`]).map((line) => `  + ${line}`),
   ];
 }
 
 const coreMismatchText =
-  'The version of paxos-tui is the same, so either the recording was edited or the run is not reproducible';
+  'This version of paxos-tui also wrote the recording, so either the file was edited or the run is not reproducible';
 
 const evidenceLines = ({ evidence }: Violation): readonly string[] =>
   evidence.map(({ atMs, text }) => `            ${(atMs / 1000).toFixed(3)} s: ${text}`);

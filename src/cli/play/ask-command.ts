@@ -37,8 +37,8 @@ export function addAskCommand(program: Command, installation: Installation, setE
       if (withoutRule !== undefined && (number === null || !(rule >= 1))) {
         setExitCode(
           exitWithUsageError(
-            'expected a question number, then --without-rule, then optionally a rule number from 1 up, ' +
-              'as in "ask 45 --without-rule 3"',
+            'expected a question number, as in "ask 45 --without-rule". ' +
+              'To choose the rule, add its number (1 or higher), as in "ask 45 --without-rule 3"',
           ),
         );
       } else if (isHeadless(options)) {

@@ -63,8 +63,8 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
     return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
     return (
-      '--loss does not work with "--duplicate any". Remove --loss. The search will still try ' +
-      'runs in which messages never arrive'
+      '--loss does not work with "--duplicate any". Remove --loss. You do not need it, ' +
+      'because the search always includes runs in which messages never arrive'
     );
   const ofLog = quirks.find(isLogBug);
   if (ofLog !== undefined) return `${ofLog} is a bug in the replicated log; add --log to explore that protocol`;

@@ -69,7 +69,7 @@ function introductionLines({ name, sentence, known }: BrokenVersion): readonly s
 /** Formats the evidence of the failure: first the votes behind each decision, side by side, then the violations. */
 function evidenceLines(trace: readonly TraceRecord[], answer: DecisionReport): readonly string[] {
   const [run] = trace;
-  if (run?.kind !== 'run') throw new Error('the simulation of this broken version did not record its own start');
+  if (run?.kind !== 'run') throw new Error('the trace of this broken version does not begin with a "run" record');
   return formatDecisionReport(answer, run.preset.configuration, reportColumns());
 }
 

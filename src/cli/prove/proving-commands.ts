@@ -10,12 +10,11 @@ import { logBoundsMax, checkedLogProperties } from '../../sim/explore/log/bounds
 import type { ExploreOptions } from './explore-options.js';
 
 const simHelpText = `
-A preset describes a cluster, and a seed fixes all random choices of one run.
---swarm adds random faults, and --quirk runs a deliberately broken Paxos.
---strokes runs a random walk, which is explained below.
+This command simulates a cluster. The preset describes the cluster. The seed
+fixes all random choices, so you can repeat a run exactly.
 
-A property is a rule that Paxos must never break, such as "no two nodes decide
-different values". A decree is one instance of Paxos: it decides one value.
+Each run is checked against the properties of Paxos. A property is a rule that
+must never be broken, such as "no two nodes decide different values".
 
 General options that also apply:
   --seed <number>    the seed to run (default: the preset's, or 1); the same
@@ -43,7 +42,8 @@ Examples:
                                        print the events as JSON
 
 Random faults (--seeds, --swarm):
-  A run begins with a period of faults:
+  --seeds adds random faults to many runs; --swarm adds them to a single run.
+  Each run begins with a period of faults:
   - Messages are lost (up to 30 %), duplicated (up to 50 %), delayed and
     reordered. Links are cut, and the network is partitioned.
   - Nodes are killed, crash in the middle of a step, restart, pause and lose
@@ -173,7 +173,7 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
-      'with --seeds: check that runs are repeatable, by simulating one seed in <n> twice; ' +
+      'with --seeds: simulate every n-th seed twice, to check that both runs are the same; ' +
         '0 turns this off (default: 1)',
       wholeNumberParser(0, 999_999),
     )
@@ -232,7 +232,7 @@ function parseRange(text: string): SeedRange {
 function parseShard(text: string): Shard {
   const [, part = '', parts = ''] = /^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? [];
   if (Number(part) >= 1 && Number(part) <= Number(parts)) return { part: Number(part), parts: Number(parts) };
-  throw new InvalidArgumentError('expected PART/TOTAL; for example, 3/64 runs the third of 64 parts of the seeds');
+  throw new InvalidArgumentError('expected PART/TOTAL; 3/64 splits the seeds into 64 parts and runs part 3');
 }
 
 // The command `gallery`: broken versions of Paxos, each with a run that shows the bug.
@@ -253,7 +253,7 @@ Examples:
 
 Exit codes:
   0 the list was printed, or the run was shown in the dashboard
-  1 the run was printed; it violates a property, as expected
+  1 the run was printed (the code is 1 because the run violates a property)
   2 bad usage
 `;
 
@@ -277,19 +277,20 @@ export function addGalleryCommand(
 // The command `explore`: a model checker that visits every reachable state within bounds.
 
 const exploreHelpText = `
+This command is a model checker: it runs the nodes' real code, and tries every
+order of events within the bounds that the options set. If it finds a violation,
+it prints the shortest run that leads there. To see the search find a bug,
+choose a broken version of Paxos with --quirk.
+
+The size of the search:
+  The number of states grows very fast with more proposers, rounds (ballots per
+  proposer), learners, crashes or duplicates. To limit the search, set
+  --states-max. While the search runs, "depth" shows the number of steps in the
+  runs that it is trying.
+
 General options that also apply:
   --json  print one object: how the search ended, its bounds and counts, and the
           steps that lead to a violation, if there is one
-
-This command is a model checker: it runs the nodes' real code, and tries every
-order of events within the bounds that the options set. If it finds a violation,
-it prints the shortest run that leads there. While the search runs, "depth"
-shows the number of steps in the runs that it is trying.
-
-The number of states grows very fast with more proposers, rounds (ballots per
-proposer), learners, crashes or duplicates. To limit the search, set
---states-max. To see the search find a bug, choose a broken version of Paxos
-with --quirk.
 
 What is explored for single-decree Paxos (the nodes agree on one value):
   - The nodes are proposers, acceptors and learners. No leader is elected. Each
@@ -302,11 +303,12 @@ What is explored for single-decree Paxos (the nodes agree on one value):
     reduction).
 
 What is explored with --log:
-  - The nodes are replicas of a log. Every replica is an acceptor, so
-    --acceptors sets the number of replicas. --proposers sets how many of them
-    may become leader. Each possible leader has one client.
+  - The nodes are replicas of a log, so two options have a different meaning:
+      --acceptors is the number of replicas.
+      --proposers is the number of replicas that may become leader.
+  - Each possible leader has one client.
   - A message from a possible leader may arrive late, several times, or never.
-  - Replies are simplified, to keep the search small:
+  - The replies to these messages are simplified, to keep the search small:
       The promises or votes of a quorum arrive together.
       A rejection arrives immediately or never.
       A replica that asks for missed decisions (--catch-up) gets them at once.
@@ -364,8 +366,8 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--loss',
-      'add steps that drop a message (slower, same verdict); rarely needed, ' +
-        'since the search already tries runs in which a message is never delivered',
+      'make losing a message a step of its own (slower, same verdict); ' +
+        'without this option, a lost message is simply never delivered',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(

@@ -32,7 +32,7 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'not-by-hand') {
     printNotice(
       `seed ${seed} violates "${outcome.property}", but --shrink cannot shorten this run. ` +
-        '--shrink first repeats the steps of the run as scenario commands, and the violation did not occur again',
+        'When the steps of the run were replayed as a scenario, the violation did not occur again',
     );
     return exitCodes.propertyViolated;
   }
@@ -64,7 +64,7 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   if (verdict.state === 'unknown') {
     process.stdout.write(
       `seed ${seed}: no violation was found, so --shrink has no failing run to shorten\n` +
-        `however, a violation may have been missed, because safety could not be fully checked: ${verdict.unknown[0]}\n`,
+        `the safety check was incomplete and may have missed a violation: ${verdict.unknown[0]}\n`,
     );
     return exitCodes.verdictUnknown;
   }
@@ -94,7 +94,7 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
     notes.push(
-      '--shrink had to start from all decrees (instances of Paxos), ' +
+      'the scenario may include several decrees (instances of Paxos), ' +
         'because one decree alone did not show the violation',
     );
   if (keptPart === 'election')

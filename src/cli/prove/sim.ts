@@ -137,10 +137,7 @@ function protocolProblem(
   if (small === true && !support.hasSmallPresets)
     return `--small (fewer replicas and slots) works only for a replicated log, but ${found}`;
   if (strokes === true && !support.hasRandomWalks)
-    return (
-      '--strokes (a test that takes random steps) works only for a replicated log or atomic broadcast, ' +
-      `but ${found}`
-    );
+    return `--strokes works only for a replicated log or atomic broadcast, but ${found}`;
   const misfit = bugs.find((bug) => !support.hasBug(bug));
   if (misfit === undefined) return null;
   const protocol = isBroadcastBug(misfit) ? 'broadcast' : isLogBug(misfit) ? 'log' : 'decrees';
@@ -153,10 +150,7 @@ function optionsProblem(options: SimCommandOptions): string | null {
   const { seeds, seed, set, record, keepGoing, cores, repeatEvery, shrink, out, swarm, strokes, shard, report } =
     options;
   if (swarm === true && strokes === true)
-    return (
-      '--swarm injects random faults into a timed run, ' +
-      'and --strokes takes random steps without a clock: give only one'
-    );
+    return '--swarm and --strokes are two different kinds of random test; give only one (see "paxos-tui sim --help")';
   if (set.some((override) => override.startsWith('seed='))) return 'in a simulation, use --seed instead of --set seed';
   if (out !== undefined && shrink === undefined) return '--out needs --shrink';
   if (shrink === true && seeds !== undefined)

@@ -37,17 +37,17 @@ Examples:
 For a recording, paxos-tui checks the properties of Paxos. It also replays the
 recorded steps, to see whether they give the same results.
 
---course checks the output files of the learner processes of any Paxos program.
-The first three checks come from a university course on atomic broadcast:
+Checking the output of your own Paxos (--course):
+  Give the files that your learners wrote. These checks are made:
   1. All learners wrote the same file.
   2. The file contains only proposed values.
   3. The file contains all proposed values.
-paxos-tui adds two checks of its own:
   - Each value is learned exactly as often as it was proposed.
   - No file ends in the middle of a line.
+  The numbered checks come from a university course on atomic broadcast.
 
-If too few acceptors ran to form a quorum (see --acceptors), the learners' files
-must be empty. In that case, check 3 is expected to fail.
+  If too few acceptors ran to form a quorum (see --acceptors), the learners'
+  files must be empty. In that case, check 3 is expected to fail.
 
 Exit codes:
   0 every property holds
@@ -69,8 +69,10 @@ Examples:
   paxos-tui why run3.ndjson 0    explain decree (or slot) number 0
 
 Exit codes:
-  0 decided, or undecided as expected   1 a property is violated
-  2 bad usage or input                  3 an expected decision was not reached
+  0 a value was decided, or no decision was expected
+  1 a property is violated
+  2 bad usage or input
+  3 an expected decision was not reached
   4 unknown: events are missing from the recording
 `;
 
@@ -121,8 +123,8 @@ export function addRecordingCommands(
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many acceptors ran, such as 2/5 for two out of five; ' +
-        'the total is 3 if you omit it (default: 3/3)',
+      'with --course: how many acceptors ran, such as 2 (two out of three) or 2/5 (two out of five); ' +
+        'by default, all three ran',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

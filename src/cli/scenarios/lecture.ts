@@ -80,7 +80,7 @@ async function playLecture(text: string, file: string, installation: Installatio
     const last = steps.at(-1);
     const event = findMoment(records, moment, last?.records === records ? last.event : 0);
     if (event === null || event > records.length) {
-      return refuse(`"until ${moment}" matches nothing in the rest of the run; a step can stop at ${momentExamples}`);
+      return refuse(`"until ${moment}" matches nothing in the rest of the run. After "until", write ${momentExamples}`);
     }
     steps.push({ records, event, text: others.join(' ') });
   }

@@ -158,8 +158,8 @@ export function readDisk(bytes: Buffer, syncMarker: SyncMarker | null): ReadDisk
 
 /** The error message for a damaged batch. `evidence` says how we know that the batch was once completely written. */
 const damagedBatchText = ({ batchCount }: DiskLogTail, evidence: string): string =>
-  `saved data is damaged or missing (write #${batchCount}). This is not just a write that a crash interrupted: ` +
-  `${evidence}`;
+  `saved data is damaged or missing (write #${batchCount}). ` +
+  `A crash during the write cannot be the cause, because ${evidence}`;
 
 const damagedDisk = (offset: number, reason: string): UnreadableDisk => ({
   ok: false,
@@ -205,10 +205,10 @@ function readBatch(bytes: Buffer, at: DiskLogTail): DiskLogTail | null {
 function damageEvidence(bytes: Buffer, at: DiskLogTail): string | null {
   const broken = parseBatchAt(bytes, at.offset);
   const isHeaderWhole = broken !== null && broken.before === at.checksum && broken.number === at.batchCount;
-  if (isHeaderWhole && broken.endOffset < bytes.length) return 'the file continues after this write';
+  if (isHeaderWhole && broken.endOffset < bytes.length) return 'more data was written afterwards';
   const firstRecord = diskRecordTypeOf(bytes[at.offset + batchHeaderBytes + 4] ?? -1);
   if (at.batchCount === 0 && firstRecord === 'log-snapshot')
-    return 'the write is a snapshot, and the node uses a snapshot file only once that file is complete';
+    return 'the data is a snapshot, which was complete when the node began to use it';
   for (let offset = at.offset; offset + batchHeaderBytes <= bytes.length; offset++) {
     const batch = parseBatchAt(bytes, offset);
     const mayFollow = batch !== null && batch.number >= at.batchCount && batch.number - at.batchCount <= bytes.length;

@@ -296,7 +296,7 @@ export function saveExecutor({ app, sessions, endedSessions, bugs }: Executor): 
   const kept = bugs.has('snapshot-without-clients') ? [] : [...sessions.keys()];
   const savedSessions = kept.sort(ascending).map((id) => {
     const session = sessions.get(id);
-    if (session === undefined) throw new Error(`session ${id} is gone while it is saved`);
+    if (session === undefined) throw new Error(`cannot save session ${id}: the session does not exist`);
     const results = [...session.results.keys()].sort(ascending);
     const rows = results.map(
       (sequence) => formatField(String(sequence)) + formatField(session.results.get(sequence) ?? ''),

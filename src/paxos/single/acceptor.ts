@@ -102,7 +102,9 @@ function handleAccept(acceptor: Acceptor, from: NodeId, decree: Decree, proposal
 /** Sends a rejection to the proposer. A rejection has its own message type, so it can never be counted as a vote. */
 function sendRejection(from: NodeId, decree: Decree, ballot: Ballot, memory: AcceptorMemory): Effect[] {
   if (memory.promised === null)
-    throw new Error(`cannot reject ballot ${formatBallot(ballot)}: the acceptor has promised no ballot`);
+    throw new Error(
+      `cannot reject ballot ${formatBallot(ballot)}: a rejection must name the promised ballot, but there is none`,
+    );
   return [send([from], { type: 'rejected', decree, ballot, promised: memory.promised })];
 }
 

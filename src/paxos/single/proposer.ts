@@ -355,7 +355,7 @@ function handleRejected(
 /** Waits for a random time, twice as long after each preemption, so that one of two rivals can finish its ballot. */
 function startBackOff(decree: Decree, proposing: ProposerState, by: Ballot): Effect[] {
   const { ballot } = proposing;
-  if (ballot === null) throw new Error(`decree ${decree}: the proposer is pre-empted, but has not started a ballot`);
+  if (ballot === null) throw new Error(`decree ${decree}: the proposer cannot give up its ballot, since it has none`);
   proposing.phase = 'backing-off';
   proposing.highestRound = Math.max(proposing.highestRound, by.round);
   const backOff = setTimer(

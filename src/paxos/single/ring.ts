@@ -289,7 +289,8 @@ function handleStartMessage(announcement: RoleAnnouncement, from: NodeId, electi
 
 function sendStartMessage(announcement: RoleAnnouncement): Effect[] {
   const { currentAnnouncement, self } = announcement;
-  if (currentAnnouncement === null) throw new Error('cannot send START: this node has not won the election');
+  if (currentAnnouncement === null)
+    throw new Error('cannot send the START message: only the winner of the election may send it');
   announcement.currentAnnouncement = {
     election: currentAnnouncement.election,
     phase: 'start',

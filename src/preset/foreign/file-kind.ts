@@ -36,7 +36,7 @@ export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, t
   const name = shellQuoted([file]);
   const what = {
     config: `it lists the addresses of replicas. To start a replica, run: paxos-tui replica --id 0 --config ${name}`,
-    groups: `it lists multicast addresses. To start an acceptor, run: paxos-tui course acceptor 1 ${name}`,
+    groups: `it lists multicast addresses. To start a node that uses them, run: paxos-tui course acceptor 1 ${name}`,
     hosts: `it lists the nodes of a whole cluster. To start them all, run: paxos-tui ${name}`,
     'run script': `it is a shell script that starts a cluster. To start that cluster, run: paxos-tui ${name}`,
   };

@@ -80,7 +80,7 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
   return {
     lineNumber,
-    reason: `${sum}, but the file lists ${nodes}. Each node needs one line that ends in "con" (consensus node)`,
+    reason: `${sum}, so expected ${seats} lines that end in "con" (one for each node), found ${nodes}`,
   };
 }
 

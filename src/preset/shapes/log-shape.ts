@@ -83,10 +83,9 @@ const clientShape = v.pipe(
     lanes: v.optional(
       describe(
         v.array(laneShape, expectedMessage('a list of lists of operations, such as [[put A 9, get A], [get B]]')),
-        'The operations that the client sends, as one or more lists (lanes). Within a lane, the client waits for ' +
-          'each answer before it sends the next operation. Lanes run in parallel. For example, [[put A 9, get A], ' +
-          '[get B]] has two lanes. In an operation, $client is replaced by 0 for the first client, 1 for the ' +
-          'second, and so on.',
+        'The operations that the client sends, as one or more lists (lanes). For example, with [[put A 9, get A], ' +
+          '[get B]], the client sends "put A 9" and "get B" at once. It sends "get A" when "put A 9" is answered. ' +
+          'In an operation, $client stands for the number of the client, counted from 0.',
       ),
     ),
     keys: v.optional(
@@ -118,12 +117,12 @@ const clientShape = v.pipe(
   }),
   v.check(
     ({ lanes, load }) => lanes === undefined || load === undefined,
-    'a client can have "lanes" (operations that you list) or "load" (random operations), but not both',
+    'a client sends either your own operations ("lanes") or random ones ("load"); remove one of the two settings',
   ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    'the settings "keys", "times" and "pause" work only together with "lanes", the setting that holds the ' +
-      'client\'s lists of operations. For one list of two operations, add "lanes: [[put A 9, get A]]"',
+    '"keys", "times" and "pause" need operations to work on. ' +
+      'List the operations in "lanes", as in "lanes: [[put A 9, get A]]"',
   ),
 );
 
@@ -256,7 +255,7 @@ export const logShape = sectionShape({
         ),
         within: runTimeLimitShape,
       }),
-      'What a run without the dashboard (--headless) must achieve to exit with code 0.',
+      'The expected outcome. A run without the dashboard (--headless) exits with code 0 only if it has this outcome.',
     ),
     {},
   ),

@@ -170,8 +170,8 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
       oneOfShape(crashPoints),
       'The moment of the crash. A node receives a message, writes to its disk (persists), and then replies. It ' +
         'can crash before the write ("before-persist"), during the write ("torn-persist"), or between the write and ' +
-        'the reply ("after-persist"). With "before-send", it crashes just before it sends a message. Choose the ' +
-        'type of message with a line such as "on: accept".',
+        'the reply ("after-persist"). With "before-send", it crashes just before it sends a message. The ' +
+        'setting "on" chooses the type of message.',
     ),
     on: messageTypeShape(
       protocol,
@@ -308,8 +308,8 @@ const faultFieldShapes = (naming: NodeNaming) => ({
   ),
   honest: v.optional(
     naming.nodeShape(
-      'The disk of this node stops lying (see "lie"). It now saves the writes that it had only pretended to save, ' +
-        'unless a crash has already lost them.',
+      'Ends the fault "lie" on this node. Its disk really saves all writes again, including the earlier writes ' +
+        'that no crash has lost yet.',
     ),
   ),
 });

@@ -76,7 +76,7 @@ export const singleDecreeShape = sectionShape({
         ),
         within: runTimeLimitShape,
       }),
-      'What a run without the dashboard (--headless) must achieve to exit with code 0.',
+      'The expected outcome. A run without the dashboard (--headless) exits with code 0 only if it has this outcome.',
     ),
     {},
   ),

@@ -10,7 +10,7 @@ import { decreeNumber, nodeId } from '../../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../../src/paxos/effect.js';
 
 const damagedText = (write: number): string =>
-  `saved data is damaged or missing (write #${write}). This is not just a write that a crash interrupted: `;
+  `saved data is damaged or missing (write #${write}). A crash during the write cannot be the cause, because `;
 
 let folder: string;
 let file: string;
@@ -178,7 +178,7 @@ describe('damage before the last batch', () => {
     const [, first = 0, second = 0, third = 0] = await writeThreeBatches();
     damage(second - 1);
     truncateSync(file, third - 1);
-    expect(() => open()).toThrow(`${file}: offset ${first}: ${damagedText(1)}the file continues after this write`);
+    expect(() => open()).toThrow(`${file}: offset ${first}: ${damagedText(1)}more data was written afterwards`);
   });
 
   test('is refused where a batch is missing, or is of another disk', async () => {

@@ -100,7 +100,7 @@ export function stateMachineProblem(given: unknown): string | null {
     for (const command of commands) apply(state, command);
     const saved = saveState(stateMachine, state);
     const again = saveState(stateMachine, restoreState(stateMachine, saved));
-    return again === saved ? null : `restore(snapshot(state)) changes the state: ${saved} became ${again}`;
+    return again === saved ? null : `restore() must undo snapshot(), but the state ${saved} came back as ${again}`;
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   }
