@@ -140,8 +140,6 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     ['transactions.mjs', '-w txn-rw-register --node-count 2 -- late', /strict-serializable: .* finished before T/],
     ['decree.mjs', '-w consensus --node-count 3 --nemesis kill -- forgetful', /agreement: n\d decided \d+, /],
   ] as const;
-  // Skips seeds 1 and 2: there a kill empties the register, and the run waits a minute for a lost key.
-  const first = 3;
   const few = 10;
   test.each([...programs, ...(isLong ? more : [])].filter(([program]) => canRun([program])))(
     '%s %s',
@@ -149,8 +147,8 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
       // On a busy machine a seed may miss the bug, or hit a different symptom first. So each further seed gets a longer
       // time limit.
       let told = '';
-      for (let seed = first; seed < first + few && !sentence.test(told); seed++) {
-        const { code, stdout } = await host(program, seed, words, 2 + 2 * (seed - first));
+      for (let seed = 1; seed <= few && !sentence.test(told); seed++) {
+        const { code, stdout } = await host(program, seed, words, 2 * seed);
         if (code === 1) told += stdout;
       }
       expect(told).toMatch(sentence);

@@ -120,7 +120,7 @@ export class ClientLoad {
 
   /**
    * Waits for the nodes to answer again after the faults, since a killed or partitioned node may need a while. Returns
-   * the nodes that answer without an error.
+   * the nodes that serve requests again.
    */
   async #waitForRecovery(): Promise<readonly NetworkParticipant[]> {
     const { run, programs, workload } = this.#options;
@@ -128,8 +128,9 @@ export class ClientLoad {
     if (!this.hasFulfilledRequest) return [];
     const beganMs = run.loadAdjustedTimeMs();
     for (let round = 0; ; round++) {
-      const answers = await this.requestFromAll(workload.probeRequest(), true);
-      const able = programs.filter((_, place) => answers[place]?.type !== 'error');
+      const probe = workload.probeRequest();
+      const answers = await this.requestFromAll(probe, true);
+      const able = programs.filter((_, place) => isServed(probe, answers[place] ?? {}));
       const silent = programs.filter((_, place) => isSyntheticAnswer(answers[place] ?? {}));
       const isLate = run.loadAdjustedTimeMs() - beganMs > recoveryTimeoutMs;
       if (run.isClosed || isLate || (silent.length === 0 && able.length > 0)) return able;
@@ -188,6 +189,13 @@ export class ClientLoad {
     }
   }
 }
+
+/**
+ * Whether a node has served the request. "Key does not exist" (error 20) is the result of a read, not a refusal: the
+ * node has lost the key, and a retry cannot change the verdict.
+ */
+const isServed = (request: MessageBody, answer: MessageBody): boolean =>
+  answer.type !== 'error' || (request.type === 'read' && answer.code === 20);
 
 /**
  * Returns a canonical text for comparing answers. It omits message ids, and sorts arrays, since they represent sets.
