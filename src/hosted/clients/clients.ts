@@ -4,9 +4,14 @@
  */
 import { stringifyExactJson } from '../../schema/exact-json.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import type { MessageKey } from '../../paxos/node-runner.js';
 import type { HostedEnvelope } from './network.js';
-import type { NetworkParticipant, TraceReporter } from '../programs/trace-reports.js';
+import {
+  messageInput,
+  messageKeyOf,
+  type NetworkParticipant,
+  sendEffect,
+  type TraceReporter,
+} from '../programs/trace-reports.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
 
 type QueuedRequest = {
@@ -20,7 +25,7 @@ type PendingRequest = {
   readonly sequence: number;
   readonly messageId: number;
   readonly target: NetworkParticipant;
-  readonly timer: NodeJS.Timeout;
+  readonly timer: NodeJS.Timeout | undefined;
   readonly onAnswer: (answer: MessageBody) => void;
   /** The program's total of sent and received messages before this request. */
   readonly messageCountAtSend: number;
@@ -44,9 +49,7 @@ const notRunningAnswer: MessageBody = {
 export const isSyntheticAnswer = (answer: MessageBody): boolean =>
   [timeoutAnswer, programExitedAnswer, notRunningAnswer].includes(answer);
 
-type HostedClientOptions = {
-  readonly traceReporter: Pick<TraceReporter, 'reportStep'>;
-  readonly send: (hostedEnvelope: HostedEnvelope) => void;
+type TimeoutOptions = {
   /**
    * Called when a request times out. `isBehind` means that the program seems to lag by one request: it answered request
    * n only after we sent request n + 1.
@@ -54,6 +57,13 @@ type HostedClientOptions = {
   readonly onTimeout: (target: NetworkParticipant, isBehind: boolean) => void;
   /** Returns the number of messages that the program has sent and received. */
   readonly messageCountOf: (target: NetworkParticipant) => number;
+};
+
+type HostedClientOptions = {
+  readonly traceReporter: Pick<TraceReporter, 'reportStep'>;
+  readonly send: (hostedEnvelope: HostedEnvelope) => void;
+  /** Null if requests never time out, as in `hunt`, whose schedules have no clock. */
+  readonly timeouts: TimeoutOptions | null;
 };
 
 export class HostedClient {
@@ -65,8 +75,7 @@ export class HostedClient {
   #pending: PendingRequest | null = null;
   /** Requests that wait until the pending request is answered. */
   readonly #queue: QueuedRequest[] = [];
-  readonly #onTimeout: HostedClientOptions['onTimeout'];
-  readonly #messageCountOf: HostedClientOptions['messageCountOf'];
+  readonly #timeouts: TimeoutOptions | null;
   /**
    * The id of the last request that timed out, or 0 if the program had other traffic during that request. If the answer
    * to this id arrives during the next request, we suspect that the program is always one answer behind.
@@ -78,10 +87,9 @@ export class HostedClient {
   constructor(
     participant: NetworkParticipant,
     target: NetworkParticipant,
-    { traceReporter, send, onTimeout, messageCountOf }: HostedClientOptions,
+    { traceReporter, send, timeouts }: HostedClientOptions,
   ) {
-    this.#onTimeout = onTimeout;
-    this.#messageCountOf = messageCountOf;
+    this.#timeouts = timeouts;
     this.participant = participant;
     this.target = target;
     this.#reports = traceReporter;
@@ -90,6 +98,11 @@ export class HostedClient {
 
   get isFree(): boolean {
     return this.#pending === null;
+  }
+
+  /** The program that the pending request was sent to; null if the client is free. */
+  get pendingTarget(): NetworkParticipant | null {
+    return this.#pending?.target ?? null;
   }
 
   get hasQueuedRequest(): boolean {
@@ -117,25 +130,23 @@ export class HostedClient {
     const body = { ...request, msg_id: messageId };
     const text = JSON.stringify(body);
     const { participant } = this;
+    const timeouts = this.#timeouts;
     this.#pending = {
       sequence,
       messageId,
       target,
-      timer: setTimeout(() => this.#handleTimeout(), answerTimeoutMs),
+      timer: timeouts === null ? undefined : setTimeout(() => this.#handleTimeout(timeouts), answerTimeoutMs),
       onAnswer,
-      messageCountAtSend: this.#messageCountOf(target),
+      messageCountAtSend: timeouts?.messageCountOf(target) ?? 0,
       isOneRequestBehind: false,
     };
     const step = this.#reports.reportStep(
       participant,
       { type: 'act' },
-      [
-        { type: 'invoke', session: 0, sequence, operation },
-        { type: 'send', to: [target.node], message: { type: 'json', body: text } },
-      ],
+      [{ type: 'invoke', session: 0, sequence, operation }, sendEffect(target, text)],
       null,
     );
-    const key = { from: participant.node, incarnation: participant.incarnation, step, part: 0 };
+    const key = messageKeyOf(participant, step, 0);
     this.#send({ key, from: participant, src: participant.name, to: target, body, text });
   }
 
@@ -143,14 +154,14 @@ export class HostedClient {
    * Handles a message to this client. The answer may come from any program, since programs may forward requests. A late
    * or duplicate answer is recorded in the trace, but otherwise ignored.
    */
-  handleMessage({ key, from, body, text }: HostedEnvelope): void {
+  handleMessage(envelope: HostedEnvelope): void {
+    const { key, from, body, text } = envelope;
     if (this.#pending !== null && body.in_reply_to === this.#pending.messageId) {
-      this.#finishRequest(body, { from: from.node, key, text });
+      this.#finishRequest(body, envelope);
       return;
     }
     if (this.#pending !== null && body.in_reply_to === this.#timedOutMessageId) this.#pending.isOneRequestBehind = true;
-    const input = { type: 'message', from: from.node, message: { type: 'json', body: text } } as const;
-    this.#reports.reportStep(this.participant, input, [], key);
+    this.#reports.reportStep(this.participant, messageInput(from, text), [], key);
   }
 
   /**
@@ -179,22 +190,19 @@ export class HostedClient {
     this.#queue.length = 0;
   }
 
-  #handleTimeout(): void {
+  #handleTimeout({ onTimeout, messageCountOf }: TimeoutOptions): void {
     const asked = this.#pending;
     if (asked === null) return;
     // A common bug is that the program prints each answer only when its next input arrives. Such a program stays silent
     // after our request, until another message reaches it. So we suspect the bug only if our request was the last
     // message that the program received or sent (`isAlone`).
-    const isAlone = this.#messageCountOf(asked.target) === asked.messageCountAtSend + 1;
+    const isAlone = messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
-    this.#onTimeout(asked.target, asked.isOneRequestBehind);
+    onTimeout(asked.target, asked.isOneRequestBehind);
     this.#finishRequest(timeoutAnswer, null);
   }
 
-  #finishRequest(
-    answer: MessageBody,
-    reply: { readonly from: NodeId; readonly key: MessageKey; readonly text: string } | null,
-  ): void {
+  #finishRequest(answer: MessageBody, reply: HostedEnvelope | null): void {
     const asked = this.#pending;
     if (asked === null) return;
     this.#pending = null;
@@ -207,10 +215,7 @@ export class HostedClient {
       result: stringifyExactJson(told) ?? '',
     } as const;
     if (reply === null) this.#reports.reportStep(this.participant, { type: 'act' }, [respond], null);
-    else {
-      const message = { type: 'json', body: reply.text } as const;
-      this.#reports.reportStep(this.participant, { type: 'message', from: reply.from, message }, [respond], reply.key);
-    }
+    else this.#reports.reportStep(this.participant, messageInput(reply.from, reply.text), [respond], reply.key);
     asked.onAnswer(answer);
     this.#sendNext();
   }

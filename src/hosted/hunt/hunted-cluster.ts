@@ -1,29 +1,39 @@
 /**
  * A cluster of the user's programs that the bug hunt drives step by step: no message is delivered without a command.
  * After each command, the cluster waits until the programs have finished reacting. The checker judges what the clients
- * observed.
+ * observed. Clients, services, routing and the `init` message are the same as in `host` (hosted-session.ts).
  */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createJudge } from '../../checker/judge.js';
 import type { OrphanGuard } from '../../cluster/run/guard.js';
 import { seededRandom } from '../../faults/random.js';
-import { comparableText } from '../clients/client-load.js';
-import { invalidLineText, parseProgramLine } from '../programs/line.js';
-import { type HostedRunPlan, presetOfPlan, topologyOf } from '../session/plan.js';
-import { createProgramOutput, lastErrorText } from '../programs/program-output.js';
-import { exitText, Program } from '../programs/program.js';
-import { createService, type Service, serviceNames } from '../clients/services.js';
-import type { NetworkParticipant } from '../programs/trace-reports.js';
-import { createWorkload } from '../clients/workloads.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import type { Effect, Input } from '../../paxos/effect.js';
-import type { MessageBody } from '../../schema/hosted-settings.js';
-import type { MessageKey } from '../../paxos/node-runner.js';
 import { update } from '../../paxos/update.js';
-import { stringifyExactJson } from '../../schema/exact-json.js';
+import type { MessageBody } from '../../schema/hosted-settings.js';
 import { createEndRecord, type ProcessEvent, type TraceRecord, traceVersion } from '../../schema/trace.js';
 import { hostedMessageParts, hostedMessageWords } from '../../views/words/hosted-words.js';
+import { comparableText } from '../clients/client-load.js';
+import { HostedClient } from '../clients/clients.js';
+import type { HostedEnvelope } from '../clients/network.js';
+import { deliverToProgram, deliverToService, readOutput } from '../clients/routing.js';
+import { createService, type Service, serviceNames } from '../clients/services.js';
+import { createWorkload } from '../clients/workloads.js';
+import { type HostedRunPlan, presetOfPlan, topologyRequest } from '../session/plan.js';
+import { exitEvent } from '../programs/hosted-programs.js';
+import {
+  initFailureOf,
+  initTimeoutMs,
+  nothingPrinted,
+  type PrintedOutput,
+  sendFromHost,
+  sendInit,
+} from '../programs/init.js';
+import { invalidLineText } from '../programs/line.js';
+import { createProgramOutput, lastErrorText } from '../programs/program-output.js';
+import { exitText, Program } from '../programs/program.js';
+import { type NetworkParticipant, readyEvent, TraceReporter } from '../programs/trace-reports.js';
 import type { HuntCommand, PlayedCommand } from './command.js';
 import { SilenceDetector } from './silence.js';
 
@@ -40,49 +50,36 @@ export type HuntedProgram = {
   longestPauseMs: number;
 };
 
+/** A message, and the names and words by which a schedule's commands refer to it. */
 export type InFlight = {
   readonly from: string;
   readonly to: string;
   readonly words: string;
   readonly type: string;
-  /** The message as a line of JSON, ready to be written to the receiver's standard input. */
-  readonly line: string;
-  readonly body: MessageBody;
-  readonly text: string;
-  readonly key: MessageKey;
+  readonly envelope: HostedEnvelope;
 };
 
 /** A violated property. `text` says in one line what is wrong, and `evidence` has the observations that prove it. */
 export type Failure = { readonly property: string; readonly text: string; readonly evidence: readonly string[] };
 
-type HuntedNode = NetworkParticipant & {
-  readonly folder: string;
-  program: Program | null;
-  silence: SilenceDetector | null;
-  exited: Promise<string>;
-  onInitialized: () => void;
-};
+type HuntedNode = NetworkParticipant &
+  PrintedOutput & {
+    readonly folder: string;
+    program: Program | null;
+    silence: SilenceDetector | null;
+    onInitialized: () => void;
+  };
 
-type PendingRequest = {
-  readonly node: string;
-  readonly sequence: number;
-  readonly body: MessageBody;
-  readonly messageId: number;
-};
-type Client = NetworkParticipant & { pending: PendingRequest | null; requestCount: number };
-
-const initTimeoutMs = 10_000;
 /**
  * Maximum number of messages that the `read-all` command delivers in one go. The limit is needed because some programs
  * never stop sending.
  */
 const finalDeliveriesMax = 5_000;
-const hostName = 'c0';
 
 export class HuntedCluster {
   inFlight: InFlight[] = [];
   readonly nodes: readonly HuntedNode[];
-  readonly clients: readonly Client[];
+  clients: readonly HostedClient[] = [];
   trace: TraceRecord[] = [];
   failure: Failure | null = null;
   runCount = 0;
@@ -94,7 +91,13 @@ export class HuntedCluster {
   readonly #program: HuntedProgram;
   /** The folder of this cluster. Its name is unique among the clusters of a hunt. */
   readonly #folder: string;
+  /** The clients and services. */
+  readonly #others: readonly NetworkParticipant[];
   readonly #participants: ReadonlyMap<string, NetworkParticipant>;
+  readonly #reporter = new TraceReporter(
+    (record) => this.#fold(record),
+    () => this.#nowMs(),
+  );
   #services: ReadonlyMap<string, Service> = new Map();
   #judge = createJudge(false);
   /** What happened since the last command: the messages that were sent, and a description of every other event. */
@@ -112,22 +115,20 @@ export class HuntedCluster {
   constructor(program: HuntedProgram, folder: string) {
     this.#program = program;
     this.#folder = folder;
-    const preset = presetOfPlan(program.plan);
-    const { names = [], clients, guests } = preset.configuration;
+    const { names = [], guests } = presetOfPlan(program.plan).configuration;
     const participants = names.map((name, index) => ({ node: index as NodeId, name, incarnation: 1, sequence: 0 }));
     this.nodes = participants
       .filter(({ node }) => guests?.nodes.includes(node))
       .map((each) => ({
         ...each,
-        ...{ incarnation: 0, folder: join(folder, each.name), program: null, silence: null },
-        ...{ exited: Promise.resolve(''), onInitialized: () => {} },
+        ...nothingPrinted,
+        folder: join(folder, each.name),
+        program: null,
+        silence: null,
+        onInitialized: () => {},
       }));
-    this.clients = participants
-      .filter(({ node }) => clients.includes(node))
-      .map((each) => ({ ...each, pending: null, requestCount: 0 }));
-    const known = [...this.nodes, ...this.clients];
-    const others = participants.filter(({ node }) => known.every((each) => each.node !== node));
-    this.#participants = new Map([...known, ...others].map((each) => [each.name, each]));
+    this.#others = participants.filter(({ node }) => !guests?.nodes.includes(node));
+    this.#participants = new Map([...this.nodes, ...this.#others].map((each) => [each.name, each]));
   }
 
   /**
@@ -138,7 +139,6 @@ export class HuntedCluster {
     this.runCount++;
     this.#services = new Map(serviceNames.map((name) => [name, createService(name, seededRandom(1))]));
     this.#judge = createJudge(false);
-    for (const client of this.clients) update(client, { pending: null, requestCount: 0, sequence: 0 });
     this.inFlight = [];
     this.trace = [];
     this.failure = null;
@@ -151,8 +151,13 @@ export class HuntedCluster {
       ...{ kind: 'run', version: traceVersion, program: this.#program.programVersion, cluster: '0'.repeat(16) },
       ...{ startedAt: new Date().toISOString(), preset, url: null },
     });
-    for (const participant of this.#participants.values())
-      if (!this.nodes.some(({ name }) => name === participant.name)) this.#recordReady(participant);
+    for (const participant of this.#others) {
+      participant.sequence = 0;
+      this.#recordProcessEvent(participant, readyEvent());
+    }
+    this.clients = this.#others
+      .filter(({ node }) => preset.configuration.clients.includes(node))
+      .map((client) => this.#createClient(client));
     const problems = await Promise.all(
       this.nodes.map((node) => {
         node.incarnation = 0;
@@ -213,7 +218,7 @@ export class HuntedCluster {
         if (message === undefined) return null;
         this.inFlight.splice(this.inFlight.indexOf(message), 1);
         if (command.type === 'deliver') await this.#deliver(message);
-        else this.#recordLoss(message);
+        else this.#reporter.reportMessageFate(message.envelope.to, message.envelope.key, 'lost', 0);
         return { ...command, words: message.words };
       }
       case 'kill':
@@ -234,27 +239,27 @@ export class HuntedCluster {
 
   async #start(node: HuntedNode): Promise<string | null> {
     if (this.#isClosed) return `${node.name} was not started: the cluster has been stopped`;
-    node.incarnation++;
-    node.sequence = 0;
-    const exited = node.program === null ? this.#launch(node) : node.exited;
-    const initialized = new Promise<null>((resolve) => {
-      node.onInitialized = () => resolve(null);
+    const { plan } = this.#program;
+    update(node, { ...nothingPrinted, incarnation: node.incarnation + 1, sequence: 0 });
+    const program = node.program ?? this.#launch(node);
+    const initialized = new Promise<void>((resolve) => {
+      node.onInitialized = resolve;
     });
     const names = this.nodes.map(({ name }) => name);
-    this.#sendFromHost(node, { type: 'init', msg_id: 1, node_id: node.name, node_ids: names });
-    this.#recordProcessEvent(node, { type: 'spawned', pid: node.program?.pid ?? 0 });
-    const problem = await Promise.race([initialized, exited, lateAfter(initTimeoutMs)]);
-    if (problem !== null) return `${node.name} did not answer the "init" message: it ${problem}`;
-    this.#recordReady(node);
-    const { workload, topology } = this.#program.plan;
-    if (workload === 'broadcast')
-      this.#sendFromHost(node, { type: 'topology', topology: topologyOf(topology, names), msg_id: 2 });
+    sendInit(program, node.name, names);
+    this.#recordProcessEvent(node, { type: 'spawned', pid: program.pid });
+    const late = sleep(initTimeoutMs, 'late' as const, { ref: false });
+    const first = await Promise.race([initialized, program.exited, late]);
+    if (first !== undefined) return initFailureOf(plan, node, program, first).reason;
+    this.#recordProcessEvent(node, readyEvent());
+    if (plan.workload === 'broadcast')
+      sendFromHost(program, node.name, { ...topologyRequest(plan.topology, names), msg_id: 2 });
     await this.#waitForSilence(node);
     return null;
   }
 
-  /** Starts the process of a node. The promise resolves when the process exits, with a text that says why. */
-  #launch(node: HuntedNode): Promise<string> {
+  /** Starts the process of a node. If the process exits on its own, the schedule fails. */
+  #launch(node: HuntedNode): Program {
     const { plan, guard, environmentMarker } = this.#program;
     const program = new Program({
       ...{ command: plan.command, commandArguments: plan.commandArguments, folder: plan.folder ?? node.folder },
@@ -266,25 +271,23 @@ export class HuntedCluster {
     if (pid !== 0) guard.addGroup(pid);
     node.program = program;
     node.silence = new SilenceDetector(pid);
-    node.exited = program.exited.then((exit) => {
+    void program.exited.then((exit) => {
       if (pid !== 0) guard.removeGroup(pid);
       if (node.program === program) node.program = null;
-      const expected = program.requestedEnd !== null;
-      const stderrTail = expected ? '' : program.output.lastErrorLine();
-      this.#recordProcessEvent(node, { type: 'exited', ...exit, expected, crashPoint: null, stderrTail });
+      this.#recordProcessEvent(node, exitEvent(program, exit));
+      if (program.requestedEnd !== null) return;
       const reason =
         program.startFailure === null
           ? `ended ${exitText(exit)}${lastErrorText(program.output.lastErrorLine())}`
           : `cannot be started: ${program.startFailure}`;
-      if (!expected) this.failure ??= { property: 'crash', text: `${node.name} ${reason}`, evidence: [] };
-      return reason;
+      this.failure ??= { property: 'crash', text: `${node.name} ${reason}`, evidence: [] };
     });
-    return node.exited;
+    return program;
   }
 
   async #restart(node: HuntedNode): Promise<void> {
     const problem = await this.#start(node);
-    if (problem !== null) this.failure ??= { property: 'crash', text: `${problem}, after a restart`, evidence: [] };
+    if (problem !== null) this.failure ??= { property: 'crash', text: `after a restart, ${problem}`, evidence: [] };
   }
 
   async #kill(node: HuntedNode): Promise<void> {
@@ -304,35 +307,31 @@ export class HuntedCluster {
 
   #handleOutput(node: HuntedNode, lines: readonly string[]): void {
     node.silence?.handleOutput();
-    const effects: Effect[] = [];
-    const sent: InFlight[] = [];
-    for (const text of lines) {
-      if (text.trim() === '') continue;
-      const line = parseProgramLine(text, (name) => this.#participants.has(name));
-      if (!line.ok) {
-        effects.push({ type: 'print', text: `${line.problem}: ${text}`, isStray: true });
-        this.#happened.push(`${node.name} prints ${invalidLineText(text, line.problem)}`);
-        continue;
-      }
-      if (line.dest === hostName) {
-        if (line.body.type === 'init_ok') node.onInitialized();
-        continue;
-      }
-      const to = this.#participants.get(line.dest);
-      if (to === undefined) continue;
-      const key = { from: node.node, incarnation: node.incarnation, step: node.sequence, part: sent.length };
-      effects.push({ type: 'send', to: [to.node], message: { type: 'json', body: line.text } });
-      sent.push(createMessage(node.name, line.src, line.dest, line.body, line.text, key));
-    }
-    if (effects.length === 0) return;
-    this.#record(node, { type: 'act' }, effects, null);
-    this.#happened.push(...sent);
-    for (const message of sent) {
-      const client = this.clients.find(({ name }) => name === message.to);
-      if (client === undefined) this.inFlight.push(message);
-      else this.#handleAnswer(client, node, message);
-    }
-    this.#onOutput();
+    const { sequence } = node;
+    const envelopes = readOutput(this.#reporter, node, lines, {
+      participants: this.#participants,
+      onInvalidLine: (text, problem) => {
+        this.#happened.push(`${node.name} prints ${invalidLineText(text, problem)}`);
+        return `${problem}: ${text}`;
+      },
+      onHostMessage: ({ type }) => {
+        if (type === 'init_ok') node.onInitialized();
+      },
+    });
+    for (const envelope of envelopes) this.#send(envelope);
+    const hasStepped = node.sequence > sequence;
+    if (hasStepped) this.#onOutput();
+  }
+
+  /** A message to a client arrives at once. Any other message stays in flight until a command delivers or drops it. */
+  #send(envelope: HostedEnvelope): void {
+    const { from, to, text } = envelope;
+    const { type } = hostedMessageParts(text);
+    const message = { from: from.name, to: to.name, words: hostedMessageWords(text), type, envelope };
+    this.#happened.push(message);
+    const client = this.clients.find(({ participant }) => participant === to);
+    if (client === undefined) this.inFlight.push(message);
+    else client.handleMessage(envelope);
   }
 
   async #findMessage(command: HuntCommand & { readonly type: 'deliver' | 'lose' }): Promise<InFlight | undefined> {
@@ -349,74 +348,39 @@ export class HuntedCluster {
     }
   }
 
-  async #deliver({ from, to, line, body, text, key }: InFlight): Promise<void> {
-    const sender = this.#participants.get(from);
-    const receiver = this.#participants.get(to);
+  async #deliver({ from, to, envelope }: InFlight): Promise<void> {
     const service = this.#services.get(to);
-    if (sender === undefined || receiver === undefined) return;
-    const input = { type: 'message', from: sender.node, message: { type: 'json', body: text } } as const;
-    if (service !== undefined) {
-      const answer = { ...service(body, from), in_reply_to: body.msg_id };
-      const answerText = stringifyExactJson(answer) ?? '{}';
-      const { sequence: step, node, incarnation } = receiver;
-      this.#record(
-        receiver,
-        input,
-        [{ type: 'send', to: [sender.node], message: { type: 'json', body: answerText } }],
-        key,
-      );
-      const reply = createMessage(to, to, from, answer, answerText, { from: node, incarnation, step, part: 0 });
-      this.#happened.push(reply);
-      this.inFlight.push(reply);
-      return;
-    }
     const node = this.nodes.find(({ name }) => name === to);
-    if (node?.program == null) return;
-    this.#record(receiver, input, [], key);
-    node.program.write(line);
-    await this.#waitForSilence(node);
+    // A service attributes a forwarded request to the node that sent it. Saved schedules depend on that.
+    if (service !== undefined) this.#send(deliverToService(this.#reporter, { ...envelope, src: from }, service));
+    else if (node?.program != null) {
+      deliverToProgram(this.#reporter, envelope, node.program);
+      await this.#waitForSilence(node);
+    }
   }
 
-  #sendFromHost({ name, program }: HuntedNode, body: MessageBody): void {
-    program?.write(`${JSON.stringify({ src: hostName, dest: name, body })}\n`);
+  /** Creates a client whose requests arrive at once. Each `ask` command names the node to ask. */
+  #createClient(participant: NetworkParticipant): HostedClient {
+    return new HostedClient(participant, this.nodes[0] as HuntedNode, {
+      traceReporter: this.#reporter,
+      send: (envelope) => {
+        const program = this.nodes.find((node) => node === envelope.to)?.program;
+        if (program != null) deliverToProgram(this.#reporter, envelope, program);
+      },
+      timeouts: null,
+    });
   }
 
   async #ask({ client: name, node: target, body }: HuntCommand & { readonly type: 'ask' }): Promise<boolean> {
-    const client = this.clients.find((each) => each.name === name);
+    const client = this.clients.find(({ participant }) => participant.name === name);
     const node = this.nodes.find((each) => each.name === target);
-    if (client === undefined || client.pending !== null || node?.program == null) return false;
-    const messageId = ++client.requestCount;
-    const { final: _, ...request } = body;
-    const text = JSON.stringify({ ...request, msg_id: messageId });
-    const key = { from: client.node, incarnation: 1, step: client.sequence, part: 0 };
-    client.pending = { node: target, sequence: messageId - 1, body: request, messageId };
-    this.#record(
-      client,
-      { type: 'act' },
-      [
-        { type: 'invoke', session: 0, sequence: messageId - 1, operation: JSON.stringify(body) },
-        { type: 'send', to: [node.node], message: { type: 'json', body: text } },
-      ],
-      null,
-    );
-    await this.#deliver(createMessage(name, name, target, request, text, key));
+    if (client?.isFree !== true || node?.program == null) return false;
+    const { final, ...request } = body;
+    void client.sendRequest(request, final === true, node).then((answer) => {
+      this.answered.push({ client: Number(name.slice(1)), request, answer });
+    });
+    await this.#waitForSilence(node);
     return true;
-  }
-
-  #handleAnswer(client: Client, from: HuntedNode, { body, text, key }: InFlight): void {
-    const { pending } = client;
-    const isAnswer = pending !== null && body.in_reply_to === pending.messageId;
-    const { in_reply_to: _, msg_id: __, ...answer } = body;
-    const result = stringifyExactJson(answer) ?? '';
-    const effects: readonly Effect[] = isAnswer
-      ? [{ type: 'respond', session: 0, sequence: pending.sequence, result }]
-      : [];
-    const input = { type: 'message', from: from.node, message: { type: 'json', body: text } } as const;
-    if (isAnswer) {
-      client.pending = null;
-      this.answered.push({ client: Number(client.name.slice(1)), request: pending.body, answer: body });
-    }
-    this.#record(client, input, effects, key);
   }
 
   /** Resolves to true when a program sends a message on its own, or to false after `patienceMs`. */
@@ -447,7 +411,7 @@ export class HuntedCluster {
       await this.#deliverAll();
       this.answered.length = 0;
       for (const [index, { name }] of this.nodes.entries()) {
-        const client = this.clients.filter(({ pending }) => pending === null)[0];
+        const client = this.clients.find(({ isFree }) => isFree)?.participant;
         if (client === undefined || index > this.clients.length) return;
         await this.#ask({ type: 'ask', client: client.name, node: name, body: { ...read, final: true } });
         await this.#deliverAll();
@@ -473,26 +437,6 @@ export class HuntedCluster {
     return this.#commandCount * 1_000;
   }
 
-  #record(participant: NetworkParticipant, input: Input, effects: readonly Effect[], cause: MessageKey | null): void {
-    const { node, incarnation } = participant;
-    const sequence = participant.sequence++;
-    this.#fold({ kind: 'step', node, incarnation, sequence, atMs: this.#nowMs(), input, effects, cause });
-  }
-
-  #recordLoss({ to, key }: InFlight): void {
-    const receiver = this.#participants.get(to);
-    if (receiver === undefined) return;
-    const { node, incarnation } = receiver;
-    const sequence = receiver.sequence++;
-    this.#fold({
-      ...{ kind: 'fate', node, incarnation, sequence, atMs: this.#nowMs(), message: key, fate: 'lost', delayMs: 0 },
-    });
-  }
-
-  #recordReady(participant: NetworkParticipant): void {
-    this.#recordProcessEvent(participant, { type: 'ready', port: 0, disk: '0'.repeat(16), canVote: true });
-  }
-
   #recordProcessEvent({ node, incarnation }: NetworkParticipant, event: ProcessEvent): void {
     this.#recordOfHost({ kind: 'process', subject: node, subjectIncarnation: incarnation, event });
   }
@@ -514,20 +458,6 @@ export class HuntedCluster {
   }
 }
 
-function createMessage(
-  from: string,
-  src: string,
-  to: string,
-  body: MessageBody,
-  text: string,
-  key: MessageKey,
-): InFlight {
-  const words = hostedMessageWords(text);
-  const { type } = hostedMessageParts(text);
-  // `src` and `to` need no JSON escaping, since paxos-tui itself chooses the names of nodes and clients.
-  return { from, to, words, type, line: `{"src":"${src}","dest":"${to}","body":${text}}\n`, body, text, key };
-}
-
 /** Formats a message that went to several nodes as one line, such as "n0 -> n1, n2 prepare ballot 3". */
 function groupReceivers(happened: readonly (InFlight | string)[]): readonly string[] {
   const lines = new Map<string, string[]>();
@@ -540,9 +470,6 @@ function groupReceivers(happened: readonly (InFlight | string)[]): readonly stri
   }
   return [...lines].map(([line, receivers]) => line.replace('#', receivers.join(', ')));
 }
-
-const lateAfter = (ms: number): Promise<string> =>
-  new Promise((resolve) => setTimeout(() => resolve(`was silent for ${ms / 1_000} s`), ms).unref());
 
 /** Empties a folder. The folder itself is kept, since a program may be running in it. */
 function emptyFolder(folder: string): void {

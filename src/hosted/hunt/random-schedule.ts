@@ -88,7 +88,7 @@ export async function playRandomSchedule(
   const planned: PlannedCommand[] = [];
   const planRequest = (due: number): void => {
     const command = (): HuntCommand | null => {
-      const name = cluster.clients.find(({ pending }) => pending === null)?.name;
+      const name = cluster.clients.find(({ isFree }) => isFree)?.participant.name;
       if (name === undefined) return null;
       return { type: 'ask', client: name, node: anyNode(), body: workload.nextRequest(clientIndexOf(name)) };
     };
@@ -116,7 +116,7 @@ export async function playRandomSchedule(
    * kill.
    */
   const killAfterSending = async (node: string, now: number): Promise<void> => {
-    const lostRequests = cluster.clients.filter(({ pending }) => pending?.node === node).length;
+    const lostRequests = cluster.clients.filter(({ pendingTarget }) => pendingTarget?.name === node).length;
     if (lostRequests > 0 && sparesBusyNodes) return;
     if (!isLucky(lostRequests === 0 ? 2 : 8) || !(await play({ type: 'kill', node }))) return;
     const due = now + random.between(0, 1) * random.between(0, horizon);
@@ -136,7 +136,7 @@ export async function playRandomSchedule(
       cluster.inFlight.filter(({ to }) => cluster.isUp(to)),
       (each) => sent.get(each)?.due ?? now,
     );
-    const isWaiting = cluster.clients.some(({ pending }) => pending !== null);
+    const isWaiting = cluster.clients.some(({ isFree }) => !isFree);
     // A program with timers may refuse a request because it needs more time, for example to elect a leader. So the
     // refused requests are sent again later.
     const isRefused = isTimed && refusedRequests > 0 && waits < waitsMax;

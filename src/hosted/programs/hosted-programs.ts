@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { requestAccepted, requestRejected, type SessionAnswer } from '../../schema/session.js';
+import type { ProcessEvent } from '../../schema/trace.js';
 import { formatQuantity } from '../../views/words/words.js';
 import type { HostedRun } from './hosted-run.js';
 import { createProgramOutput } from './program-output.js';
@@ -48,6 +49,12 @@ export function summarizeFailures(results: readonly (StartFailure | null)[]): St
   if (first === undefined || others.length === 0) return first ?? null;
   const more = formatQuantity(others.length, 'more program');
   return { ...first, reason: `${first.reason}; ${more} did not start either` };
+}
+
+export function exitEvent(program: Program, { code, signal }: ProgramExit): ProcessEvent {
+  const expected = program.requestedEnd !== null;
+  const stderrTail = expected ? '' : program.output.lastErrorLine();
+  return { type: 'exited', code, signal, expected, crashPoint: null, stderrTail };
 }
 
 type ProgramsOptions<Node extends ProgramNode> = {
@@ -98,16 +105,14 @@ export class HostedPrograms<Node extends ProgramNode> {
     return program;
   }
 
-  #handleExit(node: Node, program: Program, { code, signal }: ProgramExit): void {
+  #handleExit(node: Node, program: Program, exit: ProgramExit): void {
     const { run, network, onExit } = this.#options;
     const wasUp = node.isUp;
     node.isUp = false;
     network.dropMessagesFor(node.node);
     if (program.pid !== 0) {
       run.guard.removeGroup(program.pid);
-      const expected = program.requestedEnd !== null;
-      const stderrTail = expected ? '' : program.output.lastErrorLine();
-      run.recordProcessEvent(node, { type: 'exited', code, signal, expected, crashPoint: null, stderrTail });
+      run.recordProcessEvent(node, exitEvent(program, exit));
     }
     if (node.program === program) node.program = null;
     onExit(node, program, wasUp);

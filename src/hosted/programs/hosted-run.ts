@@ -13,7 +13,7 @@ import type { Preset } from '../../schema/preset.js';
 import type { ProcessEvent, TraceRecord } from '../../schema/trace.js';
 import { type BusyTime, createProcessorReader, MachineLoad, type ProcessorTimes } from './machine-load.js';
 import type { Program } from './program.js';
-import { type NetworkParticipant, TraceReporter } from './trace-reports.js';
+import { type NetworkParticipant, JournalBuffer, readyEvent, TraceReporter } from './trace-reports.js';
 
 export type HostedRunOptions = {
   readonly guardPath: string;
@@ -78,6 +78,7 @@ const timeLimitExtensionsMax = 4;
 export class HostedRun {
   readonly runId = randomBytes(8).toString('hex');
   readonly traceReporter: TraceReporter;
+  readonly journalBuffer: JournalBuffer;
   /**
    * Resolves with the time at which the test ended (see `finish`). The checker ignores later events. In a run without a
    * time limit, this promise never resolves.
@@ -97,7 +98,11 @@ export class HostedRun {
     this.#load = new MachineLoad(options.readProcessorTimes ?? createProcessorReader(), () => performance.now());
     this.#run = new RecordedRun(options.guardPath, teardown, 'your programs might be left running');
     this.guard.addEnvironmentMarker(`${markerEnvironmentVariable}=${this.runId}`);
-    this.traceReporter = new TraceReporter(this.#run.journal, () => this.nowMs());
+    this.journalBuffer = new JournalBuffer(this.#run.journal);
+    this.traceReporter = new TraceReporter(
+      (record) => this.journalBuffer.add(record),
+      () => this.nowMs(),
+    );
     this.finishedAtMs = new Promise((resolve) => {
       this.#resolveFinished = resolve;
     });
@@ -173,7 +178,7 @@ export class HostedRun {
   }
 
   record(entry: JournalEntry): void {
-    this.traceReporter.flush();
+    this.journalBuffer.flush();
     this.#run.journal.add(entry);
   }
 
@@ -184,11 +189,8 @@ export class HostedRun {
     this.record({ kind: 'process', subject, subjectIncarnation, event });
   }
 
-  /**
-   * Records that a program is ready. The disk id is a placeholder, since we cannot identify a hosted program's disk.
-   */
   recordReady(participant: NetworkParticipant, port = 0): void {
-    this.recordProcessEvent(participant, { type: 'ready', port, disk: '0'.repeat(16), canVote: true });
+    this.recordProcessEvent(participant, readyEvent(port));
   }
 
   note(level: 'info' | 'warning', text: string): void {

@@ -1,6 +1,6 @@
 /**
  * Parses a line that a hosted program printed on standard output. The result is a message, or the reason why the line
- * is invalid.
+ * is invalid. Also formats the lines for its standard input.
  */
 import { stringifyExactJson, parseExactJson } from '../../schema/exact-json.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
@@ -16,6 +16,13 @@ export type ParsedLine =
       readonly text: string;
     }
   | { readonly ok: false; readonly problem: string };
+
+/**
+ * Formats a message for a program's standard input. The names need no JSON escaping, since the command line restricts
+ * them to letters, digits, "_", "." and "-".
+ */
+export const messageLine = (src: string, dest: string, bodyText: string): string =>
+  `{"src":"${src}","dest":"${dest}","body":${bodyText}}\n`;
 
 /** Describes an invalid line. The result completes a sentence that begins like "n1 prints ...". */
 export const invalidLineText = (text: string, problem: string): string =>

@@ -7,7 +7,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { Effect, Input } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import { recordingLine } from '../../schema/released-names.js';
-import type { NodeRecord } from '../../schema/trace.js';
+import type { NodeRecord, ProcessEvent } from '../../schema/trace.js';
 
 /** A program, client or service in the hosted network. */
 export type NetworkParticipant = {
@@ -19,16 +19,35 @@ export type NetworkParticipant = {
   sequence: number;
 };
 
-const recordsPerBatchMax = 500;
+export const sendEffect = (to: NetworkParticipant, bodyText: string): Effect => ({
+  type: 'send',
+  to: [to.node],
+  message: { type: 'json', body: bodyText },
+});
+
+export const messageInput = (from: NetworkParticipant, bodyText: string): Input => ({
+  type: 'message',
+  from: from.node,
+  message: { type: 'json', body: bodyText },
+});
+
+/** Returns the id of a message. `part` counts the messages that the participant sent in the step. */
+export const messageKeyOf = ({ node, incarnation }: NetworkParticipant, step: number, part: number): MessageKey => ({
+  from: node,
+  incarnation,
+  step,
+  part,
+});
+
+/** The disk id in this event is a placeholder, since we cannot identify a hosted program's disk. */
+export const readyEvent = (port = 0): ProcessEvent => ({ type: 'ready', port, disk: '0'.repeat(16), canVote: true });
 
 export class TraceReporter {
-  readonly #journal: Journal;
+  readonly #add: (record: NodeRecord) => void;
   readonly #nowMs: () => number;
-  #batch: NodeRecord[] = [];
-  #isScheduled = false;
 
-  constructor(journal: Journal, nowMs: () => number) {
-    this.#journal = journal;
+  constructor(add: (record: NodeRecord) => void, nowMs: () => number) {
+    this.#add = add;
     this.#nowMs = nowMs;
   }
 
@@ -56,6 +75,28 @@ export class TraceReporter {
     this.#add({ kind: 'fate', ...this.#envelope(participant), message, fate, delayMs });
   }
 
+  #envelope(participant: NetworkParticipant) {
+    return {
+      node: participant.node,
+      incarnation: participant.incarnation,
+      sequence: participant.sequence++,
+      atMs: this.#nowMs(),
+    };
+  }
+}
+
+const recordsPerBatchMax = 500;
+
+/** Collects the records of one event loop iteration, and writes them to the journal together. */
+export class JournalBuffer {
+  readonly #journal: Journal;
+  #batch: NodeRecord[] = [];
+  #isScheduled = false;
+
+  constructor(journal: Journal) {
+    this.#journal = journal;
+  }
+
   /**
    * Writes the batched records to the journal. To keep the journal in order, call `flush` before writing to the journal
    * directly.
@@ -66,16 +107,7 @@ export class TraceReporter {
     this.#journal.addAll(batch, batch.map(recordingLine));
   }
 
-  #envelope(participant: NetworkParticipant) {
-    return {
-      node: participant.node,
-      incarnation: participant.incarnation,
-      sequence: participant.sequence++,
-      atMs: this.#nowMs(),
-    };
-  }
-
-  #add(record: NodeRecord): void {
+  add(record: NodeRecord): void {
     this.#batch.push(record);
     if (this.#batch.length >= recordsPerBatchMax) this.flush();
     if (this.#isScheduled) return;

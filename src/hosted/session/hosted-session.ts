@@ -2,9 +2,9 @@
  * Runs the user's own programs (`host --bin`), which exchange JSON lines over standard input and output. The session
  * routes each message to a node, client or service, and warns of common mistakes in the programs.
  *
- * The parts are: processes (hosted-programs.ts), network (network.ts), clients (clients.ts, client-load.ts,
- * workloads.ts), services such as key-value stores (services.ts), fault injection (nemesis.ts), recording and clock
- * (hosted-run.ts), and the user's requests (hosted-cluster.ts).
+ * The parts are: processes (hosted-programs.ts, init.ts), network (routing.ts, network.ts), clients (clients.ts,
+ * client-load.ts, workloads.ts), services such as key-value stores (services.ts), fault injection (nemesis.ts),
+ * recording and clock (hosted-run.ts), and the user's requests (hosted-cluster.ts).
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,6 @@ import { openOrTearDown, type Teardown } from '../../cluster/run/teardown.js';
 import { hashNumbers, type Random, seededRandom } from '../../faults/random.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { allNodes, labelOf } from '../../paxos/configuration.js';
-import type { Effect } from '../../paxos/effect.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import { update } from '../../paxos/update.js';
 import { stringifyExactJson } from '../../schema/exact-json.js';
@@ -23,7 +22,7 @@ import { formatQuantity, formatThousands } from '../../views/words/words.js';
 import { mayFaultsBlockRequests, TrafficMonitor } from './advice.js';
 import { ClientLoad } from '../clients/client-load.js';
 import { HostedClient, isSyntheticAnswer } from '../clients/clients.js';
-import { readFirstLine } from '../programs/program-file.js';
+import { deliverToProgram, deliverToService, readOutput } from '../clients/routing.js';
 import { createHostedCluster, type HostedCluster } from './hosted-cluster.js';
 import {
   createProgramNode,
@@ -33,22 +32,26 @@ import {
   summarizeFailures,
 } from '../programs/hosted-programs.js';
 import { HostedRun, type HostedRunOptions } from '../programs/hosted-run.js';
-import { parseProgramLine } from '../programs/line.js';
+import {
+  initFailureOf,
+  initTimeoutMs,
+  nothingPrinted,
+  type PrintedOutput,
+  quoteLengthMax,
+  sendFromHost,
+  sendInit,
+} from '../programs/init.js';
 import { createNemesis, runNemesis } from './nemesis.js';
 import { type HostedEnvelope, HostedNetwork } from '../clients/network.js';
-import { type HostedRunPlan, presetOfPlan, topologyOf } from './plan.js';
-import { lastErrorText } from '../programs/program-output.js';
+import { type HostedRunPlan, presetOfPlan, topologyRequest } from './plan.js';
 import { truncateText } from '../../views/words/printable.js';
-import { exitText, lineTooLongText, type Program, type ProgramExit } from '../programs/program.js';
+import { lineTooLongText } from '../programs/program.js';
 import { createService, type Service, serviceNames } from '../clients/services.js';
 import type { NetworkParticipant } from '../programs/trace-reports.js';
 import { createWorkload } from '../clients/workloads.js';
 
 /** What we have observed about the output of a node's latest process. */
-type PrintedOutput = {
-  hasPrinted: boolean;
-  /** Describes the first invalid line: names the mistake, and then quotes the line. */
-  firstInvalidLine: string | null;
+type ObservedOutput = PrintedOutput & {
   /** Number of invalid lines (lines that are not messages) in the current window of `invalidLineWindowMs`. */
   invalidLineCount: number;
   /** Number of messages that the process has sent and received. */
@@ -56,19 +59,16 @@ type PrintedOutput = {
   isSlowReaderReported: boolean;
 };
 
-type HostedNode = ProgramNode & PrintedOutput & { onInitialized: () => void };
+type HostedNode = ProgramNode & ObservedOutput & { onInitialized: () => void };
 
-const emptyPrintedOutput: PrintedOutput = {
-  hasPrinted: false,
-  firstInvalidLine: null,
+const nothingObserved: ObservedOutput = {
+  ...nothingPrinted,
   invalidLineCount: 0,
   messageCount: 0,
   isSlowReaderReported: false,
 };
 
-const initTimeoutMs = 10_000;
 const trafficCheckIntervalMs = 1_000;
-const invalidLineLengthMax = 200;
 /**
  * We show at most this many invalid output lines per program in each `invalidLineWindowMs`. Further lines are only
  * counted.
@@ -112,7 +112,7 @@ class HostedSession {
     const nodes = (configuration.guests?.nodes ?? []).map(
       (node): HostedNode => ({
         ...createProgramNode(node, labelOf(configuration, node)),
-        ...emptyPrintedOutput,
+        ...nothingObserved,
         onInitialized: () => {},
       }),
     );
@@ -199,13 +199,15 @@ class HostedSession {
     return new HostedClient(client, target, {
       traceReporter: this.#run.traceReporter,
       send: (envelope) => this.#network.send(envelope),
-      onTimeout: ({ node }, isBehind) => {
-        const program = this.#programs.find(node);
-        if (program === undefined) return;
-        if (isBehind) this.#warnOfDelayedAnswers(program);
-        else this.#explainTimeout(program);
+      timeouts: {
+        onTimeout: ({ node }, isBehind) => {
+          const program = this.#programs.find(node);
+          if (program === undefined) return;
+          if (isBehind) this.#warnOfDelayedAnswers(program);
+          else this.#explainTimeout(program);
+        },
+        messageCountOf: ({ node }) => this.#programs.find(node)?.messageCount ?? 0,
       },
-      messageCountOf: ({ node }) => this.#programs.find(node)?.messageCount ?? 0,
     });
   }
 
@@ -223,7 +225,7 @@ class HostedSession {
     const place = answers.findIndex((answer) => answer.type === 'error' && !isSyntheticAnswer(answer));
     if (place < 0) return null;
     const { code, text } = answers[place] ?? {};
-    const error = truncateText(stringifyExactJson({ code, text }) ?? '', invalidLineLengthMax);
+    const error = truncateText(stringifyExactJson({ code, text }) ?? '', quoteLengthMax);
     const name = this.#programs.nodes[place]?.name;
     this.#run.note(
       'warning',
@@ -237,7 +239,7 @@ class HostedSession {
     const { command, commandArguments } = this.#plan;
     const folder = this.#folderOf(node);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    update(node, emptyPrintedOutput);
+    update(node, nothingObserved);
     const program = this.#programs.launch(node, {
       command,
       commandArguments,
@@ -249,34 +251,18 @@ class HostedSession {
       node.onInitialized = resolve;
     });
     const names = this.#programs.nodes.map(({ name }) => name);
-    sendFromHost(node, program, { type: 'init', msg_id: 1, node_id: node.name, node_ids: names });
+    sendInit(program, node.name, names);
     const answer = Promise.race([initialized, program.exited]);
     const first = await this.#run.waitForFirstAnswer(initTimeoutMs, program, answer);
-    if (first !== undefined) return this.#startFailure(node, program, first);
+    if (first === 'late') this.#run.noteProcessorShortage(': try fewer nodes');
+    if (first !== undefined) return initFailureOf(this.#plan, node, program, first);
     // The clients send the `topology` message (the list of neighbours) only at the start of the run. A restarted
     // program needs it again.
     if (this.#phase !== 'starting' && this.#plan.workload === 'broadcast')
-      sendFromHost(node, program, { ...this.#topology(), msg_id: 2 });
+      sendFromHost(program, node.name, { ...this.#topology(), msg_id: 2 });
     node.isUp = true;
     this.#run.recordReady(node);
     return null;
-  }
-
-  #startFailure(node: HostedNode, program: Program, first: 'late' | ProgramExit): StartFailure {
-    const { bin, command } = this.#plan;
-    if (program.startFailure !== null)
-      return { reason: `${bin} cannot be started: ${program.startFailure}`, problem: 'no such program' };
-    const lastError = lastErrorText(program.output.lastErrorLine());
-    if (first !== 'late') {
-      const advice = readFirstLine(command) === 'no line' ? `. ${missingShebangText}` : '';
-      const reason = `${node.name} ended ${exitText(first)} before it answered the "init" message${lastError}${advice}`;
-      return { reason, problem: 'ended' };
-    }
-    this.#run.noteProcessorShortage(': try fewer nodes');
-    const seconds = initTimeoutMs / 1_000;
-    const hint = initFailureHint(node, program);
-    const reason = `${node.name} did not answer the "init" message within ${seconds} s; ${hint}${lastError}`;
-    return { reason, problem: 'late' };
   }
 
   #restart(node: HostedNode, wipe: boolean): Promise<SessionAnswer> | SessionAnswer {
@@ -294,67 +280,40 @@ class HostedSession {
 
   #topology(): MessageBody {
     const names = this.#programs.nodes.map(({ name }) => name);
-    return { type: 'topology', topology: topologyOf(this.#plan.topology, names) };
+    return topologyRequest(this.#plan.topology, names);
   }
 
-  /** Handles a batch of lines that a program printed. The trace records the whole batch as one step. */
   #handleOutput(node: HostedNode, lines: readonly string[]): void {
-    const effects: Effect[] = [];
-    const envelopes: Omit<HostedEnvelope, 'key'>[] = [];
-    for (const text of lines) {
-      if (text.trim() === '') continue;
-      node.hasPrinted = true;
-      const line = parseProgramLine(text, (name) => this.#participants.has(name));
-      if (!line.ok) {
-        const shown = truncateText(text, invalidLineLengthMax);
-        const invalid = `${line.problem}: ${shown}`;
-        node.firstInvalidLine ??= `${line.problem}. The line was: ${shown}`;
-        if (this.#countInvalidLine(node)) effects.push({ type: 'print', text: invalid, isStray: true });
-        continue;
-      }
-      if (line.dest === hostClientName) {
-        if (line.body.in_reply_to === 1 && line.body.type === 'init_ok') node.onInitialized();
-        continue;
-      }
-      const to = this.#participants.get(line.dest);
-      if (to === undefined) {
-        const dest = truncateText(line.dest, 40);
+    const envelopes = readOutput(this.#run.traceReporter, node, lines, {
+      participants: this.#participants,
+      onInvalidLine: (text, problem) =>
+        this.#countInvalidLine(node) ? `${problem}: ${truncateText(text, quoteLengthMax)}` : null,
+      onHostMessage: ({ type, in_reply_to }) => {
+        if (type === 'init_ok' && in_reply_to === 1) node.onInitialized();
+      },
+      onUnknownReceiver: (name) => {
+        const dest = truncateText(name, 40);
         this.#warnOnce(`${node.name} sends a message to "${dest}", but no node, client or service has that name`);
-        continue;
-      }
-      node.messageCount++;
-      this.#traffic.count(node.name, line.body.type);
-      effects.push({ type: 'send', to: [to.node], message: { type: 'json', body: line.text } });
-      envelopes.push({ from: node, src: line.src, to, body: line.body, text: line.text });
+      },
+    });
+    node.messageCount += envelopes.length;
+    for (const envelope of envelopes) {
+      this.#traffic.count(node.name, envelope.body.type);
+      this.#network.send(envelope);
     }
-    if (effects.length === 0) return;
-    const { incarnation } = node;
-    const step = this.#run.traceReporter.reportStep(node, { type: 'act' }, effects, null);
-    for (const [part, envelope] of envelopes.entries())
-      this.#network.send({ ...envelope, key: { from: node.node, incarnation, step, part } });
   }
 
   #deliver(envelope: HostedEnvelope): void {
     const { node } = envelope.to;
     const [service, program] = [this.#services.get(node), this.#programs.find(node)];
-    if (service !== undefined) this.#deliverToService(envelope, service);
+    if (service !== undefined) this.#network.send(deliverToService(this.#run.traceReporter, envelope, service));
     else if (program !== undefined) this.#deliverToProgram(envelope, program);
     else this.#clients.get(node)?.handleMessage(envelope);
   }
 
-  #deliverToService({ from, to, src, key, text, body }: HostedEnvelope, service: Service): void {
-    const answer = { ...service(body, src), in_reply_to: body.msg_id };
-    const answerText = stringifyExactJson(answer) ?? '{}';
-    const send = { type: 'send', to: [from.node], message: { type: 'json', body: answerText } } as const;
-    const step = this.#run.traceReporter.reportStep(to, messageStepInput(from, text), [send], key);
-    const answerKey = { from: to.node, incarnation: to.incarnation, step, part: 0 };
-    this.#network.send({ key: answerKey, from: to, src: to.name, to: from, body: answer, text: answerText });
-  }
-
   #deliverToProgram(envelope: HostedEnvelope, to: HostedNode): void {
-    const { from, src, key, text } = envelope;
     const { program, isUp } = to;
-    const client = this.#clients.get(from.node);
+    const client = this.#clients.get(envelope.from.node);
     const isRunning = program !== null && !program.hasExited && program.requestedEnd !== 'kill';
     // A client request is undeliverable until the program's current process has answered `init`.
     if (!isRunning || (client !== undefined && !isUp)) {
@@ -367,10 +326,7 @@ class HostedSession {
     }
     if (client !== undefined) this.#deliveredRequests.add(envelope);
     to.messageCount++;
-    // The names need no JSON escaping, since the command line restricts them to letters, digits, "_", "." and "-".
-    if (program.write(`{"src":"${src}","dest":"${to.name}","body":${text}}\n`))
-      this.#run.traceReporter.reportStep(to, messageStepInput(from, text), [], key);
-    else this.#run.traceReporter.reportMessageFate(to, key, 'lost', 0);
+    deliverToProgram(this.#run.traceReporter, envelope, program);
   }
 
   /** Sends a request that the user typed. `text` is the request body in JSON, such as {"type": "read", "key": 1}. */
@@ -466,39 +422,9 @@ class HostedSession {
     await this.#load.waitForAnswers();
     await this.#load.readFinalState();
     if (this.#run.isClosed) return;
-    this.#run.traceReporter.flush();
+    this.#run.journalBuffer.flush();
     const cost = this.#cost.cost();
     if (cost !== null) this.#run.record({ kind: 'note', level: 'info', text: runCostSentence(cost), cost });
     this.#run.finish('the clients have finished');
   }
-}
-
-/** The sender name on messages from paxos-tui itself, such as `init`. No real client has this name. */
-const hostClientName = 'c0';
-
-/** Sends a message from paxos-tui itself, not from a client. No client receives the answer. */
-const sendFromHost = ({ name }: HostedNode, program: Program, body: MessageBody): boolean =>
-  program.write(`${JSON.stringify({ src: hostClientName, dest: name, body })}\n`);
-
-const messageStepInput = (from: NetworkParticipant, text: string) =>
-  ({ type: 'message', from: from.node, message: { type: 'json', body: text } }) as const;
-
-const missingShebangText =
-  'The file was run as a shell script. If it is written in another language, ' +
-  'add a first line such as #!/usr/bin/env python3';
-
-/** Guesses from a program's output why the program did not answer `init`. Returns a hint for the user. */
-function initFailureHint({ hasPrinted, firstInvalidLine }: HostedNode, program: Program): string {
-  if (firstInvalidLine !== null) return `it printed an invalid line: ${firstInvalidLine}`;
-  if (hasPrinted) return 'it printed messages, but not the expected reply (init_ok)';
-  const begun = program.unfinishedLine();
-  if (begun === '') {
-    const advice = 'flush the output after each line';
-    return `it printed nothing. Perhaps its output is stuck in a buffer: ${advice}${program.bufferedOutputHint()}`;
-  }
-  const advice = begun.trimStart().startsWith('{')
-    ? 'end each message with \\n'
-    : 'your program cannot prompt for input here, since its standard input carries messages';
-  const text = JSON.stringify(truncateText(begun, invalidLineLengthMax));
-  return `it printed ${text} without a line break at the end: ${advice}`;
 }

@@ -8,6 +8,7 @@ import type {
   ConsistencyModel,
   HostedSettings,
   HostedWorkloadName,
+  MessageBody,
   NemesisName,
   TopologyName,
   WorkloadSizes,
@@ -115,6 +116,11 @@ export function topologyOf(
     nodes.map((node, place) => [node, nodes.filter((_, other) => isNeighbour[name](place, other))]),
   );
 }
+
+export const topologyRequest = (name: TopologyName, nodes: readonly string[]): MessageBody => ({
+  type: 'topology',
+  topology: topologyOf(name, nodes),
+});
 
 /**
  * Returns a function that checks whether two nodes of a tree are neighbours. The nodes are given by their positions in

@@ -11,8 +11,7 @@ function createClient() {
   const client = new HostedClient(participant, program, {
     traceReporter: { reportStep: () => 0 },
     send: (envelope) => sent.push(envelope),
-    onTimeout: () => {},
-    messageCountOf: () => 0,
+    timeouts: { onTimeout: () => {}, messageCountOf: () => 0 },
   });
   const answerLast = (type: string) => {
     const last = sent.at(-1) as HostedEnvelope;

@@ -1,0 +1,74 @@
+/** The `init` message, which tells a hosted program its name. Also explains why a program did not answer it. */
+import type { MessageBody } from '../../schema/hosted-settings.js';
+import type { StartFailure } from './hosted-programs.js';
+import { messageLine } from './line.js';
+import { readFirstLine } from './program-file.js';
+import { truncateText } from '../../views/words/printable.js';
+import { lastErrorText } from './program-output.js';
+import { exitText, type Program, type ProgramExit } from './program.js';
+
+/** What a node's program has printed since its latest start. */
+export type PrintedOutput = {
+  hasPrinted: boolean;
+  firstInvalidLine: { readonly text: string; readonly problem: string } | null;
+};
+
+export const nothingPrinted: PrintedOutput = { hasPrinted: false, firstInvalidLine: null };
+
+export const initTimeoutMs = 10_000;
+/** A warning quotes at most this many characters of a program's output. */
+export const quoteLengthMax = 200;
+
+/** The sender name on messages from paxos-tui itself, such as `init`. No real client has this name. */
+export const hostClientName = 'c0';
+
+/** Sends a message from paxos-tui itself, not from a client. No client receives the answer. */
+export const sendFromHost = (program: Program, name: string, body: MessageBody): boolean =>
+  program.write(messageLine(hostClientName, name, JSON.stringify(body)));
+
+export const sendInit = (program: Program, name: string, names: readonly string[]): boolean =>
+  sendFromHost(program, name, { type: 'init', msg_id: 1, node_id: name, node_ids: names });
+
+/** Explains why a program did not answer `init`. `outcome` is the program's exit, or 'late' after `initTimeoutMs`. */
+export function initFailureOf(
+  { bin, command }: { readonly bin: string; readonly command: string },
+  node: PrintedOutput & { readonly name: string },
+  program: Program,
+  outcome: ProgramExit | 'late',
+): StartFailure {
+  if (program.startFailure !== null)
+    return { reason: `${bin} cannot be started: ${program.startFailure}`, problem: 'no such program' };
+  const lastError = lastErrorText(program.output.lastErrorLine());
+  if (outcome !== 'late') {
+    const advice = readFirstLine(command) === 'no line' ? `. ${missingShebangText}` : '';
+    const reason = `${node.name} ended ${exitText(outcome)} before it answered the "init" message${lastError}${advice}`;
+    return { reason, problem: 'ended' };
+  }
+  const seconds = initTimeoutMs / 1_000;
+  const hint = initFailureHint(node, program);
+  const reason = `${node.name} did not answer the "init" message within ${seconds} s; ${hint}${lastError}`;
+  return { reason, problem: 'late' };
+}
+
+const missingShebangText =
+  'The file was run as a shell script. If it is written in another language, ' +
+  'add a first line such as #!/usr/bin/env python3';
+
+/** Guesses from a program's output why the program did not answer `init`. Returns a hint for the user. */
+function initFailureHint({ hasPrinted, firstInvalidLine }: PrintedOutput, program: Program): string {
+  if (firstInvalidLine !== null) {
+    const { problem, text } = firstInvalidLine;
+    return `it printed an invalid line: ${problem}. The line was: ${truncateText(text, quoteLengthMax)}`;
+  }
+  if (hasPrinted) return 'it printed messages, but not the expected reply (init_ok)';
+  const begun = program.unfinishedLine();
+  if (begun === '') {
+    const advice = 'flush the output after each line';
+    return `it printed nothing. Perhaps its output is stuck in a buffer: ${advice}${program.bufferedOutputHint()}`;
+  }
+  const advice = begun.trimStart().startsWith('{')
+    ? 'end each message with \\n'
+    : 'your program cannot prompt for input here, since its standard input carries messages';
+  const text = JSON.stringify(truncateText(begun, quoteLengthMax));
+  return `it printed ${text} without a line break at the end: ${advice}`;
+}
