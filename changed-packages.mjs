@@ -1,7 +1,10 @@
 /**
- * Changes that the build makes in the packages that draw the dashboard, as options for esbuild. Some are needed to run
- * the packages as a script, the others speed up the first screen. The source code and most tests use the packages
+ * Patches that the build applies to the packages that draw the dashboard, as options for esbuild. Some are needed to
+ * run the packages as a script, the others save time or memory. The source code and most tests use the packages
  * unchanged; test/tui/changed-packages.test.ts checks that both draw the same.
+ *
+ * Each time below is CPU time, in a terminal of 120x36 on two cores: the difference between the medians of builds with
+ * and without that one patch. With all patches, the first screen takes 210 ms. A patch must save at least 5 ms.
  */
 import { readFile } from 'node:fs/promises';
 
@@ -9,12 +12,12 @@ const forgetTexts = 'if (cache.size >= 4_096) cache.clear();\n';
 
 /** By file: the text to replace, and its replacement. */
 const changes = {
-  // A script cannot use `await` at the top level. Ink uses it to load its development tools,
+  // A script cannot use `await` at the top level. Ink uses it to load its development tools.
   'ink/build/reconciler.js': [
     ['if (isDev())', 'if (false)'],
     ['= isDev()', '= false'],
   ],
-  // and Yoga to load its compiled code.
+  // Yoga uses a top-level `await` to load its compiled code. These two patches load the code synchronously.
   'yoga-layout/dist/src/index.js': [['await loadYoga()', '((library) => (loadYoga(library), library))({})']],
   'yoga-layout/dist/binaries/yoga-wasm-base64-esm.js': [
     [
@@ -28,7 +31,8 @@ const changes = {
       }`,
     ],
   ],
-  // Saves 60 ms: neighbouring characters with the same list of styles, or with none, need no comparison.
+  // Saves 60 ms of the first screen: neighbouring characters with the same list of styles, or with no styles, need no
+  // comparison.
   '@alcalzone/ansi-tokenize/build/styledChars.js': [
     ['styles: [...codes]', 'styles: codes'],
     ['export function styledCharsToString', 'const isPlain = ({ styles }) => styles.length === 0;\n$&'],
@@ -44,9 +48,9 @@ const changes = {
     ['cache[cacheKey]', 'cache.get(cacheKey)'],
     ['cache[cacheKey] = wrappedText', `${forgetTexts}cache.set(cacheKey, wrappedText)`],
   ],
-  // Ink takes every text of the screen apart again for each frame. Most texts are the same as before, so the caches of a
-  // frame are kept for the next one, which saves a sixth of the frame's time. A text takes some kilobytes there, so the
-  // caches are emptied after a thousand.
+  // Saves 9 of 54 ms for each frame of a running cluster. Ink parses every text of the screen again for each frame.
+  // Most texts are unchanged, so the caches of a frame are kept for the next one. A cached text takes some kilobytes,
+  // so the caches are emptied after 1,024 texts.
   'ink/build/output.js': [
     ['export default class Output', `let caches = new OutputCaches();\n$&`],
     [
@@ -54,10 +58,10 @@ const changes = {
       'caches = caches.styledChars.size < 1_024 ? caches : (caches = new OutputCaches());\n    constructor',
     ],
   ],
-  // Saves 110 ms: our rows consist of characters of one column, so they need no table of emoji.
   'string-width/index.js': [
+    // Saves 20 ms of the first screen: the table of emoji is loaded at its first use.
     ['= /^\\p{RGI_Emoji}$/v', '= { test: (text) => /^\\p{RGI_Emoji}$/v.test(text) }'],
-    ['= new Intl.Segmenter()', '= { segment: (text) => new Intl.Segmenter().segment(text) }'],
+    // Saves 70 ms of the first screen: our lines, arrows and marks take one column, so they join the ASCII fast path.
     [
       '/^[\\u0020-\\u007E]*$/',
       '/^[\\u0020-\\u007E\\u00B7\\u2013\\u2026\\u203A\\u2190-\\u21FF\\u2500-\\u25FC\\u2715\\uE000]*$/',
@@ -84,7 +88,8 @@ const plugin = {
 
 export const changedPackages = {
   plugins: [plugin],
-  // Ink also brings an older version of this package.
+  // Saves 13 ms of the first screen: Ink's dependency wrap-ansi brings an older, slower version of this package.
   alias: { 'string-width': `${import.meta.dirname}/node_modules/string-width/index.js` },
+  // Ink must not look for its development tools, even if the user's environment has DEV=true.
   define: { 'process.env.DEV': '"false"' },
 };

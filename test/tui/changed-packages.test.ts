@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Chalk } from 'chalk';
-import { build, type BuildOptions } from 'esbuild';
+import { build, type BuildOptions, type OnLoadOptions } from 'esbuild';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 
@@ -15,11 +15,24 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 type Packages = typeof import('./fixtures/rows.js');
 
-async function packagesWith(name: string, options: BuildOptions): Promise<Packages> {
+async function packagesWith(name: string, options: BuildOptions): Promise<Packages & { readonly files: string[] }> {
   const outfile = path.join(folder, `${name}.mjs`);
   const entry = fileURLToPath(new URL('fixtures/rows.ts', import.meta.url));
-  await build({ ...options, entryPoints: [entry], outfile, bundle: true, platform: 'node', format: 'esm' });
-  return await import(outfile);
+  const { metafile } = await build({
+    ...options,
+    entryPoints: [entry],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    metafile: true,
+    // Ink's development tools are not installed, and some of its dependencies call `require`.
+    alias: { ...options.alias, 'react-devtools-core': 'node:module' },
+    banner: {
+      js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
+    },
+  });
+  return { ...(await import(outfile)), files: Object.keys(metafile.inputs).map((file) => path.resolve(file)) };
 }
 
 const { changedPackages } = await import(new URL('../../changed-packages.mjs', import.meta.url).href);
@@ -37,6 +50,40 @@ const styles = [
 ];
 const piece = fc.tuple(fc.constantFrom(...texts), fc.constantFrom(...styles)).map(([text, style]) => style(text));
 const row = fc.array(piece, { maxLength: 12 }).map((pieces) => pieces.join(''));
+const numRuns = process.env.PAXOS_TUI_LONG === undefined ? 80 : 5_000;
+
+test('every patch applies to a file that these tests run', () => {
+  const filters: RegExp[] = [];
+  changedPackages.plugins[0].setup({ onLoad: ({ filter }: OnLoadOptions) => filters.push(filter) });
+  expect(filters).not.toEqual([]);
+  expect(filters.filter((filter) => !changed.files.some((file) => filter.test(file)))).toEqual([]);
+});
+
+test('boxes with wrapped and truncated texts are laid out the same', () => {
+  expect(changed.layOut(['a', 'b'])).toMatch(/│a +││b +│/);
+  // The two versions of string-width disagree on the parts of "↔\ufe0f", so they break a long word at different places.
+  const wrappable = row.filter((text) => !text.includes('\ufe0f'));
+  fc.assert(
+    fc.property(fc.array(wrappable, { minLength: 1, maxLength: 3 }), (rows) => {
+      expect(changed.layOut(rows)).toBe(original.layOut(rows));
+    }),
+    { numRuns },
+  );
+});
+
+test('every punctuation mark, arrow, line and symbol has the same width', () => {
+  const characters = Array.from({ length: 0x2800 }, (_, code) => String.fromCodePoint(code));
+  expect(characters.filter((each) => changed.stringWidth(each) !== original.stringWidth(each))).toEqual([]);
+});
+
+test('the cache of truncated texts does not mistake a digit of the text for a digit of the width', () => {
+  const cutTwice = ({ measureAndCut }: Packages) => [
+    measureAndCut('a text of 1', 10),
+    measureAndCut('a text of ', 110),
+  ];
+  expect(cutTwice(changed)).toEqual(['a text of…', 'a text of ']);
+  expect(cutTwice(original)).toEqual(['a text of…', 'a text of…']);
+});
 
 test('rows with colours, wide characters and clipped ends are drawn the same', () => {
   expect(changed.draw([colours.red('a → b')])).toContain('a → b');
@@ -44,7 +91,7 @@ test('rows with colours, wide characters and clipped ends are drawn the same', (
     fc.property(fc.array(row, { minLength: 1, maxLength: 4 }), (rows) => {
       expect(changed.draw(rows)).toBe(original.draw(rows));
     }),
-    { numRuns: process.env.PAXOS_TUI_LONG === undefined ? 80 : 5_000 },
+    { numRuns },
   );
 });
 
