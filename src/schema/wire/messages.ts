@@ -330,12 +330,14 @@ const traitsByType: { readonly [Type in MessageType]?: MessageTraits } = message
 /** Returns the row of a message type. The messages of hosted programs have an empty row. */
 export const messageTraits = (type: MessageType): MessageTraits => traitsByType[type] ?? {};
 
+/** Whether the nodes of this protocol send messages of this type. */
+export const isUsedByProtocol = (type: MessageType, protocol: Protocol): boolean =>
+  messageTraits(type)[protocol] !== undefined;
+
 /** Whether the message belongs to the replicated log or to the atomic broadcast. */
-export function isSlotMessage(message: Message): message is SlotMessage {
-  const { log, broadcast } = messageTraits(message.type);
-  return log !== undefined || broadcast !== undefined;
-}
+export const isSlotMessage = (message: Message): message is SlotMessage =>
+  isUsedByProtocol(message.type, 'log') || isUsedByProtocol(message.type, 'broadcast');
 
 /** Whether only the atomic broadcast uses the message. */
 export const isBroadcastMessage = (message: Message): message is BroadcastMessage =>
-  isSlotMessage(message) && messageTraits(message.type).log === undefined;
+  isUsedByProtocol(message.type, 'broadcast') && !isUsedByProtocol(message.type, 'log');

@@ -21,7 +21,7 @@ import { messageName } from '../words/message-words.js';
 import { formatList } from '../words/words.js';
 import { bytesOfText } from '../../paxos/broadcast/value-bytes.js';
 import { operationLengthMax } from '../../paxos/encoding/command.js';
-import { valueBytesMax, messageTraits, messageTypes } from '../../schema/wire/messages.js';
+import { isUsedByProtocol, valueBytesMax, messageTraits, messageTypes } from '../../schema/wire/messages.js';
 
 export type NetworkRequest = Extract<SessionRequest, { type: 'loss' | 'partition' | 'cut' | 'faults' }>;
 
@@ -125,7 +125,7 @@ export function messageNamesForCrash(
 ): string[] {
   const types = messageTypes.filter((type) =>
     node === null
-      ? messageTraits(type)[protocolOf(configuration)] !== undefined
+      ? isUsedByProtocol(type, protocolOf(configuration))
       : problemOfCrash(configuration, node, { point, on: type, nth: 1 }) === null,
   );
   return types.map(messageName);

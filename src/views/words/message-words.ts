@@ -8,7 +8,7 @@ import type { Protocol } from '../../paxos/configuration.js';
 import { unreachable, type BroadcastTimer } from '../../paxos/effect.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { ballotOf, type Message, type PaxosMessageType, type SlotMessage } from '../../paxos/message.js';
-import { isSlotMessage, messageTraits, messageTypes } from '../../schema/wire/messages.js';
+import { isSlotMessage, isUsedByProtocol, messageTraits, messageTypes } from '../../schema/wire/messages.js';
 import type { RuleMessageType } from '../../faults/settings.js';
 import { currentMessageType } from '../../schema/released-names.js';
 import type { DatagramRefusalReason, RefusedDatagramRecord } from '../../schema/trace.js';
@@ -22,9 +22,6 @@ export const messageName = (type: Message['type']): string => messageTraits(type
 /** Returns the name of a message type in a fault rule. */
 export const ruleTypeName = (type: RuleMessageType): string =>
   type.startsWith('json:') ? type.slice('json:'.length) : messageName(type as PaxosMessageType);
-
-const isUsedByProtocol = (type: PaxosMessageType, protocol: Protocol): boolean =>
-  messageTraits(type)[protocol] !== undefined;
 
 /**
  * Finds a message type by name. Accepts the name shown on the screen, the internal name, and the old name from the
