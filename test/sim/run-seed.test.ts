@@ -10,7 +10,7 @@ import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { addReports, emptyReport, runSeed } from '../../src/sim/seeds/seeds.js';
 import { hashRandomRun, runPreset, runWithRandomFaults, singleDecreeEventsMin } from '../../src/sim/seeds/run-seed.js';
-import { presetNamed } from './judged.js';
+import { presetChanged, presetNamed } from './judged.js';
 
 const run3 = await presetNamed('run3');
 const ignore = (): void => {};
@@ -105,6 +105,15 @@ describe('a seed', () => {
     const preset = { ...run3, pace: 'slow', ...change } as const;
     runPreset({ preset, seed: 1, createMachine, onRecord: (record) => records.push(record) });
     expect(records[0]).toMatchObject({ kind: 'run', preset: { pace } });
+  });
+
+  test.each([
+    ['bank', '{ delay: 2s }'],
+    ['multicast', '{ delay: 10s }'],
+    ['bank', '{ burst: { enter: 2%, leave: 0.1% } }'],
+  ])('of %s with the fault %s makes clients wait, but violates no property', async (name, rule) => {
+    const preset = await presetChanged(name, [`rules=[${rule}]`, 'expect.within=70s', 'seed=1']);
+    expect(runPreset({ preset, seed: 1, createMachine, onRecord: ignore }).verdict.violations).toEqual([]);
   });
 
   test('ends its trace with an end record, which has the supervisor’s next sequence number', () => {

@@ -350,5 +350,10 @@ export class FaultFreeTime {
   }
 }
 
+/** Mild faults do not count, since a correct cluster answers its clients in time despite them. */
 const hasNoNetworkFaults = ({ rules, groups }: FaultSettings): boolean =>
-  groups.length === 0 && rules.every((rule) => rule.lossRatio < 0.2 && !rule.isHeld);
+  groups.length === 0 &&
+  rules.every(
+    ({ lossRatio, burst, delayMaxMs, isHeld }) =>
+      Math.max(lossRatio, burst?.lossRatio ?? 0) < 0.2 && delayMaxMs < 1_000 && !isHeld,
+  );
