@@ -29,6 +29,11 @@ describe('one seed', () => {
     expect(hashIn(await runHere('sim', 'run3', '--seed', '6'))).toBe(built);
   });
 
+  test('is the same run with --pace, and a notice says so', async () => {
+    const stderr = 'paxos-tui: --pace has no effect on a simulation without the dashboard\n';
+    expect(await runHere('sim', 'run', '--pace', 'slow')).toEqual({ ...(await runHere('sim', 'run')), stderr });
+  });
+
   test('is printed message by message with its verdict, and the output is identical each time', async () => {
     const first = await run('sim', 'run3', '--seed', '6');
     expect(first).toMatchObject({ code: 0, stderr: '' });
