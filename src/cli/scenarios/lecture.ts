@@ -129,9 +129,7 @@ async function playRun(
   const overrides = settings.map((line) => line.replace(/: */, '='));
   const loaded = await loadPreset(name, { ...installation, overrides, seed: defaultSeed });
   if (!loaded.ok) return loaded.reason;
-  // The simulation runs at `headlessPace`, which is usually faster than `pace`. The recorded preset must name the pace
-  // that was used, or the screen would show wrong countdowns.
-  const preset = { ...loaded.preset, pace: loaded.preset.headlessPace ?? 'full' };
+  const { preset } = loaded;
   const records: TraceRecord[] = [];
   const untilMs = Math.max(0, ...preset.events.map(({ atMs }) => atMs)) + afterLastFaultMs;
   const onRecord = (record: TraceRecord): void => void records.push(record);
