@@ -305,7 +305,7 @@ const commandWordHelp: readonly HelpLine[] = [
     keys: 'crash, spare',
     text:
       '"crash a3 before-send promise" makes a3 crash just before it sends its next promise. "spare a3" cancels ' +
-      'that plan',
+      'that plan. "crash a3" alone kills a3 at once',
   },
   {
     keys: 'lie, honest',

@@ -4,6 +4,7 @@ import { parseSchedule } from '../../src/hosted/hunt/command.js';
 import { createMachine } from '../../src/paxos/machine.js';
 import { commandSentence } from '../../src/sim/play/script.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
+import { helpLines } from '../../src/tui/help.js';
 import { FaultyRun } from '../tui/faulty-run.js';
 
 // Each function returns what the line does to a2, or the refusal.
@@ -101,6 +102,18 @@ test.each([
   ['restart a2 wiped clean', 'wipe'],
 ])('a scenario ignores the last words of "%s", as version 0.1.0 did', (line, action) => {
   expect(inScenario(line)).toBe(action);
+});
+
+test.each(['lie a2 # from here on', 'honest a2 again'])('a scenario ignores the last words of "%s", too', (line) => {
+  expect(replay(line)).toEqual(expect.objectContaining({ ok: true }));
+});
+
+test.each(['crash a2 before', 'crash a2 accept'])('the prompt answers "%s" with the crash points', (line) => {
+  expect(atPrompt(line)).toContain('before-persist, torn or after-persist');
+});
+
+test('the help page says that "crash" without a crash point kills the node', () => {
+  expect(helpLines('crash alone kills').map(({ keys }) => keys)).toContain('crash, spare');
 });
 
 test('the playground describes both spellings of a command alike', () => {

@@ -31,7 +31,9 @@ export const faultCommands: { readonly [name: string]: ScenarioCommand } = {
   ...Object.fromEntries(
     nodeFaultVerbs.map((verb): [string, ScenarioCommand] => [
       verb,
-      (scenario, cluster, words) => nodeFaultCommand(scenario, cluster, verb, words),
+      // Scenarios of version 0.1.0 may have any words after "lie NODE" and "honest NODE".
+      (scenario, cluster, words) =>
+        nodeFaultCommand(scenario, cluster, verb, verb === 'lie' || verb === 'honest' ? words.slice(0, 1) : words),
     ]),
   ),
   // Version 0.1.0's name for the commands `crash` and `spare`.

@@ -357,6 +357,8 @@ function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedComm
   const limit = 'only a scenario can choose whether a disk write survives a crash';
   const command = parseProcessCommand(words, ['kill', 'stop', 'pause', 'resume', 'restart', 'wipe'], limit);
   if (command === null) return null;
+  // A mistyped "crash" is left to the parser of planned crashes, whose errors list the crash points.
+  if (!command.ok && words[0] === 'crash' && words[2] !== 'written') return null;
   if (!command.ok) return requestRejected(asSentence(command.reason));
   const { action, name } = command.value;
   const node = nodeNamed(facts, name);
