@@ -152,9 +152,7 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'wait 6s', text: 'the node waits for a timer that fires within 6 s, for example to start an election' },
   {
     keys: 'sent token 10',
-    text:
-      'this node has nominated node 10 in the startup election. Each nomination (a "token") is passed on from node ' +
-      'to node',
+    text: 'the node has sent a message (a "token") that suggests node 10 as the winner of the startup election',
   },
   { keys: 'asks 55', text: 'the client wants the value 55 to be chosen' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
@@ -211,7 +209,9 @@ const logWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'bootstrap-empty',
-    text: 'the reply to bootstrap-probe that means "my disk is empty, and I know of no cluster"',
+    text:
+      'a reply that means "my disk is empty, and I know of no cluster". A replica collects these replies before ' +
+      'it forms a new cluster',
   },
   { keys: 'catch-up', text: 'a message that asks other nodes for decisions that the sender may have missed' },
   { keys: 'catching up', text: 'the node is behind, and is fetching the decisions that it missed' },
@@ -240,20 +240,18 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'known',
     text:
-      'this column shows how many slots the acceptor knows to be decided, counting from slot 0 without a gap. The ' +
-      'number is updated only now and then',
+      'in this column, "42" means that the acceptor knows the decisions for slots 0 to 41. The number is updated ' +
+      'only now and then',
   },
   {
     keys: 'top',
-    text:
-      'this column shows how far the acceptor has voted. For example, "42" means that its votes are all in slots ' +
-      'below 42',
+    text: 'in this column, "42" means that the acceptor has not voted in slot 42 or any later slot',
   },
   {
     keys: '1 check pending',
     text:
-      'one check of the learners\' output has neither passed nor failed yet. For example, the check "all learned" ' +
-      'waits until the learners have printed every value',
+      'one check has no result yet. For example, the check "all learned" must wait until the learners have ' +
+      'printed every value',
   },
   {
     keys: 'same order',
@@ -283,9 +281,9 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'burst',
     text:
-      'a burst is a short outage of a link. "burst 5%" gives each message a 5% chance to start a burst. "leave 25%" ' +
-      'gives each later message a 25% chance to end the burst. A burst loses all of its messages, unless you set a ' +
-      'share such as "lose 80%"',
+      'a burst is a short outage of a link. With "burst 5%", the link fails after about 20 messages. With "leave ' +
+      '25%", it recovers after about 4 messages. A failed link loses every message, unless you add an option ' +
+      'such as "lose 80%"',
   },
   {
     keys: 'load 100 64b 20%',

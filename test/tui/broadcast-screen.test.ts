@@ -130,7 +130,7 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
   test('appears if only two of three acceptors started, and a wipe asks first', async () => {
     const two = await feedAt('multicast-2-acceptors', 60_000, [kill]);
     expect(textOf(stateAt(80, 24), two)).toContain("don't erase acceptor disks");
-    expect(pageText(a1, two)).toMatch(/warning +do not erase any more disks/);
+    expect(pageText(a1, two)).toMatch(/warning +do not erase another acceptor's disk/);
     const now = factsOf(two);
     expect(asked('r', now)).toBe('1 commands');
     expect(asked('R', now)).toMatch(/^Restart a2 with its disk wiped\? .* could decide a different value/);
@@ -139,7 +139,7 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
 
   test('does not appear if all three are members, until one of them is wiped', async () => {
     expect(textOf(stateAt(132, 40))).not.toContain("don't erase");
-    expect(pageText(a1)).not.toContain('do not erase any more');
+    expect(pageText(a1)).not.toContain('do not erase another');
     const now = factsOf(await feedAt('multicast', 60_000, [kill]));
     expect(asked('R', now)).toBe(
       'Restart a2 with its disk wiped? The node will forget everything, including any promises, so it will ' +

@@ -38,7 +38,7 @@ describe('why a slot was decided', () => {
   });
 
   test.each([
-    ['a client', stateAt(100, 30, { selected: c4 }), ['y'], 'c4 keeps no log, so select a slot instead: press 4'],
+    ['a client', stateAt(100, 30, { selected: c4 }), ['y'], 'There is nothing to explain for c4. Press 4'],
     ['nobody', stateAt(100, 30), ['y'], 'Select a slot first: press 4 to list the slots'],
   ])('y on %s says where to press it', (_, state, keys, sentence) => {
     expect(pageAfter(state, null, ...keys).asked.notice?.text).toContain(sentence);

@@ -83,8 +83,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'wiped-disk-votes': describeBug(
     'promise-monotone',
     'Bug: a node that lost its disk continues to vote, as if it had never promised anything.',
-    'Paxos Made Live (2007), section 5.1, describes this problem and a cure. A replica that lost its disk first only ' +
-      'watches. It votes again after the others have started and decided a new slot.',
+    'Paxos Made Live (2007), section 5.1, describes this problem and a cure. After a disk loss, the replica does ' +
+      'not vote until the others have started and decided a new slot.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
@@ -232,8 +232,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'An acceptor may delete a decided slot only when enough replicas have stored the decision. Bug: after a restart, ' +
-      'an acceptor reports a slot as deleted too early. So a new leader may wait forever for that decision.',
+    'Only one replica knows that a slot is decided. Bug: after a restart, this replica tells the new leader not to ' +
+      'propose in that slot. Then the replica crashes, and the leader waits forever for the decision.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -265,18 +265,19 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'A leader must step down when it learns of a decision in a higher ballot. Bug: the old leader keeps leading. So ' +
-      "a replica may mistake the old leader's proposal for the chosen value.",
+    'An old leader proposed x for a slot, but learns that a newer leader got y chosen. Bug: the old leader keeps ' +
+      'leading. Its next heartbeat says only "the slot is decided", so a follower that accepted x executes x.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'A leader must step down if it loads a snapshot (a copy of the state) that covers its undecided proposals. Bug: ' +
-      'the leader keeps leading. So a replica may execute a proposal that was never chosen.',
+    'An old leader proposed x for a slot, but y was chosen. The old leader catches up from a snapshot, which does ' +
+      'not show which value won. Bug: it keeps leading, and announces "the slot is decided". So a follower that ' +
+      'accepted x executes x.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
-    'While a replica runs phase 1 to become leader, it learns that a slot was already decided in a higher ballot. ' +
-      'Bug: the replica still proposes a different value for that slot.',
+    'While a replica waits for promises, it learns that a newer leader got y chosen in a slot. Bug: the replica ' +
+      'becomes leader anyway, and proposes x for that slot.',
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
@@ -332,8 +333,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'A cluster that was set up again from scratch must ignore its old log. Bug: the members copy decisions from a ' +
-      'replica that still has the old log.',
+    'All members lose their disks and start a new log. A replica outside the cluster still has the old log. Bug: a ' +
+      'member copies old decisions from that replica into the new log.',
   ),
 };
 
@@ -343,9 +344,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'founds-alone': {
     breaks: 'membership',
     sentence:
-      'The nodes must agree on a list of the acceptors that may vote. The list is valid once a quorum of the ' +
-      'listed acceptors has stored it. Bug: proposers and learners use the list as soon as one acceptor has ' +
-      'stored it.',
+      'Before a new cluster starts, a quorum of acceptors must store the list of members. Bug: the cluster starts as ' +
+      'soon as one acceptor has stored the list.',
     known: null,
   },
   'believes-any-table': {
@@ -366,8 +366,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'An acceptor must remember which list of voting acceptors is in use. Bug: after a restart, an acceptor follows ' +
-      'a list that was proposed but never adopted. So it refuses proposers that use the correct list.',
+      'Bug: a restarted acceptor forgets who the members are, and uses a wrong list. So it refuses every proposer ' +
+      'that has the correct list. If a quorum needs this acceptor, no leader can be elected.',
     known: null,
   },
   'heeds-unseated-proposers': {
@@ -380,8 +380,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'An acceptor must save a decision to disk before it reports the slot as decided. Bug: acceptors report the ' +
-      'slot without saving the decision. After they restart, the learners may never get the value.',
+      'Acceptors tell a new leader that a slot is decided, so the leader proposes nothing for that slot. Bug: the ' +
+      'acceptors have not saved the decision to disk. They restart and forget it, so the learners never get the ' +
+      'value.',
     known: null,
   },
   'counts-twins-promises': {
@@ -394,8 +395,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer must pick a ballot higher than any that the acceptors report. Bug: the proposer ignores ' +
-      'the reports of acceptors that are missing from its list of members. So it may use the same ballot twice.',
+      'A restarted proposer needs a new ballot, so it asks the acceptors what they have promised. Bug: it ignores ' +
+      'the answer of a newly added acceptor. So it uses its last ballot again, for a different value.',
     known: null,
   },
   'counts-votes-without-digest': {

@@ -148,7 +148,7 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
       completeHeldSync(cluster.world, node)
         ? describeNewRecords(scenario, cluster)
         : requestRejected(
-            `${name} has no disk write to finish. Use "hold-disk" first, to make its next write wait for "sync"`,
+            `${name} has no disk write to finish. Use "hold-disk ${name}" first, to pause its next write`,
           ),
     ),
   state: (_stage, cluster, [name]) =>

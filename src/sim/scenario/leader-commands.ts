@@ -210,8 +210,7 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
   dropNewMessages(election, before, discoveryMessageTypes);
   return isFounded()
     ? null
-    : `${cluster.label(candidate)} could not set up the cluster. It must first tell a quorum of acceptors ` +
-        'which nodes may vote, but too few acceptors confirmed that list';
+    : `${cluster.label(candidate)} could not set up the cluster: too few acceptors confirmed the list of members`;
 }
 
 /**

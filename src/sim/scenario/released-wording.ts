@@ -153,7 +153,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/ no longer delays ([^"].*)$/, ' no longer delays "$1"'],
   [/ delays (.+): no answer from /, ' delays "$1", because it gets no answer from '],
   [/, because it gets no answer from (.+)$/, ', because the new members would have no quorum (no answer from $1)'],
-  ['the new members would have no quorum (', 'the cluster would then have no quorum ('],
+  ['the new members would have no quorum (', 'too few of the future members are reachable ('],
   [
     / know (?:the (?:first|initial) members|which replicas the cluster starts with)/,
     ' know which replicas are members of the cluster',
@@ -178,7 +178,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ],
   [
     /Keep (.+) running: the log may have to be copied from a removed member$/,
-    'Do not stop $1 yet: other replicas may still need to copy the log from there',
+    'Do not stop $1 yet: other replicas may still need to copy the log from $1',
   ],
   [
     /Start node (\d+), which then asks automatically, and repeat/,
@@ -196,6 +196,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     /\. You may also say which disk the node must have, as in|, or a node number and a disk id, such as/,
     ', or that number with the id of its disk, such as',
   ],
+  [', or that number with the id of its disk, such as', '. To name its disk too, write'],
   [
     /expected a command such as ("members add 3" .*)\. To set the quorum sizes, write /,
     'expected node numbers, as in $1, or quorum sizes, as in ',

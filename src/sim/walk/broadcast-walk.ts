@@ -402,8 +402,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
   walk.stepDescriptions.push(
-    `${processNamesOf([leader, ...late])} restart. At first, the only acceptor that ${leader.name} can reach is ` +
-      `${behind.name}, whose list of acceptors is outdated`,
+    `${processNamesOf([leader, ...late])} restart. At first, ${leader.name} can reach only one acceptor: ` +
+      `${behind.name}, which missed the change`,
   );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');
@@ -431,8 +431,8 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
   walk.cluster.restartProcess(late, true);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${leader.name} tries to add ${late.name} to the list of acceptors, but only ${heard.name} receives the new ` +
-      `list. While this change is unfinished, ${late.name} loses its disk`,
+    `${leader.name} begins to add ${late.name} as an acceptor, but only ${heard.name} hears of this. Then ` +
+      `${late.name} loses its disk`,
   );
 };
 

@@ -96,16 +96,16 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [behind, ...strangers].includes(from) || [behind, ...strangers].includes(to));
   lead();
   walk.stepDescriptions.push(
-    `${processNamesOf(members)} lose their disks and start a new log. A copy of their old log survives on ` +
-      `${processNamesOf(strangers)}, where no disk was lost`,
+    `${processNamesOf(members)} lose their disks and start a new log. The old log survives only on ` +
+      `${processNamesOf(strangers)}`,
   );
   const far = members.filter((node) => node !== behind);
   walk.setConnectivity((from, to) => far.includes(from) !== far.includes(to));
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
-    `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. Any ` +
-      `decisions from there belong to the old log, so ${behind.name} must ignore them`,
+    `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. An ` +
+      `answer would come from the old log, so ${behind.name} must ignore it`,
   );
   return true;
 }
@@ -149,8 +149,8 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   for (const inFlight of late) if (inFlight.to === node) walk.deliverMessage(inFlight);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${next.name} replaces ${node.name} as the leader. The client ${reader.name} sends a read to ${node.name}. Then ` +
-      `${node.name} gets late replies to an old heartbeat. These replies do not prove that ${node.name} still leads`,
+    `${next.name} becomes the leader. The old leader ${node.name} gets a read from ${reader.name}, and then ` +
+      'late replies to an old heartbeat. It must not conclude that it still leads',
   );
   return true;
 }
@@ -293,8 +293,8 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [node, friend].includes(from) !== [node, friend].includes(to));
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} restarts and begins phase 1, but the promises are delayed. Meanwhile ${next.name} becomes the ` +
-      `leader, and tells ${node.name} about newly decided slots. So the promises are outdated when they arrive`,
+    `${node.name} restarts and asks for promises. Before the promises arrive, ${next.name} becomes the leader ` +
+      `and tells ${node.name} about new decisions`,
   );
   for (const told of [catchUp(logWalk, node), sendHeartbeat(logWalk, node)])
     if (told !== null) walk.stepDescriptions.push(told);

@@ -112,8 +112,8 @@ export class QuickChecker {
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
-        `a replica lost the command in slot ${applied} when it restarted. The other replicas may have deleted their ` +
-        `copies, because this replica had reported all slots up to ${claimed - 1} as executed`;
+        `a replica reported slot ${applied} as executed, but then lost that slot in a restart. Other replicas may ` +
+        'have trusted the report and deleted the slot';
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {

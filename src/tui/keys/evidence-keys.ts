@@ -179,7 +179,7 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
   const node = nodeOf(facts, screen.selected);
   if (node === null) return 'Select a slot first: press 4 to list the slots, select one, and press y.';
   if (node.replica === null)
-    return `${node.label} keeps no log, so select a slot instead: press 4, select the slot, and press y.`;
+    return `There is nothing to explain for ${node.label}. Press 4, select a slot, and press y.`;
   if (!protocolScreenOf(facts).slotPane.isExecutor(node)) return `No slot is decided ${yetText(facts)}.`;
   return `${node.label} has executed no command ${yetText(facts)}.`;
 }

@@ -102,7 +102,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' "d" still works, but the new key for this is "2".'),
+        effect: releaseChosenMessage('duplicate', ' The new key for duplicating is "2".'),
         whyUnavailable: mayReleaseMessages,
       },
       {

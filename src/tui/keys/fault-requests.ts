@@ -300,7 +300,7 @@ export function parseFaultCommand(
     case 'release':
       if (words.join(' ') !== 'all')
         return requestRejected(
-          'To release all held messages, type "release all". To release only one, press Esc and then h.',
+          'To release all held messages, type "release all". To pick one, close this prompt (Esc) and press h.',
         );
       return facts.heldMessages.length === 0
         ? requestRejected('Nothing is held.')

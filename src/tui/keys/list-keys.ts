@@ -44,7 +44,7 @@ export const diagramKeys: KeySection = {
     {
       keys: 'O',
       hint: 'columns',
-      label: 'in the diagram, give each client and learner its own column. Press again to return to shared columns',
+      label: 'in the diagram, give each client and learner its own column. Press again to switch this off',
       effect: (state) =>
         transitionTo({ ...state, diagram: { ...state.diagram, showsAllColumns: !state.diagram.showsAllColumns } }),
       whyUnavailable: (state) => (state.diagram.isShown ? null : 'This key works only in the diagram: press 5 first.'),

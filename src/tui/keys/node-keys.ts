@@ -17,7 +17,7 @@ import { ask, type KeySection, mayControl, type Permission } from './key-row.js'
 // Commands that send a request about one node. The footer shows a command's `doneText` once the request is accepted.
 
 const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): UndoableChange => {
-  const undoneText = `Undone: ${label} restarts with the data on its disk.`;
+  const undoneText = `Undone: the ${how} of ${label}. The node restarts with the data on its disk.`;
   return { type: 'end', text: `the ${how} of ${label}`, undoneText, node };
 };
 

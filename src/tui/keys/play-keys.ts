@@ -497,7 +497,7 @@ function returnToEvent(state: State, { playView, playState }: PlayContext, event
   const commandCount = playedCommands.length - 1 - until;
   const there = followNewestEvent(state, playView);
   return commandCount === 0
-    ? transitionTo(withFooterNotice(there, 'Enter rewinds to the selected row, but you are already there.', 'info'))
+    ? transitionTo(withFooterNotice(there, 'There is nothing to rewind: no move comes after the selected row.', 'info'))
     : transitionTo(
         withFooterNotice(there, 'The moves after the selected row were undone. Press ctrl-r to redo them.', 'info'),
         {

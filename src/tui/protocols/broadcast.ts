@@ -205,8 +205,7 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    'do not erase any more disks of acceptors. With one more empty disk, a whole quorum could have forgotten a ' +
-      'decision, and could choose a second value for that slot.',
+    "do not erase another acceptor's disk. A whole quorum would then have no data, and could overwrite a decision.",
   ),
 ];
 

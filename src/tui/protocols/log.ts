@@ -111,7 +111,7 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? 'The replica will forget its promises, so it may vote again only as a new member. To make it one, type ' +
+      ? 'The replica will forget its promises, so it must stop voting. To add it back as a new member, type ' +
         `":members remove r${node.node} add r${node.node}".`
       : lostVoteWarning,
   outcomeSegments,

@@ -138,8 +138,8 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
       const lost = lossRatio === 1 ? what : `${percentText(lossRatio)} of ${what}`;
       return (
-        `${lost} are lost during short outages (bursts). At each message, a working link fails with a ` +
-        `${percentText(enterRatio)} chance, and a failed link recovers with a ${percentText(leaveRatio)} chance`
+        `${lost} are lost during short outages (bursts). An outage starts with a chance of ` +
+        `${percentText(enterRatio)} per message, and ends with a chance of ${percentText(leaveRatio)} per message`
       );
     }
     case 'delay': {

@@ -143,16 +143,16 @@ export const tourSteps: readonly TourStep[] = [
       'and select Cal with Down. Press p, then Enter, to let him propose. Deliver messages until he has the ' +
       'promises of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, the vote with the higher ballot. The two promises leave open whether Barbie is ' +
-      'chosen. But Alien is surely not chosen, or else Ben would have had to propose Alien too.',
+      'Cal must propose Barbie, because Barbie has the higher ballot. For all Cal knows, Barbie is already ' +
+      'chosen. Alien is not chosen: Ben checked that in phase 1, before he proposed Barbie.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
     offTrackReason: (seen) =>
       proposedValue(seen, 'Cal') === ''
         ? noMessagesHintForCal(seen)
-        : 'Cal has heard of only one film, but this task needs both. Press u to go back. Then deliver the ' +
-          'promises from Amy and from Ben, but not the one that Cal sent to himself.',
+        : 'Cal must hear of both Alien and Barbie, but he has heard of only one. Press u to go back. Then deliver ' +
+          "only Amy's and Ben's promises, not Cal's own.",
   },
   {
     name: 'without-phase-1',
@@ -404,8 +404,8 @@ export const challenges: readonly TourStep[] = [
       if (playState.chosenValues.length > 0)
         return 'A film is chosen, but your goal is a duel in which nothing is chosen. Press u to go back.';
       return hasManualBallot(playState)
-        ? 'In this challenge, a proposer may retry only after a rejection, so the n key is not allowed. Press u ' +
-            'until the ballot that you started with n is undone.'
+        ? 'You started a ballot with the n key, but here a proposer may retry only after a rejection. Press u ' +
+            'until that ballot is gone.'
         : null;
     },
     fewestCommands: 40,
@@ -423,7 +423,7 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Select it with Up ' +
       'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
     explanation:
-      'Another replica leads. No chosen command is lost: in phase 1, a majority reported their votes to the new ' +
+      'A new leader took over. No chosen command is lost: in phase 1, a majority reported their votes to the new ' +
       'leader. To try another failure, press the "{" key to go back in time. Then press A to rerun from that ' +
       'moment.',
     isDone: (seen) => {
@@ -454,8 +454,8 @@ export const logTourSteps: readonly TourStep[] = [
       'press X to kill it. Press R, then y, to restart it with an empty disk. Then type ":members remove r2 add ' +
       'r2" and press Enter.',
     explanation:
-      'r2 now counts as a new member, and a new member has no old promises to keep. Your command is in the log, so ' +
-      'all replicas agree on the first slot in which r2 may vote again.',
+      'r2 now counts as a new member, with no old promises to keep. The "members" command was decided in the ' +
+      'log, like any other command. So all replicas agree on the first slot in which the new r2 may vote.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {

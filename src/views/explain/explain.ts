@@ -140,7 +140,7 @@ function refusalText(record: RefusedDatagramRecord, from: string, self: string):
   if (record.reason === 'not the disk of that seat')
     return `${from}'s disk was lost, so ${from} may have forgotten promises and must not vote or propose`;
   if (record.reason !== 'not for this disk') return datagramRefusalWords(record);
-  return `the message was meant for another node, or ${from} did not know that ${self} had lost its disk`;
+  return `the message is addressed to another node, or to ${self}'s old disk`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {

@@ -75,7 +75,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
   const self = step.label(record.node);
   const others = (type: 'prepare' | 'accept' | 'decision' | 'query'): string =>
     nodeNames(step, receiversOf(step.record, type));
-  if (record.effects.length === 0) return [`${self}'s timer fires, but ${self} has nothing left to do for it.`];
+  if (record.effects.length === 0) return [`${self}'s timer fires, but ${self} no longer needs this timer.`];
   if (isLogTimer(timer)) return []; // Replicated-log timers never occur in single-decree Paxos.
   switch (timer.type) {
     case 'back-off':

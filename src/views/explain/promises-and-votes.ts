@@ -69,8 +69,8 @@ function explainPromiseCount(
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
     const proof =
-      `${nodeNames(step, promisedBy)} reported no vote, and every quorum includes at least one of these acceptors. ` +
-      `So no ballot below ${step.ballotText(ballot)} has chosen a value`;
+      `A value cannot be chosen without a vote from this quorum. But ${nodeNames(step, promisedBy)} reported no ` +
+      `vote, so no ballot below ${step.ballotText(ballot)} has chosen a value`;
     const why = ` ${self} started this ballot only to learn whether a value is chosen. ${proof}.`;
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
@@ -100,10 +100,10 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none = `These acceptors report no vote, and reject ballots below ${step.ballotText(ballot)}.`;
+      const none = `But they report no vote, and now reject ballots below ${step.ballotText(ballot)}.`;
       const picks = own === null ? '' : `, and picks ${own}`;
-      const overlap = 'Every quorum includes one of them, so no lower ballot can win.';
-      return [quorum, `${none} ${overlap} ${self} may propose any value${picks}.`];
+      const overlap = 'To choose a value, a lower ballot needs a vote from one of these acceptors.';
+      return [quorum, `${overlap} ${none} So ${self} may propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
     const wanted = own === null ? 'any value' : `the value ${own}`;
@@ -298,7 +298,7 @@ export function explainAccept(
     const why = `${self} has promised ballot ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
-      `${rival} relies on that promise, and may propose a value other than ${proposal.value}. If acceptors broke ` +
+      `${rival} may rely on that promise and propose a value other than ${proposal.value}. If acceptors broke ` +
         'their promises, both values could be chosen.',
     ];
   }
@@ -331,8 +331,8 @@ export function explainAccept(
   const isPromised = promised !== null && compareBallots(promised, proposal.ballot) === 0;
   const how = isPromised
     ? `, the ballot that ${self} promised`
-    : '. An acceptor may vote without promising first, unless it has promised a higher ballot. From now on, ' +
-      `${self} rejects lower ballots`;
+    : '. An acceptor may vote in a ballot that it never promised. Only a promise for a higher ballot forbids the ' +
+      `vote. From now on, ${self} rejects lower ballots`;
   return [`${self} accepts ${proposal.value} in ballot ${ballot}${how}.`, ...explainVoteCount(step, proposal)];
 }
 

@@ -104,8 +104,7 @@ function explainIgnoredPromise(
   const votedIn = step.ballotText(ballot);
   const reported =
     reports.length > 1
-      ? `Several promises report a vote. The highest ballot among them is ${votedIn}, in which ${reporter} voted ` +
-        `for ${value}`
+      ? `Several promises report a vote. ${reporter}'s vote for ${value} has the highest ballot, ${votedIn}`
       : `${reporter} reports a vote for ${value} in ballot ${votedIn}`;
   return [
     `${self} has a quorum of promises. ${reported}. So ${value} may already be chosen, and ${self} must propose it.`,

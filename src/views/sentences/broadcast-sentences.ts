@@ -49,7 +49,10 @@ function inputSentence(
   if (incarnation === 1 && recovered.length === 0) return debug('starts');
   const starts = incarnation === 1 ? 'starts' : restartText(incarnation);
   const role = label(record.node).charAt(0);
-  if (role === 'c') return info(`${starts} as a new client, so learners may print a resubmitted value twice`);
+  if (role === 'c')
+    return info(
+      `${starts} and forgets what it has submitted. If it submits a value again, learners may print it twice`,
+    );
   if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
   if (role === 'a' && !canVote) {
     return warning(`${starts} without its original disk: it may have forgotten promises, so its votes no longer count`);

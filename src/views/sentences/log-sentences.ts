@@ -100,8 +100,8 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
     case 'preempted':
       if (!logTracker.isFirstMention(`${node} preempted`, ballotText(effect.ballot))) return null;
       return info(
-        `gives up its ballot ${ballotText(effect.ballot)}, since an acceptor promised the higher ballot ` +
-          `${ballotText(effect.by)} (${ballotText(effect.ballot)} is "pre-empted")`,
+        `is "pre-empted": it gives up its ballot ${ballotText(effect.ballot)}, since an acceptor promised the ` +
+          `higher ballot ${ballotText(effect.by)}`,
       );
     case 'ignored':
       return warning(
@@ -177,7 +177,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       return once(
         'fetches',
         String(message.slot),
-        `is far behind, so it asks ${receivers} for a snapshot to replace the slots below ${message.slot}`,
+        `is far behind, so it asks ${receivers} for a snapshot of the slots below ${message.slot}`,
       );
     case 'join-reply': {
       const isBootstrap = to.every((each) => logTracker.settings.members.includes(each));
@@ -236,7 +236,8 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     );
   }
   if (holes.length > 0) {
-    const whySafe = logTracker.lacksRule ? '' : '; this is safe, since no promise reported a vote there';
+    const where = holes.length === 1 ? 'that slot' : 'those slots';
+    const whySafe = logTracker.lacksRule ? '' : `; this is safe, since no promise reported a vote in ${where}`;
     const fills = `fills ${slots(holes)} with ${noOps(holes)} ("do nothing")`;
     sentences.push(info(`${fills}, so that later slots can be executed${whySafe}`));
   }
@@ -334,10 +335,7 @@ export function membersSentence(
     label,
   );
   const who = `the members are ${names} (${quorumSizesText(quorums)})`;
-  const text =
-    number === 0
-      ? `knows that ${who}`
-      : `knows that from slot ${from} on, ${who}; earlier slots still need the votes of the old members`;
+  const text = number === 0 ? `knows that ${who}` : `knows of a membership change: from slot ${from} on, ${who}`;
   return infoOnce(logTracker, text, `configuration ${number}`);
 }
 
@@ -350,7 +348,7 @@ export function blockedSentence(
     const operation = shortOperation(change);
     return info(
       labels.length === 0
-        ? `no longer delays "${operation}": enough replicas answer to form a quorum after this change`
+        ? `no longer delays "${operation}", because enough of the future members are reachable`
         : memberChangeBlockedText(operation, labels),
     );
   }

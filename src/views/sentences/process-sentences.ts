@@ -130,8 +130,8 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
     leaveRatio === 0 ? 'all later messages' : `about ${formatQuantity(Math.round(1 / leaveRatio), 'message')} in a row`;
   const share = lossRatio === 1 ? '' : `${formatRatio(lossRatio)} of `;
   return (
-    `loses ${what.replace(/^all /, '')} in bursts (${formatRatio(enterRatio)} of messages start a burst, which drops ` +
-    `${share}${affected})`
+    `loses ${what.replace(/^all /, '')} in bursts (${formatRatio(enterRatio)} chance per message; a burst ` +
+    `drops ${share}${affected})`
   );
 }
 

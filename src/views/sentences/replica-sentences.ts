@@ -148,7 +148,7 @@ function preVoteSentence({ record, label, logTracker }: LogSentenceContext): Sen
   if (asked.length === 0) return null;
   const text =
     'has not heard from a leader for a while. Before it tries to lead, ' +
-    `it asks ${formatNodes(asked, label)} whether they hear from one (a "pre-vote")`;
+    `it asks ${formatNodes(asked, label)} whether they still hear from a leader (a "pre-vote")`;
   return infoOnce(logTracker, text, `${record.node} pre-vote`);
 }
 

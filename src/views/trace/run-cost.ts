@@ -187,7 +187,7 @@ export function runCostLines(
     ...(shownByAll === null ? [] : [row('time for a write to reach all nodes', times(shownByAll))]),
     ...(missingCount === 0
       ? []
-      : [`  these times leave out ${formatQuantity(missingCount, 'write')} that some node never showed`]),
+      : [`  not yet seen on all nodes when the run ended: ${formatQuantity(missingCount, 'write')}`]),
     `messages between nodes per request: ${messagesPerRequest}`,
   ];
 }
@@ -195,6 +195,6 @@ export function runCostLines(
 /** Describes the cost in one sentence, with the median and longest times. */
 export function runCostSentence({ messagesPerRequest, answers, shownByAll }: RunCost): string {
   const time = ({ medianMs, maxMs }: TimeDistribution): string => `${medianMs} ms (median), ${maxMs} ms at most`;
-  const spread = shownByAll === null ? '' : `; acknowledged writes reached all nodes in ${time(shownByAll)}`;
+  const spread = shownByAll === null ? '' : `; writes reached all nodes in another ${time(shownByAll)}`;
   return `answering took ${time(answers)}${spread}; nodes exchanged ${messagesPerRequest} messages per request`;
 }

@@ -86,9 +86,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'accept',
     text:
-      'In phase 2, each acceptor accepts (votes for) the proposed value, unless that acceptor has promised a higher ' +
-      'ballot. The proposer may pick the value only if no promise reported a vote; otherwise it must use the ' +
-      'reported value with the highest ballot.',
+      'In phase 2, each acceptor accepts (votes for) the proposed value, unless it has promised a higher ballot. If ' +
+      'the promises reported earlier votes, the proposer must take its value from the vote with the highest ballot.',
     screenLocation: 'the "accepted" column of the node table',
   },
   {

@@ -55,14 +55,14 @@ function blockedReasonWords(
   if (change !== undefined) {
     const operation = shortOperation(change);
     if (nodes.length === 0) return `no longer delays "${operation}"`;
-    return `delays "${operation}", because the cluster would then have no quorum (no answer from ${names})`;
+    return `delays "${operation}", because too few of the future members are reachable (no answer from ${names})`;
   }
   if (leaving === undefined) return `waits for ${names}`;
   if (nodes.length === 0) return 'completes the membership change';
   const waits = `cannot complete the membership change yet: too few members have the whole log (behind: ${names})`;
   if (leaving.length === 0) return waits;
   const removed = leaving.map(label).join(', ');
-  return `${waits}. Do not stop ${removed} yet: other replicas may still need to copy the log from there`;
+  return `${waits}. Do not stop ${removed} yet: other replicas may still need to copy the log from ${removed}`;
 }
 
 export function logTimerWords(timer: LogTimer, ballotText: BallotFormatter): string {
@@ -111,7 +111,7 @@ const firedTimerTexts: { readonly [Type in Timer['type']]: string } = {
   'commander-resend': 'has too few votes so far and resends its accept message',
   heartbeat: 'sends its next heartbeat',
   'election-timeout': 'has received nothing from a leader for a while',
-  'pre-vote-timeout': 'stops waiting for answers to its question whether a leader is alive',
+  'pre-vote-timeout': 'stops waiting for replies to its pre-vote',
   'catch-up': 'asks whether it has missed a decision',
   'snapshot-resend': 'got no answer and asks for the snapshot again',
   'join-resend': 'got no answer and asks again to join the cluster',

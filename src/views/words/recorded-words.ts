@@ -43,7 +43,7 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^(".*") is no node to add: expected a number below (\d+), or with its disk, as (\S+)$/,
-    'cannot add $1: expected a node number below $2, such as 3, or that number with the id of its disk, such as $3',
+    'cannot add $1: expected a node number below $2, such as 3. To name its disk too, write $3',
   ],
   [
     /^(".*") is no node to remove: expected a number below (\d+)$/,
@@ -196,9 +196,8 @@ const ignoredReasons: readonly Rewording[] = [
   [/^a snapshot that cannot be read: (.*)$/, 'the received snapshot cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'this replica cannot join through replica $1, which is not a member of the cluster. ' +
-      'Make sure that a member is running. ' +
-      'If all members have lost their disks, stop every replica and start again with a new log',
+    'replica $1 is not a member, so it cannot let this replica join. Make sure that a member is running. If ' +
+      'all members have lost their disks, stop every replica and start again with a new log',
   ],
   [
     /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,

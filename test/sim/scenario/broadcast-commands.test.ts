@@ -208,8 +208,7 @@ test('the command "found" activates a configuration without electing a leader', 
   ]);
   expect(lastSaid('found p1 with a1,a2', 'in-flight')).toEqual(['(nothing)']);
   expect(failure(cluster, 'found p1 with a1')).toBe(
-    'p1 could not set up the cluster. It must first tell a quorum of acceptors ' +
-      'which nodes may vote, but too few acceptors confirmed that list',
+    'p1 could not set up the cluster: too few acceptors confirmed the list of members',
   );
   expect(failure('cluster replicas=3', 'found r0')).toBe(
     'this command works only in a scenario that begins with "cluster broadcast"',

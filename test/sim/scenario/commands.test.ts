@@ -207,7 +207,7 @@ describe('commands for processes and disks', () => {
       '  a2 -> p0 promise 1.p0',
     ]);
     expect(failure(...held, 'crash a2', 'sync a2').reason).toBe(
-      'a2 has no disk write to finish. Use "hold-disk" first, to make its next write wait for "sync"',
+      'a2 has no disk write to finish. Use "hold-disk a2" first, to pause its next write',
     );
   });
 

@@ -196,12 +196,12 @@ test.each([
   ['promise 1.0 from slot 3 on: had accepted', 'promise 1.0 from slot 3 on: reports'],
   [
     'r0 delays "members add 3", because it gets no answer from r1, r3',
-    'r0 delays "members add 3", because the cluster would then have no quorum (no answer from r1, r3)',
+    'r0 delays "members add 3", because too few of the future members are reachable (no answer from r1, r3)',
   ],
   [
     'r0 waits for r2 to catch up with the log; the change removes r1, which must run until then',
     'r0 cannot complete the membership change yet: too few members have the whole log (behind: r2). ' +
-      'Do not stop r1 yet: other replicas may still need to copy the log from there',
+      'Do not stop r1 yet: other replicas may still need to copy the log from r1',
   ],
   [
     'a2 refuses p0: only the proposer that owns a ballot may send prepare messages for that ballot',

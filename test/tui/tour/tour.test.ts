@@ -70,7 +70,7 @@ const played: { readonly [name: string]: Played } = {
     right: ['deliver Cal->Ben prepare', 'deliver Ben->Cal promise'],
     astray: [
       ['propose Cal value=Jaws', 'deliver all prepare', 'deliver Cal->Cal promise', 'deliver Ben->Cal promise'],
-      /Cal has heard of only one film, but this task needs both\. Press u to go back/,
+      /both Alien and Barbie, but he has heard of only one\. Press u to go back/,
     ],
   },
   'without-phase-1': {
@@ -106,7 +106,7 @@ const played: { readonly [name: string]: Played } = {
     right: duel(10).slice(duel(3).length),
     astray: [
       Array.from({ length: 18 }, (_, at) => `ballot ${at < 9 ? 'Amy' : 'Cal'}`),
-      /may retry only after a rejection, so the n key is not allowed/,
+      /with the n key, but here a proposer may retry only after a rejection/,
     ],
   },
 };

@@ -249,8 +249,8 @@ describe('users, faults and refusals', () => {
       ],
     ],
     [
-      'the network delivers 10 % of all messages out of order; loses accept messages in bursts (5 % of messages ' +
-        'start a burst, which drops about 4 messages in a row); holds back all prepare messages to a3 until you ' +
+      'the network delivers 10 % of all messages out of order; loses accept messages in bursts (5 % chance per ' +
+        'message; a burst drops about 4 messages in a row); holds back all prepare messages to a3 until you ' +
         'release them',
       [
         { ...noFault, reorderRatio: 0.1 },
@@ -273,8 +273,7 @@ describe('users, faults and refusals', () => {
     script.records.push({ ...envelope, ...newer, datagrams: 1 });
     expect(logOf(script.records, 'warning')).toEqual([
       'a2 refuses a message (12 bytes) from 127.0.0.1:5000: the message is not in a valid format',
-      'a2 refuses 900 messages for the same reason, the last one from 127.0.0.1:5000: ' +
-        'the message is not in a valid format',
+      'a2 refuses 900 messages (the last one from 127.0.0.1:5000): ' + 'the message is not in a valid format',
       'a2 refuses a message (12 bytes) from 127.0.0.1:5000: the sender runs another version of paxos-tui ' +
         '(unknown message type 41); start all nodes with the same version',
     ]);

@@ -85,9 +85,7 @@ export function createProposerLearnerLinks(envelopes: Envelopes): ProposerLearne
       const found = set.map((parcel) => {
         const { from, to } = itemOf(envelopes, parcel);
         if (from === null || to === null)
-          throw new Error(
-            'bug in "explore": the set of messages between proposers and learners contains an acceptor\'s message',
-          );
+          throw new Error('bug in "explore": a message to or from an acceptor is stored in the wrong set');
         return { envelopeId: parcel, from, to, remainingLinksId: add(withoutEnvelope(set, parcel)) };
       });
       moves[number] = found;
