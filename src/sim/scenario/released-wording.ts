@@ -10,6 +10,8 @@ import { obstacleWords } from '../../checker/blocked/obstacles.js';
 import { missingCauseText } from '../../checker/verdict/violations.js';
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { NodeId } from '../../paxos/ballot.js';
+import { startApp } from '../../paxos/log/state-machine.js';
+import type { AppName } from '../../paxos/settings/app.js';
 import { datagramRefusalWords } from '../../views/words/message-words.js';
 import { plainIgnoredReason, plainResult } from '../../views/words/recorded-words.js';
 import {
@@ -21,6 +23,10 @@ import {
 } from './selection.js';
 
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
+
+/** Returns the whole text that a scenario prints for a malformed operation. Earlier releases cut this text short. */
+const syntaxErrorOf = (app: AppName, operation: string): string =>
+  ` gets ${plainResult(startApp(app, null).execute(operation))}`;
 
 /**
  * Maps the wording of earlier releases to the current wording. The replacements also run on current output and must
@@ -128,6 +134,10 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     /is told that its (?:value with sequence )?number (\d+) is decided/,
     'is told that its submission $1 has been decided',
   ],
+  [' gets not understood: put KEY VALUE, get KEY,…', syntaxErrorOf('kv', '?')],
+  [' gets not understood: open ACCOUNT, balance A…', syntaxErrorOf('bank', '?')],
+  [' gets not understood: read, write VALUE or ca…', syntaxErrorOf('register', '?')],
+  [' gets not understood: an operation is one lin…', syntaxErrorOf('kv', '"')],
   ['is asked for a load', 'starts sending a stream of requests'],
   ['is asked to end its load', 'stops sending its stream of requests'],
 

@@ -37,6 +37,12 @@ export function shortOperation(operation: string): string {
 export const resultWords = (result: string): string =>
   result.startsWith('not done: ') ? result : shortOperation(result);
 
+/** Shows the result that a client gets. An error that we can reword is shown whole, in the plain wording. */
+function receivedResultWords(result: string): string {
+  const plain = /^not (?:done|understood): /.test(result) ? plainResult(result) : result;
+  return plain === result ? resultWords(result) : plain;
+}
+
 /** Returns a text such as "2.2 = put b 2 in slot 1". */
 export const slotValueWords = (slot: Slot, { ballot, value }: Proposal, ballotText: BallotFormatter): string =>
   `${ballotText(ballot)} = ${batchWords(value)} in slot ${slot}`;
@@ -162,7 +168,7 @@ export function logEffectWords(
     case 'invoke':
       return `invokes ${shortOperation(effect.operation)}`;
     case 'respond':
-      return `gets ${effect.result.startsWith('not done: ') ? plainResult(effect.result) : resultWords(effect.result)}`;
+      return `gets ${receivedResultWords(effect.result)}`;
     case 'read-served':
       return `answers a read; the answer reflects all commands before slot ${effect.index}`;
     default:

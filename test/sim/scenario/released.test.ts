@@ -212,3 +212,18 @@ test.each([
   expect(comparableAnswerLine(released, 'deliver', cluster)).toBe(current);
   expect(comparableAnswerLine(current, 'deliver', cluster)).toBe(current);
 });
+
+test.each([
+  ['kv', 'fly', 'put KEY VALUE, get KEY,…', 'expected one of: put KEY VALUE'],
+  ['bank', 'fly', 'open ACCOUNT, balance A…', 'expected one of: open ACCOUNT'],
+  ['register', 'fly', 'read, write VALUE or ca…', 'expected one of: read, write VALUE, cas OLD NEW'],
+  ['kv', 'put "a', 'an operation is one lin…', 'the operation has a line break'],
+])('%s explains why it does not understand %s, and the released text still matches', (app, value, released, plain) => {
+  const commands = [`cluster replicas=1 clients=1 app=${app}`, 'lead r0', `propose c1 value=${value}`];
+  const replay = replayScenario([...commands, 'quietly deliver everything'].join('\n'), createMachine);
+  const [current = ''] = /c1 gets .*/.exec(replay.ok ? replay.text : '') ?? [];
+  expect(current).toContain(`c1 gets not understood; ${plain}`);
+  const cluster = { protocol: 'log', nodesByName: new Map() } as const;
+  expect(comparableAnswerLine(`c1 gets not understood: ${released}`, 'deliver', cluster)).toBe(current);
+  expect(comparableAnswerLine(current, 'deliver', cluster)).toBe(current);
+});
