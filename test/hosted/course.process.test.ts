@@ -91,7 +91,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
       'right',
       ['--acceptors', '1'],
       1,
-      /needs-quorum: l\d learned "\d+" without a quorum\. A quorum needs 2 acceptors, but fewer have been /,
+      /needs-quorum: l\d learned "\d+" without a quorum\. A quorum needs 2 acceptors, but too few acceptors /,
     ],
     ['ends', [], 3, /a\d failed to start: acceptor.sh ended with code 1 .* its last output: ModuleNotFoundError/],
     ['deaf', [], 3, /a\d did not start listening for multicast messages within \d+ s/],

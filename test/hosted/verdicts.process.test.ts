@@ -125,7 +125,7 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- leaps',
-      /committed-offsets: n\d says that the committed position in log "\d" \(how far clients have read\) is \d+/,
+      /committed-offsets: n\d says that clients have read log "\d" up to position \d+ \(the committed offset\)/,
     ],
     [
       'transactions.mjs',

@@ -187,7 +187,7 @@ export class ConfigurationChecker {
     });
     if (members.length - missing.length >= quorums.phase1) return;
     const who = `${this.#names(missing)} had not stored that configuration`;
-    const text = `configuration ${number} is used too early: a quorum of its acceptors must store it first. ${who}`;
+    const text = `configuration ${number} is already in use, but too few acceptors have stored it. ${who}`;
     this.violations.addMissingEvent(
       'membership',
       text,

@@ -83,7 +83,7 @@ export class HostedAnswerTracker {
   #problemOfShare(availability = 0): string | null {
     if (this.#outcomeCounts.fulfilled >= availability * this.#requestCount) return null;
     const wished = availability === 1 ? 'all requests' : `${Number((100 * availability).toFixed(3))} % of the requests`;
-    return `too few requests succeeded: --availability demands that ${wished} succeed, even during faults`;
+    return `too few requests succeeded: with this --availability, ${wished} must succeed, even during faults`;
   }
 
   /**
@@ -100,7 +100,7 @@ export class HostedAnswerTracker {
       return `${formatList(silentNodes.map(label))} no longer ${answer}, although all faults have ended`;
     }
     if (finals.length === 0 || finals.some(([, outcome]) => outcome === 'fulfilled')) return null;
-    return 'all nodes now refuse requests, although all faults have ended';
+    return 'every node answered its final request with an error, although all faults have ended';
   }
 }
 

@@ -240,10 +240,7 @@ export class CounterChecker extends FinalReadChecker {
       const value = counterValueOf(read);
       if (value === null || sums.has(value)) return [];
       const open =
-        this.#open.size === 0
-          ? ''
-          : `. Clients also sent ${formatQuantity(this.#open.size, 'unconfirmed addition')}, ` +
-            `but the sum cannot be ${value} with or without unconfirmed additions`;
+        this.#open.size === 0 ? '' : `. Even if some unconfirmed additions took effect, the sum cannot be ${value}`;
       const who = this.violations.label(read.node);
       const sum = `the confirmed additions sum to ${this.#acknowledged}`;
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;

@@ -169,8 +169,8 @@ export class KafkaChecker implements WorkloadChecker {
       const offset = offsets.get(key) ?? -1;
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
-        const highest = `the highest position that a client had asked to save is ${highestCommit}`;
-        const known = highestCommit < 0 ? 'no client had asked to save a position yet' : highest;
+        const highest = `clients had committed only up to position ${highestCommit}`;
+        const known = highestCommit < 0 ? 'no client had committed an offset in this log' : highest;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
@@ -223,7 +223,7 @@ export class KafkaChecker implements WorkloadChecker {
           `Node ${where} returns these [position, message] pairs: ${part(answer.msgs)}`
         );
       case 'commit_offsets':
-        return `${who} saves (commits) its read position ${part(request.offsets)} in log "${key}". ${where} confirms`;
+        return `${where} confirms that ${who} has committed position ${part(request.offsets)} in log "${key}"`;
       default:
         return `${where} tells ${who} that ${committedOffsetText(key, part(answer.offsets))}`;
     }
@@ -235,7 +235,7 @@ export class KafkaChecker implements WorkloadChecker {
 }
 
 const committedOffsetText = (key: string, offset: string): string =>
-  `the committed position in log "${key}" (how far clients have read) is ${offset}`;
+  `clients have read log "${key}" up to position ${offset} (the committed offset)`;
 
 type PolledMessages = { readonly [key: string]: readonly (readonly [offset: number, message: unknown])[] | null };
 

@@ -109,7 +109,7 @@ const expectedAnswerFields: {
   'txn-list-append': {
     txn: [
       'txn',
-      'the requested operations with their results. For example, ["r",1,[5,6]] means that key 1 held the list [5,6]',
+      'the requested operations with their results. For example, ["r",1,[5,6]] is a read of key 1 that got [5,6]',
     ],
   },
   'txn-rw-register': {
@@ -140,7 +140,7 @@ const matchesForm = {
     value,
     { txn },
   ) => matchesTransaction(value, txn, () => true),
-  'the requested operations with their results. For example, ["r",1,[5,6]] means that key 1 held the list [5,6]': (
+  'the requested operations with their results. For example, ["r",1,[5,6]] is a read of key 1 that got [5,6]': (
     value,
     { txn },
   ) => matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),

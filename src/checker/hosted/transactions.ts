@@ -214,16 +214,19 @@ export class TransactionChecker implements WorkloadChecker {
       own.set(key, { values, isWhole: true });
       this.#recordRead(transaction, key, values);
       const step = { isWrite: false, key, value: values.at(-1) ?? null };
-      if (values.some((each) => key.writers.get(each) === transaction && !expected.includes(each))) {
+      const hasUnexpectedOwnWrite = values.some(
+        (each) => key.writers.get(each) === transaction && !expected.includes(each),
+      );
+      if (hasUnexpectedOwnWrite && (this.hasLists || expected.length === 0)) {
         const contradiction = this.hasLists
-          ? 'but T1 itself appended one of these elements later, so the read saw the future'
-          : 'but T1 either wrote that value only later, or had already overwritten it';
+          ? 'but that list contains a value that T1 had not appended yet'
+          : 'but T1 itself wrote that value only after this read';
         return { ...step, contradiction };
       }
       if (isExpected) return step;
       const list = `${before.isWhole ? 'the list' : 'a list ending in'} ${listText(expected)}`;
       const known = this.hasLists ? list : (expected[0] ?? 'nothing');
-      return { ...step, contradiction: `but after its own earlier reads and writes, T1 should have got ${known}` };
+      return { ...step, contradiction: `but should have got ${known}, given what T1 had read or written before` };
     });
   }
 
@@ -487,7 +490,7 @@ export class TransactionChecker implements WorkloadChecker {
         if (writer.outcome === 'failed') report('read-committed', key, abortedReadText(shown, key), writer, reader);
         const last = writer.steps.findLast((step) => step.isWrite && step.key === key);
         const what =
-          `transaction T1 wrote to key ${key.name} first ${shown} and later ${last?.value}, ` +
+          `transaction T1 wrote ${shown} and then ${last?.value} to key ${key.name}, ` +
           `but transaction T2 saw only the first of these writes ` +
           anomalyReference('an intermediate read', 'G1b');
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);

@@ -254,10 +254,7 @@ export class AppliedSlots {
     if (remains.digest !== digest) {
       const [known, other] = [batchOrDigestText(remains.digest, null), batchOrDigestText(digest, null)];
       const text = `nodes applied two different values for slot ${slot}: ${known} and ${other}`;
-      const first = evidence(
-        origin,
-        `other nodes had applied ${known} (the checker no longer has the value itself, because the slot is old)`,
-      );
+      const first = evidence(origin, `other nodes had applied ${known}`);
       const second = evidence(origin, `${this.violations.label(node)} applied ${other}`, { slot });
       this.violations.addViolation('agreement', text, first, second);
     } else if (remains.historyHash !== history)

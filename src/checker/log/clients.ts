@@ -194,7 +194,7 @@ export class ClientChecker {
       'validity',
       text,
       first,
-      evidence(origin, `the command "${now}" in slot ${slot} reuses the id of that request`, { slot }),
+      evidence(origin, `${request} appears again in slot ${slot}, this time as "${now}"`, { slot }),
     );
   }
 
@@ -533,8 +533,7 @@ export class ReadsOfKilledReplicas {
       'but that answer was not correct at any moment while the client was waiting';
     const first = evidence(
       origin,
-      `${label} sent the request "${operation}". ` +
-        `All commands before slot ${from} had already taken effect, so the read must see their changes`,
+      `${label} sent the read "${operation}". By then, all commands before slot ${from} had taken effect`,
     );
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);

@@ -284,12 +284,10 @@ export class LogProperties {
     const text =
       `${label} accepts ${words}, but is not a member of the cluster. ` +
       `Only members may vote, and a node that loses its disk is no longer a member`;
-    const first = evidence(
-      origin,
-      `${label} uses a disk (id ${acceptor.disk}) that belongs to no member of the cluster. ` +
-        'A node with a new disk has forgotten its promises, so it must join again before it votes',
-      { slot, nodes: [acceptor.node] },
-    );
+    const first = evidence(origin, `no member list includes ${label} with its current disk (id ${acceptor.disk})`, {
+      slot,
+      nodes: [acceptor.node],
+    });
     this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${words}`));
   }
 

@@ -212,9 +212,7 @@ export class PendingQuorums {
   ): void {
     if (this.#pending.has(history.slot)) return;
     if (this.#pending.size >= pendingQuorumsMax) {
-      this.violations.addUnknownReason(
-        'some slots were not checked: the checker was already waiting for the votes of too many other slots',
-      );
+      this.violations.addUnknownReason('some slots were not checked, because too many votes had not been reported yet');
       return;
     }
     const claim: PendingQuorum = { history, digest, node, origin };

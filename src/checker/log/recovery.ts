@@ -181,7 +181,7 @@ export function judgeCheckpoint(
       'promise-monotone',
       text,
       first,
-      evidence(origin, `${label} rewrote its data on disk; the new data has no promise for ballot ${ballot} or higher`),
+      evidence(origin, `${label} rewrote its data on disk, and left out that promise`),
     );
   }
   acceptor.durableState = held.durableState;

@@ -214,9 +214,7 @@ export class SlotRunChecker {
     this.#firstIncarnations.set(node, incarnation);
     if (incarnation === 1) return;
     const label = this.violations.label(node);
-    const text =
-      `${label} had been started ${incarnation} times when it first reported to the dashboard, ` +
-      'so its steps before the restart were not recorded';
+    const text = `${label} was restarted before it connected to the dashboard, so its earlier steps were not recorded`;
     this.violations.addUnknownReason(text, this.#ignoresUnwatchedPast);
   }
 }

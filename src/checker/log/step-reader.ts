@@ -211,8 +211,8 @@ function judgePromiseReport(
   }
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
-      `${label} promised ballot ${violations.ballotText(ballot)} but did not report its votes for the slots below ` +
-      `${compactedBelow}. That is allowed only if ${label} has a snapshot of all these slots, and it has none`;
+      `${label} promised ballot ${violations.ballotText(ballot)}, but left out its votes for the slots below ` +
+      `${compactedBelow}. An acceptor may leave out only the slots that its snapshot covers`;
     const first = evidence(record, `${label}'s snapshot covers only the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }

@@ -59,7 +59,7 @@ const properties = {
     needsOnlyDecisions: true,
   },
   'accept-respects-promise': {
-    sentence: 'no acceptor accepted a value in a lower ballot than it had promised',
+    sentence: 'no acceptor broke a promise by accepting a value in a lower ballot',
     paperLabel: 'A2',
     needsOnlyDecisions: true,
   },
@@ -145,7 +145,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'no learner skipped a value. Given enough time without faults, each learner learned every value',
+    sentence: 'no learner skipped a value, and after enough time without faults, each learner had learned every value',
     paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,

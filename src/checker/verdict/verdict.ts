@@ -109,14 +109,14 @@ const decreePropertySentences = {
   validity: 'every proposed or decided value was submitted by a client',
   integrity: 'no node changed its decision, even after a restart',
   'promise-monotone': 'no acceptor lowered or forgot its promised ballot, even after a restart',
-  'accept-respects-promise': 'no acceptor accepted a value in a lower ballot than it had promised',
+  'accept-respects-promise': 'no acceptor broke a promise by accepting a value in a lower ballot',
   'one-value-per-ballot': 'no ballot was used for two different values',
   'safe-at':
     'each proposer waited for a quorum of promises; ' +
     'if the promises reported votes, it proposed the value of the vote with the highest ballot',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
-  progress: 'the decision was learned if there was enough time without faults',
+  progress: 'if the cluster ran long enough without faults, the nodes learned a decision',
 } as const satisfies Partial<Record<PropertyName, string>>;
 
 export const decreePropertyNames = Object.keys(
@@ -184,8 +184,8 @@ const hostedPropertySentences = {
   'unique-offsets': 'no two entries of a log got the same position (offset)',
   'nothing-skipped': 'no read of a log skipped over a successfully appended entry',
   'growing-offsets': 'each read of a log returned entries in ascending order, from the requested position on',
-  'committed-offsets': 'no node claimed that clients had read further in a log than they had reported (committed)',
-  'read-uncommitted': 'all keys agree on the order in which the transactions wrote to them',
+  'committed-offsets': 'no node overstated how far the clients had read a log (the committed offset)',
+  'read-uncommitted': 'the writes took effect as if the transactions ran one at a time',
   'read-committed': 'no transaction saw the writes of an aborted or half-finished transaction',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
   serializable: 'the transactions behaved as if they ran one at a time',

@@ -114,7 +114,7 @@ export const logViolations: readonly Case[] = [
     rule: 'a configuration is used before a quorum of its members has persisted it',
     levels: steps,
     text:
-      'configuration 1 is used too early: a quorum of its acceptors must store it first. a1, ' +
+      'configuration 1 is already in use, but too few acceptors have stored it. a1, ' +
       'a2 and a3 had not stored that configuration',
     breaks: (script) => script.acts(p1, { type: 'configured', configuration: { ...founded, number: 1 } }),
   },

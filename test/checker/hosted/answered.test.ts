@@ -7,6 +7,8 @@ const echo = { type: 'echo', echo: 1 };
 const last = { ...echo, final: true };
 const answer = { type: 'echo_ok', echo: 1 };
 const refusal = { type: 'error', code: 11 };
+const lastRead = { type: 'read', key: 0, final: true };
+const missingKey = { type: 'error', code: 20, text: 'key does not exist' };
 const silence = { type: 'error', code: 0, text: 'no answer within 5 s' };
 const absence = { type: 'error', code: 1, text: 'the program does not run' };
 const exit = { type: 'exited', code: 1, signal: null, crashPoint: null, stderrTail: 'IndexError' };
@@ -74,7 +76,17 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
       [last, refusal],
     ],
     [],
-    /^all nodes now refuse requests, although all faults have ended; 1 of/,
+    /^every node answered its final request with an error, although all faults have ended; 1 of/,
+  ],
+  [
+    'all nodes have lost the key of their final reads',
+    [
+      [echo, answer],
+      [lastRead, missingKey],
+      [lastRead, missingKey],
+    ],
+    [],
+    /^every node answered its final request with an error, /,
   ],
 ])('the expectation fails if %s', (_name, exchanges, events, text) => {
   expect(expectationOf(exchanges, events)).toEqual({ state: 'failed', text: expect.stringMatching(text) });
@@ -84,10 +96,10 @@ test.each([
   [
     1,
     'failed',
-    'too few requests succeeded: --availability demands that all requests succeed, ' +
+    'too few requests succeeded: with this --availability, all requests must succeed, ' +
       'even during faults; 2 of 3 requests succeeded',
   ],
-  [0.7, 'failed', '70 % of the requests succeed'],
+  [0.7, 'failed', '70 % of the requests must succeed'],
   [0.6, 'held', '2 of 3 requests succeeded'],
 ])('with a required availability of %d, the expectation has %s', (availability, state, text) => {
   const exchanges: readonly Exchange[] = [

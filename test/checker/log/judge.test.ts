@@ -376,8 +376,8 @@ const cases: readonly Case[] = [
     rule: 'a promise reports slots as compacted that no snapshot covers',
     levels: ['steps'],
     text:
-      'r1 promised ballot 2.r1 but did not report its votes for the slots below 1. ' +
-      'That is allowed only if r1 has a snapshot of all these slots, and it has none',
+      'r1 promised ballot 2.r1, but left out its votes for the slots below 1. ' +
+      'An acceptor may leave out only the slots that its snapshot covers',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });
