@@ -320,9 +320,8 @@ class CourseSession {
     if (first === undefined) return;
     const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
     const why =
-      "To clean up after a test, the course's scripts kill the processes whose arguments include the config " +
-      "file's path. Your scripts must pass that path to every process that they start, " +
-      'or the cleanup misses the process';
+      "The course's cleanup script finds your processes by searching their arguments for the config file's path. " +
+      'So pass that path to every process that you start';
     this.#run.note(
       'warning',
       `${name} was stopped, but left processes running: ${truncateText(first, 80)}${more}. ${why}`,
@@ -516,8 +515,8 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `messages from ${node.name} to other ${node.role} are lost, because paxos-tui could not share the port ` +
-          `of ${node.name} to forward them. To fix this, install Perl, or Node.js 22.12 or later`,
+        `paxos-tui cannot forward messages from ${node.name} to other ${node.role}, so these messages are lost. ` +
+          'To fix this, install Perl, or Node.js 22.12 or later',
       );
     }
     if (event.type === 'overflow') {
@@ -580,7 +579,7 @@ const valueBatchMax = 500;
 const externalTrafficText =
   "paxos-tui cannot isolate the network, so the programs' multicast messages might reach other computers.\n" +
   'Either keep the messages on this machine with "ip route add 239.0.0.0/8 dev lo src 127.0.0.1", ' +
-  'or accept the risk with --may-leave';
+  'or run anyway with --may-leave';
 
 /**
  * Returns a multicast address and ports that no other node of this run uses. A unique address alone is not enough: some

@@ -46,9 +46,7 @@ export async function openHostSocket(options: HostSocketOptions): Promise<HostSo
     if (!isStray || !(error instanceof WorkerFailure)) throw error;
     const own = ownIndex ?? 0;
     const hint =
-      replicaIdHint(own, hosts, places) ??
-      `start replica ${own} on ${hosts[own]}, as the config file says. ` +
-        'If you want to run the replica here instead, first stop the program that is using the port';
+      replicaIdHint(own, hosts, places) ?? `the config file puts replica ${own} on ${hosts[own]}, so start it there`;
     throw new WorkerFailure(error.code, `${error.message}; ${hint}`, { cause: error });
   });
   if (ownIndex === null) return { socket, remoteDashboards, listenAddress: `port ${socket.port}` };

@@ -110,7 +110,7 @@ describe('check refuses with one sentence', () => {
       ['--course', learn1, `${folder}/./learn1`, '--proposed', prop1],
       'learn1: this file is listed twice; expected one file for each client',
     ],
-    [['--course', learn1, '--proposed', prop1, '--acceptors', '4'], 'expected how many acceptors run'],
+    [['--course', learn1, '--proposed', prop1, '--acceptors', '4'], 'expected RUNNING/TOTAL'],
   ])('%j', async (words, reason) => {
     const { code, stdout, stderr } = await check(...words);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });

@@ -155,7 +155,7 @@ describe('a recording with one harmless fact changed', () => {
     await change(true);
     const { code, stdout } = await run('check', file);
     expect(code).toBe(5);
-    expect(stdout).toMatch(/^replay: .*\. This version .* also wrote the recording, so .* The first difference /m);
+    expect(stdout).toMatch(/^replay: .*\. Either the recording was edited, or .* The first difference /m);
     expect(stdout).toMatch(/\nthe recording cannot be trusted: [^\n]*\n$/);
     const junit = await run('check', file, '--junit');
     expect(junit.code).toBe(5);

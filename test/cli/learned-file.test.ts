@@ -96,7 +96,7 @@ describe('a file that this run did not write is left as it is', () => {
   ])('%s', async (_, before, learned, place) => {
     writeFileSync(file, before);
     expect(await learn(...learned)).toBe(
-      `${place}. The file must be left over from an earlier run; choose a new file with --out`,
+      `${place}. The file is probably from an earlier run; choose a new file with --out`,
     );
     expect(held()).toBe(before);
   });

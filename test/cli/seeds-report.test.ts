@@ -143,7 +143,7 @@ describe('the summary', () => {
     expect(linesOf(1_000, duelless).slice(2)).toEqual([missing]);
     expect(linesOf(1_001, duelless).slice(2)).toEqual([
       missing,
-      'the cases that were never seen may be impossible in this cluster; for example, some need two proposers',
+      'not every corner case can occur in every cluster; for example, some need two proposers',
     ]);
   });
 

@@ -203,7 +203,7 @@ describe('seeds on many machines', () => {
     expect(early.stderr).toBe(
       'paxos-tui: there are no results for 2 seeds (3..4). ' +
         `To simulate these seeds, run "paxos-tui ${missing}". ` +
-        'Then repeat --merge with 3-4.json added to the files\n',
+        'Then merge the reports again, including 3-4.json\n',
     );
     const merged = await runHere('sim', '--merge', first, ...others, '--report', file('merged.json'));
     expect(merged).toMatchObject({ code: 0, stdout: whole.stdout, stderr: '' });

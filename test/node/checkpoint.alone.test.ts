@@ -152,7 +152,7 @@ test('a truncated checkpoint is refused as damage, since it was complete before 
       expect(open).toThrow(
         new RegExp(
           'offset 32: saved data is damaged or missing \\(write #0\\)\\. ' +
-            'A crash during the write cannot be the cause, because (?:the data is a snapshot|the disk had reported)',
+            'That write had finished: (?:it is a snapshot|the disk had reported)',
         ),
       );
     }
@@ -174,7 +174,7 @@ test('after a checkpoint, a torn last write is removed, but earlier damage is re
   const torn = readFileSync(path);
   torn[60] = (torn[60] ?? 0) ^ 0x10;
   writeFileSync(path, torn);
-  expect(open).toThrow(/offset 32: saved data is damaged or missing \(write #0\)\. .* because more data was written/);
+  expect(open).toThrow(/offset 32: saved data is damaged or missing \(write #0\)\. .* finished: more data was written/);
 });
 
 test('a lying disk also defers a checkpoint, which replaces the writes deferred before it', () => {

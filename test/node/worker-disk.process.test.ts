@@ -100,10 +100,10 @@ describe('a worker with a disk', () => {
     const exit = await worker.exit;
     expect(exit.code).toBe(4);
     expect(exit.lastWords).toBe(
-      `${file}: offset 32: saved data is damaged or missing (write #0). A crash during the write cannot be the ` +
-        'cause, because more data was written afterwards. The node may have forgotten promises that it made, so it ' +
+      `${file}: offset 32: saved data is damaged or missing (write #0). That write had finished: ` +
+        'more data was written afterwards. The node may have forgotten promises that it made, so it ' +
         'refuses to start. To restart it with an empty disk, type ":wipe a1" in the dashboard. ' +
-        'After that, an acceptor or replica no longer votes\n',
+        'A wiped acceptor or replica cannot vote\n',
     );
   });
 

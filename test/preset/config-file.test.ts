@@ -110,8 +110,7 @@ const refusals: readonly [what: string, text: string, f: number | null, reason: 
     'ids from 1',
     '1 localhost 21000\n2 localhost 21001\n3 localhost 21002',
     1,
-    ':3: expected a replica id from 0 to 2, found 3. Either correct this id, or remove all ids ' +
-      'to number the replicas in order',
+    ':3: expected a replica id from 0 to 2, found 3. Correct this id, or leave out all ids',
   ],
   [
     'an id twice',

@@ -182,13 +182,13 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
     'operations after the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
     'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
-      'Check that "times" or "keys" does not repeat it',
+      'So do not repeat the list with "times" or with several "keys"',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
     'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
-      'Check that "times" or "keys" does not repeat it',
+      'So do not repeat the list with "times" or with several "keys"',
   ],
   [
     'too many operations',
@@ -203,7 +203,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'half a percent',
     { f: 1, clients: [{ load: { reads: 0.005 } }] },
-    'clients[0].load.reads: expected a whole percentage, such as 25% or 0.25, found 0.005',
+    'clients[0].load.reads: expected a multiple of 1% (0.01), found 0.005',
   ],
   ['a client with a value', { f: 1, clients: [{ value: '55' }] }, 'clients[0].value: unknown key'],
   [

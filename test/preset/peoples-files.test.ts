@@ -231,7 +231,7 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'ACCEPTORS 1',
     'ACCEPTORS 3',
     ':10: 1 proposer, 3 acceptors and 1 learner make 5 nodes, ' +
-      'so expected 5 lines that end in "con" (one for each node), found 3',
+      'but the file lists 3 consensus nodes (lines marked "con")',
   ],
   [
     'a hosts.txt that is overwritten halfway',
@@ -308,14 +308,14 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'localhost 10002 con\n',
     '',
     ':5: 1 proposer, 1 acceptor and 1 learner make 3 nodes, ' +
-      'so expected 3 lines that end in "con" (one for each node), found 2',
+      'but the file lists 2 consensus nodes (lines marked "con")',
   ],
   [
     'one node too many',
     'localhost 10003 cli',
     'localhost 10003 con',
     ':7: 1 proposer, 1 acceptor and 1 learner make 3 nodes, ' +
-      'so expected 3 lines that end in "con" (one for each node), found 4',
+      'but the file lists 4 consensus nodes (lines marked "con")',
   ],
   ['no acceptors', 'ACCEPTORS 1', 'ACCEPTORS 0', ':2: the number of ACCEPTORS must be at least 1, found 0'],
   [

@@ -106,7 +106,7 @@ export function openLearnedValuesFile(path: string, fail: (reason: string) => vo
     const other = findDifference(file, bytes, known, bytesLearned);
     if (other !== null) {
       stopWithReason(
-        `${path}:${linesLearned + other.line}: ${other.description}. The file must be left over from an earlier run; ` +
+        `${path}:${linesLearned + other.line}: ${other.description}. The file is probably from an earlier run; ` +
           'choose a new file with --out',
       );
       return;

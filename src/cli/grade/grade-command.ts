@@ -37,7 +37,8 @@ A single program gets the test "calm" (no faults), and one test for each fault:
 
 Reading the table of results:
 
-  FAILED    values were not learned in time
+  FAILED    no safety violation was found, but the test did not succeed; for
+            example, values were not learned or requests not answered in time
   WRONG     safety was violated; for example, learners disagree on the order,
             or a learner learned the same value twice
   too busy  no verdict: the test did not pass, but other software was
@@ -80,7 +81,7 @@ export function addGradeCommand(
     .addOption(
       new Option(
         '-w, --workload <name>',
-        'the kind of requests that clients send; only if each submission is one program (see below)',
+        'grade single programs instead of course projects, using this workload (see below)',
       ).choices(hostedWorkloads),
     )
     .option('--bin <file>', 'the name of the program in each folder')

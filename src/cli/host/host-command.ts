@@ -178,7 +178,7 @@ export function addHostCommand(
     .addOption(createConsistencyOption())
     .option(
       '--key-count <n>',
-      'with -w kafka or a transaction (txn) workload: number of keys in use at a time, shared by all clients',
+      'with -w kafka or a transaction (txn) workload: how many keys the clients use at a time',
       parseCount,
       defaultWorkloadSizes.keyCount,
     )

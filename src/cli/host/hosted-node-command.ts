@@ -31,7 +31,7 @@ export function addNodeCommand(program: Command, setExitCode: (code: number) => 
     .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
     .option(
       '--script <file>',
-      'do not run the node, but write a script that starts it; for test tools that cannot pass arguments',
+      'only write a start script for the node; some test tools need a program without arguments',
     )
     .addHelpText('after', helpText)
     .action(async (options: HostedNodeOptions) => {

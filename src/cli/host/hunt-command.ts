@@ -23,7 +23,7 @@ to a file. Replay that file after each change to your program:
   paxos-tui hunt --bin ./node --replay hunt-1.txt
 
 The search for a failing schedule stops after --time-limit seconds. Shortening
-the schedule has its own time limit: also --time-limit, but at least 60 seconds.
+the schedule then gets the same amount of time, but at least 60 seconds.
 
 Each node runs in its own folder, and its files survive a kill. If your program
 keeps its state only in memory, a kill erases that state. For such a program,

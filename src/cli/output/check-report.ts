@@ -156,8 +156,7 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   ];
 }
 
-const coreMismatchText =
-  'This version of paxos-tui also wrote the recording, so either the file was edited or the run is not reproducible';
+const coreMismatchText = 'Either the recording was edited, or the run is not reproducible';
 
 const evidenceLines = ({ evidence }: Violation): readonly string[] =>
   evidence.map(({ atMs, text }) => `            ${(atMs / 1000).toFixed(3)} s: ${text}`);

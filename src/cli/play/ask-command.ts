@@ -38,7 +38,7 @@ export function addAskCommand(program: Command, installation: Installation, setE
         setExitCode(
           exitWithUsageError(
             'expected a question number, as in "ask 45 --without-rule". ' +
-              'To choose the rule, add its number (1 or higher), as in "ask 45 --without-rule 3"',
+              'To break the third rule instead of the first, use "ask 45 --without-rule 3"',
           ),
         );
       } else if (isHeadless(options)) {

@@ -42,8 +42,8 @@ Examples:
                                        print the events as JSON
 
 Random faults (--seeds, --swarm):
-  --seeds adds random faults to many runs; --swarm adds them to a single run.
-  Each run begins with a period of faults:
+  With --seeds (many runs) or --swarm (one run), random faults replace the
+  faults of the preset. Each run begins with a period of faults:
   - Messages are lost (up to 30 %), duplicated (up to 50 %), delayed and
     reordered. Links are cut, and the network is partitioned.
   - Nodes are killed, crash in the middle of a step, restart, pause and lose
@@ -110,8 +110,8 @@ Commands for a replicated log (replicas agree on a sequence of operations):
   propose c4 value=put a x
                            Client c4 sends the operation "put a x".
   deliver everything       Delivers messages of all types, until none is left.
-  campaign r2 with r1      Like "lead", but stops earlier: r2 sends its prepare
-                           messages, and you decide which ones to deliver.
+  campaign r2 with r1      Like "lead", but r2 only sends its prepare messages.
+                           You decide which ones to deliver.
   applied                  Shows how far each replica has executed the log.
 
 Commands for an atomic broadcast (learners print values in the same order):
@@ -159,11 +159,7 @@ export function addSimCommand(program: Command, installation: Installation, setE
       'test a replicated log or an atomic broadcast by taking random steps (see "Random walks" below)',
     )
     .option('--small', 'for a replicated log: use fewer replicas, commands and slots, so that rare cases happen sooner')
-    .option(
-      '--shrink',
-      'if a property is violated, ' +
-        'print a scenario (a list of steps) that reaches the violation in as few steps as it can',
-    )
+    .option('--shrink', 'if a property is violated, shorten the run and print its steps as a scenario')
     .option('--out <file>', 'with --shrink: save the shortened run in this file')
     .option(
       '--quirk <name>',
@@ -278,9 +274,9 @@ export function addGalleryCommand(
 
 const exploreHelpText = `
 This command is a model checker: it runs the nodes' real code, and tries every
-order of events within the bounds that the options set. If it finds a violation,
-it prints the shortest run that leads there. To see the search find a bug,
-choose a broken version of Paxos with --quirk.
+order of events in a small cluster. If it finds a violation, it prints the
+shortest run that leads there. To see the search find a bug, choose a broken
+version of Paxos with --quirk.
 
 The size of the search:
   The number of states grows very fast with more proposers, rounds (ballots per
@@ -303,11 +299,10 @@ What is explored for single-decree Paxos (the nodes agree on one value):
     reduction).
 
 What is explored with --log:
-  - The nodes are replicas of a log, so two options have a different meaning:
-      --acceptors is the number of replicas.
-      --proposers is the number of replicas that may become leader.
-  - Each possible leader has one client.
-  - A message from a possible leader may arrive late, several times, or never.
+  - The nodes are replicas of a log. --acceptors sets the number of replicas.
+  - Some replicas are proposers: they try to become leader. --proposers sets how
+    many. Each proposer has one client.
+  - A proposer's message may arrive late, several times, or never.
   - The replies to these messages are simplified, to keep the search small:
       The promises or votes of a quorum arrive together.
       A rejection arrives immediately or never.
@@ -366,8 +361,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--loss',
-      'make losing a message a step of its own (slower, same verdict); ' +
-        'without this option, a lost message is simply never delivered',
+      'drop messages explicitly; you rarely need this, because the search gets slower and the verdict is the same',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(

@@ -201,8 +201,7 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
 /** If a coverage goal is still missed after this many seeds, the summary says that the goal may be unreachable. */
 const seedsForFullCoverage = 1_000;
 const missingGoalsShownMax = 5;
-const unreachableGoalHint =
-  'the cases that were never seen may be impossible in this cluster; for example, some need two proposers';
+const unreachableGoalHint = 'not every corner case can occur in every cluster; for example, some need two proposers';
 
 export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange = kept): readonly string[] {
   const { name, seeds, events, decrees, repeated, failed, sights, sightings, slotWord } = kept;

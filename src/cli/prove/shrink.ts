@@ -64,7 +64,7 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   if (verdict.state === 'unknown') {
     process.stdout.write(
       `seed ${seed}: no violation was found, so --shrink has no failing run to shorten\n` +
-        `the safety check was incomplete and may have missed a violation: ${verdict.unknown[0]}\n`,
+        `but the run could not be fully checked: ${verdict.unknown[0]}\n`,
     );
     return exitCodes.verdictUnknown;
   }
@@ -94,8 +94,7 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
     notes.push(
-      'the scenario may include several decrees (instances of Paxos), ' +
-        'because one decree alone did not show the violation',
+      'one decree (instance of Paxos) was not enough to show the violation, so --shrink started from all decrees',
     );
   if (keptPart === 'election')
     notes.push('the scenario includes the leader election, because the violation depends on it');

@@ -38,16 +38,16 @@ For a recording, paxos-tui checks the properties of Paxos. It also replays the
 recorded steps, to see whether they give the same results.
 
 Checking the output of your own Paxos (--course):
-  Give the files that your learners wrote. These checks are made:
+  Give the files that your learners wrote. paxos-tui runs the three checks of a
+  university course on atomic broadcast:
   1. All learners wrote the same file.
   2. The file contains only proposed values.
   3. The file contains all proposed values.
-  - Each value is learned exactly as often as it was proposed.
-  - No file ends in the middle of a line.
-  The numbered checks come from a university course on atomic broadcast.
+  paxos-tui also checks that each value is learned exactly as often as it was
+  proposed, and that no file ends in the middle of a line.
 
-  If too few acceptors ran to form a quorum (see --acceptors), the learners'
-  files must be empty. In that case, check 3 is expected to fail.
+  If too few acceptors ran to form a quorum (see --acceptors), the learners must
+  learn nothing. A correct Paxos then fails check 3.
 
 Exit codes:
   0 every property holds

@@ -179,9 +179,8 @@ export class ClientLoad {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(
           'info',
-          'the last step of the test reads from the nodes, and their answers still differ. ' +
-            'paxos-tui keeps reading until they agree. ' +
-            `It gives up if nothing changes for ${seconds} s`,
+          'the nodes still give different answers to the final read. ' +
+            `The clients will retry until the answers agree, or stay unchanged for ${seconds} s`,
         );
       }
       before = texts;

@@ -158,8 +158,7 @@ export function readDisk(bytes: Buffer, syncMarker: SyncMarker | null): ReadDisk
 
 /** The error message for a damaged batch. `evidence` says how we know that the batch was once completely written. */
 const damagedBatchText = ({ batchCount }: DiskLogTail, evidence: string): string =>
-  `saved data is damaged or missing (write #${batchCount}). ` +
-  `A crash during the write cannot be the cause, because ${evidence}`;
+  `saved data is damaged or missing (write #${batchCount}). That write had finished: ${evidence}`;
 
 const damagedDisk = (offset: number, reason: string): UnreadableDisk => ({
   ok: false,
@@ -208,7 +207,7 @@ function damageEvidence(bytes: Buffer, at: DiskLogTail): string | null {
   if (isHeaderWhole && broken.endOffset < bytes.length) return 'more data was written afterwards';
   const firstRecord = diskRecordTypeOf(bytes[at.offset + batchHeaderBytes + 4] ?? -1);
   if (at.batchCount === 0 && firstRecord === 'log-snapshot')
-    return 'the data is a snapshot, which was complete when the node began to use it';
+    return 'it is a snapshot, and a node keeps only finished snapshots';
   for (let offset = at.offset; offset + batchHeaderBytes <= bytes.length; offset++) {
     const batch = parseBatchAt(bytes, offset);
     const mayFollow = batch !== null && batch.number >= at.batchCount && batch.number - at.batchCount <= bytes.length;

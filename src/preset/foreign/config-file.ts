@@ -129,7 +129,7 @@ function checkReplicaIds(lines: readonly ReplicaLine[], f: number | null): Mista
   const wish = `expected a replica id from 0 to ${lines.length - 1}`;
   return {
     lineNumber: stranger.lineNumber,
-    reason: `${wish}, found ${stranger.id}. Either correct this id, or remove all ids to number the replicas in order`,
+    reason: `${wish}, found ${stranger.id}. Correct this id, or leave out all ids`,
   };
 }
 

@@ -80,7 +80,7 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
   return {
     lineNumber,
-    reason: `${sum}, so expected ${seats} lines that end in "con" (one for each node), found ${nodes}`,
+    reason: `${sum}, but the file lists ${formatQuantity(nodes, 'consensus node')} (lines marked "con")`,
   };
 }
 

@@ -90,8 +90,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of a run without the dashboard (--headless). The choices are the same as for "pace". If the two ' +
-        'speeds differ, a planned fault may happen at a different point of the protocol than in the dashboard.',
+      'Speed of a run without the dashboard (--headless). The choices are the same as for "pace". The speed ' +
+        'affects how far the run has got when a timed fault happens.',
     ),
     'full',
   ),
@@ -129,8 +129,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   quirks: v.optional(
     describe(
       v.array(bugNameShape, expectedMessage('a list of names of broken versions of Paxos')),
-      'Makes all nodes run a broken version of Paxos. List one or more names from "paxos-tui gallery". As a ' +
-        'warning to users, the "title" of this preset must contain these names too.',
+      'Makes all nodes run a broken version of Paxos. List one or more names from "paxos-tui gallery". Put each ' +
+        'name in the preset\'s "title" too, so that users are warned.',
     ),
     [],
   ),

@@ -83,9 +83,9 @@ const clientShape = v.pipe(
     lanes: v.optional(
       describe(
         v.array(laneShape, expectedMessage('a list of lists of operations, such as [[put A 9, get A], [get B]]')),
-        'The operations that the client sends, as one or more lists (lanes). For example, with [[put A 9, get A], ' +
-          '[get B]], the client sends "put A 9" and "get B" at once. It sends "get A" when "put A 9" is answered. ' +
-          'In an operation, $client stands for the number of the client, counted from 0.',
+        'The operations that the client sends, as one or more lists (lanes), such as [[put A 9, get A], [get B]]. ' +
+          'The lanes run in parallel. Within a lane, the client waits for each answer before it goes on. ' +
+          "In an operation, $client stands for the client's number: 0, 1, and so on.",
       ),
     ),
     keys: v.optional(

@@ -135,8 +135,8 @@ const broadcastSettingsShape = sectionShape({
   'acceptors-max': v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'The most acceptors that the cluster can ever have. A quorum is a majority of this number. With ' +
-        '"acceptors-max: 5", a quorum is 3 acceptors, even if you start only 3 or 4.',
+      'Upper limit for the number of acceptors. A quorum is a majority of this limit, even if you start fewer ' +
+        'acceptors.',
     ),
   ),
 });

@@ -307,10 +307,7 @@ const faultFieldShapes = (naming: NodeNaming) => ({
     ),
   ),
   honest: v.optional(
-    naming.nodeShape(
-      'Ends the fault "lie" on this node. Its disk really saves all writes again, including the earlier writes ' +
-        'that no crash has lost yet.',
-    ),
+    naming.nodeShape('Ends the fault "lie" on this node. From then on, a crash loses none of the saved writes.'),
   ),
 });
 

@@ -10,7 +10,7 @@ import { decreeNumber, nodeId } from '../../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../../src/paxos/effect.js';
 
 const damagedText = (write: number): string =>
-  `saved data is damaged or missing (write #${write}). A crash during the write cannot be the cause, because `;
+  `saved data is damaged or missing (write #${write}). That write had finished: `;
 
 let folder: string;
 let file: string;
