@@ -109,7 +109,7 @@ test.each(['lie a2 # from here on', 'honest a2 again'])('a scenario ignores the 
 });
 
 test.each(['crash a2 before', 'crash a2 accept'])('the prompt answers "%s" with the crash points', (line) => {
-  expect(atPrompt(line)).toContain('before-persist, torn or after-persist');
+  expect(atPrompt(line)).toMatch(/before-persist.*, torn.*, after-persist.* or before-send/);
 });
 
 test('the help page says that "crash" without a crash point kills the node', () => {
