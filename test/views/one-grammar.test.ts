@@ -109,7 +109,7 @@ test.each(['lie a2 # from here on', 'honest a2 again'])('a scenario ignores the 
 });
 
 test.each(['crash a2 before', 'crash a2 accept'])('the prompt answers "%s" with the crash points', (line) => {
-  expect(atPrompt(line)).toMatch(/before-persist.*, torn.*, after-persist.* or before-send/);
+  expect(atPrompt(line)).toMatch(/Choose from before-persist .*, torn .*, after-persist .* or before-send /);
 });
 
 test('the help page says that "crash" without a crash point kills the node', () => {
@@ -129,4 +129,16 @@ test('a hunt schedule reads a message as a scenario names it', () => {
 test('"heal" in a scenario ends only the partition, as in version 0.1.0', () => {
   const result = replay('cut p0 -> a2', 'partition p0 | p1', 'heal');
   expect(result.ok && result.trace.at(-1)).toMatchObject({ settings: { groups: [], rules: [{ from: 0, to: 2 }] } });
+});
+
+test.each([
+  ['cluster proposers=2 acceptors=3', 'a3', 'a3'],
+  ['cluster proposers=2 acceptors=3', 'p0', 'a2'],
+  ['cluster replicas=3 clients=1 app=kv', 'r1', 'r1'],
+  ['cluster broadcast', 'a2', 'a2'],
+])('in "%s", an incomplete crash of %s gets an example that works', (cluster, node, acceptor) => {
+  const run = (line: string) => replayScenario(`${cluster}\n\n${line}`, createMachine);
+  const example = `crash ${acceptor} before-persist accept`;
+  expect(run(`crash ${node} torn`)).toMatchObject({ ok: false, reason: expect.stringContaining(`"${example}"`) });
+  expect(run(example).ok).toBe(true);
 });

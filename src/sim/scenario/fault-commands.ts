@@ -5,13 +5,14 @@
 import { requestRejected } from '../../schema/session.js';
 import type { ReleaseAction } from '../../faults/held-messages.js';
 import type { FaultSettings } from '../../faults/settings.js';
+import type { NodeId } from '../../paxos/ballot.js';
 import { rolesOf } from '../../paxos/configuration.js';
 import { isNodeFault } from '../../schema/node-faults.js';
 import { type Fault, withFault, withoutFault } from '../../views/faults/fault.js';
 import { type NamedNodes, type ParseResult, partitionGroupsIn } from '../../views/faults/fault-grammar.js';
 import { nodeFaultVerbs } from '../../views/faults/node-fault-kinds.js';
 import { parseFault } from '../../views/faults/parse-fault.js';
-import { messageNamesIn, replaceMessageNames } from '../../views/words/message-words.js';
+import { replaceMessageNames } from '../../views/words/message-words.js';
 import { injectNodeFault, nodeOfProcess } from '../world/nodes.js';
 import { releaseMessage } from '../world/manual-world.js';
 import { selectDatagram } from './selection.js';
@@ -70,11 +71,12 @@ export const namedNodesOf = ({ nodesByName, preset }: ScenarioCluster): NamedNod
 
 /** Parses a fault. An error message loses its full stop, since scenarios put it into a longer sentence. */
 function parseScenarioFault(cluster: ScenarioCluster, text: string): ParseResult<Fault> {
-  const fault = parseFault(
-    replaceMessageNames(text, cluster.protocol),
-    namedNodesOf(cluster),
-    (node) => `${cluster.label(node)} before-persist ${messageNamesIn(cluster.protocol)[0]}`,
-  );
+  const nodes = namedNodesOf(cluster);
+  // The example of a crash names an acceptor, since only acceptors write an accept message to disk.
+  const acceptors = nodes.filter(({ roles }) => roles.includes('acceptor')).map(({ node }) => node);
+  const crashExample = (node: NodeId): string =>
+    `${cluster.label(acceptors.includes(node) ? node : (acceptors[0] ?? node))} before-persist accept`;
+  const fault = parseFault(replaceMessageNames(text, cluster.protocol), nodes, crashExample);
   return fault.ok ? fault : requestRejected(fault.reason.replace(/\.$/, ''));
 }
 
