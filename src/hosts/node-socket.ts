@@ -46,7 +46,8 @@ export async function openHostSocket(options: HostSocketOptions): Promise<HostSo
     if (!isStray || !(error instanceof WorkerFailure)) throw error;
     const own = ownIndex ?? 0;
     const hint =
-      replicaIdHint(own, hosts, places) ?? `the config file puts replica ${own} on ${hosts[own]}, so start it there`;
+      replicaIdHint(own, hosts, places) ??
+      `the config file puts replica ${own} on ${hosts[own]}, so start it there. To run it here, free the port`;
     throw new WorkerFailure(error.code, `${error.message}; ${hint}`, { cause: error });
   });
   if (ownIndex === null) return { socket, remoteDashboards, listenAddress: `port ${socket.port}` };

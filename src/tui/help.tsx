@@ -281,9 +281,9 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'burst',
     text:
-      'a burst is a short outage of a link. With "burst 5%", the link fails after about 20 messages. With "leave ' +
-      '25%", it recovers after about 4 messages. A failed link loses every message, unless you add an option ' +
-      'such as "lose 80%"',
+      'a burst is a short outage of a link. With "burst 5%", the link fails at random, after 20 messages on ' +
+      'average. With "leave 25%", it recovers after 4 messages on average. A failed link loses every message, ' +
+      'unless you add an option such as "lose 80%"',
   },
   {
     keys: 'load 100 64b 20%',

@@ -110,7 +110,10 @@ describe('check refuses with one sentence', () => {
       ['--course', learn1, `${folder}/./learn1`, '--proposed', prop1],
       'learn1: this file is listed twice; expected one file for each client',
     ],
-    [['--course', learn1, '--proposed', prop1, '--acceptors', '4'], 'expected RUNNING/TOTAL'],
+    [
+      ['--course', learn1, '--proposed', prop1, '--acceptors', '4'],
+      'expected a number such as 2 (two of three acceptors run)',
+    ],
   ])('%j', async (words, reason) => {
     const { code, stdout, stderr } = await check(...words);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });

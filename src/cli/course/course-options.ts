@@ -220,7 +220,7 @@ const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {
   client: 'Submits each line of standard input as a value. Runs until you stop it, even after the input ends.',
   proposer: 'Proposes values if it is the leader. Otherwise it waits, ready to take over. Runs until you stop it.',
   acceptor:
-    'Accepts or rejects proposals. ' +
-    'A restarted acceptor has forgotten its promises, so the other nodes ignore its votes.',
+    'Accepts or rejects proposals. This acceptor has no disk, so it forgets its promises when it restarts. ' +
+    'The other nodes then ignore its votes.',
   learner: 'Prints the learned values, one per line. All learners print them in the same order.',
 };

@@ -274,9 +274,9 @@ export function addGalleryCommand(
 
 const exploreHelpText = `
 This command is a model checker: it runs the nodes' real code, and tries every
-order of events in a small cluster. If it finds a violation, it prints the
-shortest run that leads there. To see the search find a bug, choose a broken
-version of Paxos with --quirk.
+order of events in a small cluster. The options limit the number of ballots and
+crashes. If the search finds a violation, it prints the shortest run that leads
+there. To see it find a bug, choose a broken version of Paxos with --quirk.
 
 The size of the search:
   The number of states grows very fast with more proposers, rounds (ballots per

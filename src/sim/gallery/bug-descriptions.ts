@@ -381,8 +381,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
     breaks: 'all-learned',
     sentence:
       'Acceptors tell a new leader that a slot is decided, so the leader proposes nothing for that slot. Bug: the ' +
-      'acceptors have not saved the decision to disk. They restart and forget it, so the learners never get the ' +
-      'value.',
+      'acceptors have not saved the decision to disk. They restart and forget it, so the learners wait forever for ' +
+      'that slot.',
     known: null,
   },
   'counts-twins-promises': {

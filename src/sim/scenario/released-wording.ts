@@ -206,7 +206,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     /\. You may also say which disk the node must have, as in|, or a node number and a disk id, such as/,
     ', or that number with the id of its disk, such as',
   ],
-  [', or that number with the id of its disk, such as', '. To name its disk too, write'],
+  [', or that number with the id of its disk, such as', '. To name its disk too, add the disk id, as in'],
   [
     /expected a command such as ("members add 3" .*)\. To set the quorum sizes, write /,
     'expected node numbers, as in $1, or quorum sizes, as in ',

@@ -43,7 +43,7 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^(".*") is no node to add: expected a number below (\d+), or with its disk, as (\S+)$/,
-    'cannot add $1: expected a node number below $2, such as 3. To name its disk too, write $3',
+    'cannot add $1: expected a node number below $2, such as 3. To name its disk too, add the disk id, as in $3',
   ],
   [
     /^(".*") is no node to remove: expected a number below (\d+)$/,
