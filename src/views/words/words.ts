@@ -54,8 +54,10 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
   const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} the whole log`;
-  const removed = `the old ${leaving.length === 1 ? 'member' : 'members'} ${formatList(leaving)}`;
-  const advice = leaving.length === 0 ? '' : `. Until then, keep ${removed} running`;
+  // A node in both lists is added again with a new disk, so its old member cannot be kept running.
+  const needed = leaving.filter((name) => !lacking.includes(name));
+  const removed = `the old ${needed.length === 1 ? 'member' : 'members'} ${formatList(needed)}`;
+  const advice = needed.length === 0 ? '' : `. Until then, keep ${removed} running`;
   return `cannot complete the membership change until ${until}${advice}`;
 }
 
