@@ -140,15 +140,31 @@ const symbolHelp: readonly HelpLine[] = [
     text: 'at startup, this node waits for the elected node (marked "E") to make it an acceptor',
   },
   { keys: 'in, out', text: 'how many messages the node has received (in) and sent (out)' },
+  { keys: 'lost', text: 'how many messages to this node the network has lost' },
+  {
+    keys: 'given up',
+    text: "the proposer has dropped its ballot, for example because another ballot's value was decided",
+  },
+  {
+    keys: 'backing off',
+    text: "the proposer's ballot was pre-empted, so it waits a random time before it tries again",
+  },
+  { keys: 'pace', text: 'the speed of the run; + and - change it' },
+  { keys: 'seed', text: 'the number that fixes all random choices: a simulation with the same seed runs the same way' },
+  { keys: 'virtual', text: 'the time on the clock of a simulation' },
   {
     keys: 'side 1 of 2',
     text: 'a partition has split the network into 2 sides that cannot reach each other, and this node is on side 1',
   },
   {
-    keys: 'in 6 s',
-    text: 'a countdown: the node will send its next request within 6 s',
+    keys: 'asks in 6 s, in 6 s',
+    text: 'a countdown: within 6 s, the node will send its next request, or ask other nodes a question',
   },
-  { keys: 'retry 6s', text: 'the node got no answer, and will send its message again within 6 s' },
+  {
+    keys: 'retry 6s',
+    hint: 'retries in, resends in',
+    text: 'the node got no answer, and will send its message again within 6 s',
+  },
   { keys: 'wait 6s', text: 'the node waits for a timer that fires within 6 s, for example to start an election' },
   {
     keys: 'sent token 10',
@@ -165,6 +181,11 @@ const symbolHelp: readonly HelpLine[] = [
 
 const logWordHelp: readonly HelpLine[] = [
   { keys: 'member', text: 'the role of a replica that belongs to the cluster and votes, but does not lead' },
+  {
+    keys: 'joiner',
+    text: 'the role of a joining replica: it copies the log, but may not vote until it is added as a member',
+  },
+  { keys: 'removed', text: 'the role of a replica that was a member, and whose votes no longer count' },
   {
     keys: 'decided, executed',
     text:

@@ -137,7 +137,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const accepted =
         pvalues.length === 0
           ? `no value in slot ${from} or later`
-          : `values in ${formatSlots(pvalues.map(({ slot }) => slot))}`;
+          : `${pvalues.length === 1 ? 'a value' : 'values'} in ${formatSlots(pvalues.map(({ slot }) => slot))}`;
       const leader = nodeOfMemberId(message.ballot.node);
       const what = leader === node ? `its own ballot ${ballot}` : `${ballot} to ${label(leader)}`;
       return once('promises', ballot, `promises ${what}; had accepted ${accepted}`);

@@ -188,8 +188,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'slot',
     text:
-      'A numbered place for one command in a replicated log; replicas execute the slots in order. Each slot has its ' +
-      'own instance of Paxos, which may need several ballots to choose the command.',
+      'A numbered place in a replicated log, for one command or a batch of commands; replicas execute the slots in ' +
+      'order. Each slot has its own instance of Paxos, which may need several ballots to choose the command.',
     screenLocation: 'start a cluster of replicas, and press 4 for the list of slots',
     searchWords: 'difference between a ballot and a slot',
   },
@@ -233,7 +233,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'All clients see the commands as if one computer executed them one by one. So once a write has completed, no ' +
       'later read returns an older value.',
-    screenLocation: 'list of properties (press v)',
+    screenLocation: 'header, as "VIOLATED linearizability" in the broken version "reads-unconfirmed"',
   },
   {
     word: 'lag',
@@ -277,7 +277,7 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'certificate',
     text:
       'The votes that prove a decision: which acceptors accepted the value, in which ballot. A certificate also ' +
-      'shows why no other value could be chosen.',
+      'shows which promises allowed the proposer to propose this value.',
     screenLocation: 'the page that says why a value was chosen (press y)',
   },
   {
