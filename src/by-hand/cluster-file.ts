@@ -75,7 +75,7 @@ export function standaloneClusterPreset(
     {
       name: file,
       title: `${appTitles[logSettings.app]} on ${formatQuantity(ports.length, 'replica')}, started by hand`,
-      teaches: 'replicas and clients that were each started in their own terminal',
+      teaches: 'you start each replica and each client in its own terminal',
       configuration: { proposers: [], acceptors: [], learners: [], clients: [], log: logSettings },
       ports,
       storage: 'disk',

@@ -90,7 +90,7 @@ export function presetOfPaxosConf(file: string, configuration: ClusterLayout, se
     {
       name: file,
       title: `a Paxos cluster with ${formatQuantity(configuration.acceptors.length, 'acceptor')}, started by hand`,
-      teaches: 'clients, proposers, acceptors and learners that were each started in their own terminal',
+      teaches: 'you start each client, proposer, acceptor and learner in its own terminal',
       configuration,
       ports: [],
       storage: 'memory',

@@ -97,7 +97,7 @@ class CourseSession {
   #plannedKills: readonly PlannedKill[];
   /** Number of clients whose standard input we are still feeding with values to submit. */
   #clientsWithInput = 0;
-  /** The roles for which we have already shown the note "p1 multicasts to all proposers, including itself". */
+  /** The roles for which we have already noted that a node receives its own multicasts. */
   readonly #rolesWithOwnTraffic = new Set<GroupName>();
   /**
    * The warning we gave about a learner that receives messages but prints nothing, or null. We keep the warning so that
@@ -318,13 +318,14 @@ class CourseSession {
   #warnOfLeftovers({ name }: CourseNode, { leftoverCommandLines }: Program): void {
     const [first] = leftoverCommandLines;
     if (first === undefined) return;
-    const more = leftoverCommandLines.length === 1 ? '' : `, and ${leftoverCommandLines.length - 1} more`;
+    const more =
+      leftoverCommandLines.length === 1 ? '' : ` and ${formatQuantity(leftoverCommandLines.length - 1, 'other')}`;
     const why =
-      "The course's cleanup script finds your processes by searching their arguments for the config file's path. " +
-      'So pass that path to every process that you start';
+      "Pass the config file's path as an argument to every process that you start. " +
+      "The course's own tests stop only the processes that have this argument";
     this.#run.note(
       'warning',
-      `${name} was stopped, but left processes running: ${truncateText(first, 80)}${more}. ${why}`,
+      `${name} was stopped, but left processes running: "${truncateText(first, 80)}"${more}. ${why}`,
     );
   }
 
@@ -554,8 +555,8 @@ class CourseSession {
   #noteOwnTraffic({ name, role }: CourseNode): void {
     if (this.#rolesWithOwnTraffic.has(role)) return;
     this.#rolesWithOwnTraffic.add(role);
-    const limit = 'paxos-tui cannot drop or delay a message from a node to itself';
-    this.#run.note('info', `${name} multicasts to all ${role}, including itself. ${limit}`);
+    const limit = `Network faults never drop or delay the copy that ${name} sends to itself`;
+    this.#run.note('info', `${name} multicasts to all ${role}, so it also receives its own messages. ${limit}`);
   }
 
   #deliver({ key, from, to, text, roleIndex, bytes }: HostedDatagram): void {
@@ -577,9 +578,9 @@ const shellCommand = [...(existsSync('/bin/bash') ? ['/bin/bash', '--norc'] : ['
 const valueBatchMax = 500;
 
 const externalTrafficText =
-  "paxos-tui cannot isolate the network, so the programs' multicast messages might reach other computers.\n" +
-  'Either keep the messages on this machine with "ip route add 239.0.0.0/8 dev lo src 127.0.0.1", ' +
-  'or run anyway with --may-leave';
+  "the programs' multicast messages might reach other computers, because no isolated network can be created here.\n" +
+  'To keep the messages on this machine, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1". ' +
+  'To let them leave this machine, add --may-leave';
 
 /**
  * Returns a multicast address and ports that no other node of this run uses. A unique address alone is not enough: some

@@ -47,8 +47,9 @@ export async function openHostSocket(options: HostSocketOptions): Promise<HostSo
     const own = ownIndex ?? 0;
     const hint =
       replicaIdHint(own, hosts, places) ??
-      `the config file puts replica ${own} on ${hosts[own]}, so start it there. To run it here, free the port`;
-    throw new WorkerFailure(error.code, `${error.message}; ${hint}`, { cause: error });
+      `the config file expects replica ${own} on another host, ${hosts[own]}. ` +
+        'Start the replica on that host, or free the port on this one';
+    throw new WorkerFailure(error.code, `${error.message}. Also, ${hint}`, { cause: error });
   });
   if (ownIndex === null) return { socket, remoteDashboards, listenAddress: `port ${socket.port}` };
   if (isStray && (await duplicateIdCheck?.isDuplicateRunning(ownIndex, socket)) === true) {
@@ -57,10 +58,11 @@ export async function openHostSocket(options: HostSocketOptions): Promise<HostSo
     const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
-  const whose = isStray
-    ? `; note that the config file lists a different host for this replica: ${hosts[ownIndex]}`
-    : '';
-  const all = `port ${socket.port} on every network interface of this host (${localAddresses().join(', ')})${whose}`;
+  if (isStray)
+    note(
+      `the config file expects replica ${ownIndex} on another host, ${hosts[ownIndex]}. The replica runs here anyway`,
+    );
+  const all = `port ${socket.port} on every network interface of this host (${localAddresses().join(', ')})`;
   return {
     socket,
     remoteDashboards,

@@ -303,7 +303,8 @@ async function bindHostPort({ host, port }: HostPort): Promise<Socket> {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EADDRNOTAVAIL') return bindHostPort({ host: '0.0.0.0', port });
     const why = code === 'EADDRINUSE' ? 'it is in use' : errorReason(error);
-    throw new WorkerFailure(workerExitCodes.noPort, `UDP port ${port} of ${host} is not available: ${why}`, {
+    const where = host === '0.0.0.0' ? 'this host' : host;
+    throw new WorkerFailure(workerExitCodes.noPort, `UDP port ${port} of ${where} is not available: ${why}`, {
       cause: error,
     });
   }

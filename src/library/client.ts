@@ -88,7 +88,7 @@ class ClusterClient implements Client {
     if (this.#closed !== null) throw new PaxosError(`${text}: this client is closed`, false);
     if (signal?.aborted === true) throw new PaxosError(`${text}: cancelled`, false, { cause: signal.reason });
     const wanted = decisionUnitOf(this.connection.configuration);
-    if (unit !== wanted) throw new PaxosError(`${text}: ${wrongMethodTexts[wanted]}`, false);
+    if (unit !== wanted) throw new PaxosError(`cannot send "${text}": ${wrongMethodTexts[wanted]}`, false);
     if (text.trim() === '' || /[\p{Cc}\p{Surrogate}]/u.test(text))
       throw new PaxosError(`${JSON.stringify(text)}: expected one line of text`, false);
     const { proposers } = this.connection.configuration;

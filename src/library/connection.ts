@@ -123,7 +123,7 @@ async function attachToOnly(
   const { preset } = only;
   if (preset.trace !== undefined && preset.trace !== 'steps')
     throw new PaxosError(
-      `this library needs a full trace, but the cluster ${preset.name} runs with "trace: ${preset.trace}". ` +
+      `this library needs a full trace, but the cluster "${preset.name}" runs with "trace: ${preset.trace}". ` +
         'Restart the cluster with "--set trace=steps"',
       false,
     );

@@ -12,7 +12,7 @@ test.each([
   [
     '/history of mine',
     'chat',
-    '/history can be followed only by a number, such as 20; ' +
+    '/history expects a number, as in "/history 20"; ' +
       'to send your line as a chat message, type "/say /history of mine"',
   ],
   ['/history 20', 'chat', null],

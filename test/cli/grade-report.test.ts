@@ -38,9 +38,9 @@ test('the table shows each result, followed by the failures and by one remark of
     'ben         WRONG     too busy  0 of 2',
     'cem         no start  -         0 of 2',
     'dan         -         -         0 of 2',
-    ...['', 'ben', '  run: l1 printed "<7>" twice', "    paxos-tui replay 'my runs/x.ndjson'"],
-    ...['  loss: others kept this machine busy', '  also: n1 floods the others 7 times'],
-    ...['', 'cem', '  run: no such file'],
+    ...['', 'ben', '  test "run": l1 printed "<7>" twice', "    paxos-tui replay 'my runs/x.ndjson'"],
+    ...['  test "loss": others kept this machine busy', '  also: n1 floods the others 7 times'],
+    ...['', 'cem', '  test "run": no such file'],
     ...['', 'dan', '  expected a folder'],
   ]);
 });

@@ -161,20 +161,16 @@ test.skipIf(bridge === null || !isLong)(
       'paxos-tui: replica 0 is already running on one; stop that replica first, then run this command again\n',
     );
     expect(await refused(0, 1)).toMatch(
-      / it is in use; the config file says that this host \(two\) runs replica 1\. Use --id 1 instead of --id 0\n$/,
+      / it is in use\. Also, the config file says that this host \(two\) runs replica 1\. Use --id 1 instead of --id 0\n$/,
     );
 
     // While replica 0 is down, another host starts with its id. Then the original replica restarts.
     replicas[0]?.kill('SIGKILL');
     await replicas[0]?.exit;
     const stray = replica(0, 3);
-    await stray.waitFor(
-      new RegExp(
-        'on every network interface of this host \\(10\\.77\\.0\\.4\\); ' +
-          'note that the config file lists a different host for this replica: one',
-      ),
-    );
+    await stray.waitFor(/on every network interface of this host \(10\.77\.0\.4\); /);
     await stray.waitFor(/replicas 0, 1 and 2 keep the log/);
+    expect(stray.stderr()).toContain('expects replica 0 on another host, one. The replica runs here anyway');
     replica(0, 0);
     const twice =
       /replica 0 is running more than once \(at 10\.77\.0\.1:10000 and 10\.77\.0\.4:10000\): stop all copies but one/;

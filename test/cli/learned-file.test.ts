@@ -67,31 +67,31 @@ describe('a learner with --out continues at the end of the file', () => {
 
 describe('a file that this run did not write is left as it is', () => {
   test.each([
-    ['another value', '1\n3\n', ['1\n2\n'], '/learn1:2: the file has "3" here, but this learner learned "2"'],
+    ['another value', '1\n3\n', ['1\n2\n'], 'line 2 of /learn1 is "3", but this learner learned "2"'],
     [
       'another value, learned later',
       '1\n2\n3\n',
       ['1\n', '2\n4\n'],
-      '/learn1:3: the file has "3" here, but this learner learned "4"',
+      'line 3 of /learn1 is "3", but this learner learned "4"',
     ],
-    ['a longer value', '1\n22\n', ['1\n2\n3\n'], '/learn1:2: the file has "22" here, but this learner learned "2"'],
+    ['a longer value', '1\n22\n', ['1\n2\n3\n'], 'line 2 of /learn1 is "22", but this learner learned "2"'],
     [
       'a text without a newline',
       'my thesis',
       ['1\n2\n'],
-      '/learn1:1: the file has "my thesis" here, but this learner learned "1"',
+      'line 1 of /learn1 is "my thesis", but this learner learned "1"',
     ],
     [
       'an incomplete last line that is not the start of the next value',
       '1\n2\nnotes',
       ['1\n2\n', '3\n'],
-      '/learn1:3: the file has "notes" here, but this learner learned "3"',
+      'line 3 of /learn1 is "notes", but this learner learned "3"',
     ],
     [
       'an incomplete last line that is longer than the next value',
       '1\n20',
       ['1\n', '2\n'],
-      '/learn1:2: the file has "20" here, but this learner learned "2"',
+      'line 2 of /learn1 is "20", but this learner learned "2"',
     ],
   ])('%s', async (_, before, learned, place) => {
     writeFileSync(file, before);

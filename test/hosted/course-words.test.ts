@@ -100,9 +100,9 @@ describe('a folder is read before anything in it is started', () => {
 
 test('an EOFError gets the hint that under paxos-tui, your program cannot ask for input', () => {
   expect(lastErrorText('EOFError: EOF when reading a line')).toMatch(
-    /\(under paxos-tui, your program cannot ask a user for input\)$/,
+    /\. Under paxos-tui, your program cannot ask a user for input$/,
   );
-  expect(lastErrorText('KeyError: 3')).toBe('; its last output: KeyError: 3');
+  expect(lastErrorText('KeyError: 3')).toBe('. Its last output was "KeyError: 3"');
   expect(lastErrorText('')).toBe('');
 });
 

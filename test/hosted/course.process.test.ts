@@ -93,7 +93,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
       1,
       /needs-quorum: l\d learned "\d+" without a quorum\. A quorum needs 2 acceptors, but too few acceptors /,
     ],
-    ['ends', [], 3, /a\d failed to start: acceptor.sh ended with code 1 .* its last output: ModuleNotFoundError/],
+    ['ends', [], 3, /a\d failed to start: acceptor.sh ended with code 1 .* Its last output was "ModuleNotFoundError/],
     ['deaf', [], 3, /a\d did not start listening for multicast messages within \d+ s/],
   ] as const;
   test.each(programs.filter(isForEachRun))('%s %j', async (way, rest, expected, sentence) => {

@@ -59,13 +59,19 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
       ['--', 'answers-otherwise'],
       /expected "type": "echo_ok", found "echo"/,
     ],
-    ['a greeting on standard output', 'misfit.mjs', 'echo', ['--', 'greets'], /n\d: not JSON: Hello, I am a node!/],
+    [
+      'a greeting on standard output',
+      'misfit.mjs',
+      'echo',
+      ['--', 'greets'],
+      /n\d: not JSON\. The line was: Hello, I am a node!/,
+    ],
     [
       'threads that print at the same time',
       'misfit.mjs',
       'echo',
       ['--', 'interlaces'],
-      /n\d: two messages in one line, perhaps because two threads printed at the same time: \{"src"/,
+      /n\d: two messages in one line, perhaps because two threads printed at the same time\. The line was: \{"src"/,
     ],
   ])('%s', async (_name, program, workload, rest, sentence) => {
     const { code, stdout } = await host(program, workload, ...rest);
@@ -160,7 +166,7 @@ test.runIf(hasPython)(
         runWith('--bin env -- PYTHONUNBUFFERED=1 python3'),
       ]);
       expect(silent.text).toMatch(
-        /printed nothing\. .* flush the output .*\. You have set .* PYTHONUNBUFFERED, .* does not pass/,
+        /printed nothing\. .* flush the output .*\. Setting PYTHONUNBUFFERED .* does not pass/,
       );
       expect(silent.code).toBe(3);
       expect(asked.code).toBe(0);
@@ -175,20 +181,20 @@ describe.concurrent('misbehaving programs are reported', () => {
     [
       'ends-in-colour',
       3,
-      /n0 ended with code 3 before it answered the "init" message; its last output: \\x1b\[2Jpanic/,
+      /n0 ended with code 3 before it answered the "init" message\. Its last output was "\\x1b\[2Jpanic/,
     ],
     [
       'ends-at-once',
       3,
-      /n0 ended with code 3 before it answered the "init" message; its last output: I have no configuration/,
+      /n0 ended with code 3 before it answered the "init" message\. Its last output was "I have no configuration/,
     ],
     [
       'asks-people',
       3,
-      /n0 did not answer the "init" message within 10 s; it printed "Your name: " without a line break at the end/,
+      /n0 did not answer the "init" message within 10 s\. It printed "Your name: " and may be waiting for a user/,
     ],
-    ['forgets-line-ends', 3, /it printed "\{.*init_ok.*" without a line break at the end: end each message with \\n/],
-    ['is-silent', 3, /n0 did not answer the "init" message within 10 s; it printed nothing\. .* flush the output/],
+    ['forgets-line-ends', 3, /without a line break\. End each message with \\n\. The message was: \{.*init_ok/],
+    ['is-silent', 3, /n0 did not answer the "init" message within 10 s\. It printed nothing\. .* flush the output/],
     ['says-nobody', 3, /n\d sends a message to "n99", but no node, client or service has that name/],
     ['escapes', 0, /\\x1b\[2J\\x1b\]0;mine\\x07 red/],
     ['storms', 0, /n\d sends? [\d,]+ messages a second, nearly all "hello".*: check for a loop that sends/],

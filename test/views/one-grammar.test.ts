@@ -42,7 +42,8 @@ function inHunt(line: string): string {
 
 const notAtPrompt = (line: string): string =>
   `"${line}" does not work here: only a scenario can choose whether a disk write survives a crash.`;
-const notInHunt = (line: string): string => `"${line}" does not work here: a hunt can only kill and restart nodes`;
+const notInHunt = (line: string): string =>
+  `"${line}" does not work here: "paxos-tui hunt" can only kill and restart nodes`;
 const invalidStep = expect.stringContaining('is not a valid step; the steps are');
 
 test.each([

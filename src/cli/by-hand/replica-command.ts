@@ -22,8 +22,9 @@ Choosing an app:
 Files that replica 0 writes:
   logs/learner0.txt  the chat messages
   disks/replica0/    its "disk": a folder with its promises and votes
-  To move both folders, use --log-dir: "--log-dir out/logs" writes to out/logs/
-  and out/disks/. To choose the folder of the disk separately, use --storage.
+  Use --log-dir to choose another folder for the chat messages. The folder
+  disks/ is created next to that folder, unless you place the disk elsewhere
+  with --storage.
 
 Restarting a replica:
   Run the same command again. The replica reads its promises from its disk.
@@ -40,7 +41,7 @@ Examples:
 Exit codes:
   0 stopped by ctrl-c or a signal
   2 bad usage or input, or the port or the disk cannot be opened
-  70 the disk failed, or an internal error
+  70 the disk failed, or an internal error occurred
 `;
 
 /** Adds the command. `setExitCode` is called when the command has ended. */
@@ -96,7 +97,7 @@ export function addHostsCommands(
   program
     .command('hosts')
     .description('print an ssh script, Docker Compose file or Kubernetes file that starts all replicas')
-    .argument('<file>', 'file that lists the replicas, one per line, as a host and a port')
+    .argument('<file>', 'a list of the replicas, one per line, such as "lab-1 10000"')
     .addOption(
       new Option('--print <tool>', 'what to print: an ssh script, a Docker Compose file or a Kubernetes file')
         .choices(['ssh', 'compose', 'kubernetes'])

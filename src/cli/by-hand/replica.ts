@@ -171,8 +171,8 @@ function createDelayedPrinter() {
 
 /** Explains how a member with a new disk becomes a voter again. */
 const rejoinAdvice = (id: number): string =>
-  'To vote again, the replica must be removed from the cluster and then added with its new disk. ' +
-  `To do both, type "members remove ${id} add ${id}" in a client`;
+  `To let the replica vote again, type "members remove ${id} add ${id}" in a client. ` +
+  'That command removes the replica from the cluster, and adds it back with its new disk';
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
@@ -182,9 +182,11 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
       const log = path.join(diskFolder ?? '', 'paxos.log');
       const move = shellQuoted(['mv', log, `${log}.damaged`]);
       return (
-        `${message}. The disk is damaged, so the replica may have forgotten its promises. ` +
-        `Move the damaged file away with "${move}". Then restart the replica, which will have an empty disk. ` +
-        rejoinAdvice(id)
+        `${message}\n` +
+        'The replica cannot start from this file, because some of its promises may be lost. To recover:\n' +
+        `1. Move the file away: ${move}\n` +
+        '2. Start the replica again. It will have a new, empty disk\n' +
+        `3. ${rejoinAdvice(id)}`
       );
     }
     case 'other version':

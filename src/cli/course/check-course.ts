@@ -65,7 +65,7 @@ async function unreadableReason(name: string): Promise<string | null> {
   try {
     const found = await stat(name);
     if (found.isDirectory()) return 'this is a folder; expected a file with one value in each line';
-    return found.size > constants.MAX_STRING_LENGTH ? `is too large: ${found.size} bytes` : null;
+    return found.size > constants.MAX_STRING_LENGTH ? `the file is too large to read (${found.size} bytes)` : null;
   } catch (error) {
     const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';
     return isAbsent ? 'there is no such file' : `cannot be read: ${errorReason(error)}`;

@@ -8,9 +8,9 @@ import type { Installation } from '../basics/installation.js';
 import type { RunOptions } from '../basics/run-options.js';
 
 const kitHelpText = `
-Fills the given folder with a Paxos program and four scripts that start it:
-acceptor.sh, proposer.sh, learner.sh and client.sh. The extra script learn.sh
-does the same as learner.sh. Run a script as ./ROLE.sh ID CONFIG.
+Writes a Paxos program to the given folder, with a start script for each role:
+acceptor.sh, proposer.sh, learner.sh (also named learn.sh) and client.sh.
+Run a script as ./ROLE.sh ID CONFIG.
 
 You can copy the folder to any machine with Node.js. If you run course-kit again
 on the same folder, it overwrites these files.
@@ -27,8 +27,8 @@ export function addCourseCommands(
 ): void {
   program
     .command('course')
-    .description('run one client, proposer, acceptor or learner of the course project on atomic broadcast')
-    .argument('[words...]', 'a role, an id and a config file, such as "acceptor 1 paxos.conf"; options may follow')
+    .description('run one process of the atomic broadcast project: a client, proposer, acceptor or learner')
+    .argument('[arguments...]', 'ROLE ID CONFIG, such as "acceptor 1 paxos.conf", followed by any options')
     .allowUnknownOption()
     .addHelpText('after', `\n${courseHelp(null).replace(/^usage: /, 'Arguments in detail:\n  ')}`)
     .action(async (words: readonly string[]) => {

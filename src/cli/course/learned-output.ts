@@ -106,8 +106,8 @@ export function openLearnedValuesFile(path: string, fail: (reason: string) => vo
     const other = findDifference(file, bytes, known, bytesLearned);
     if (other !== null) {
       stopWithReason(
-        `${path}:${linesLearned + other.line}: ${other.description}. The file is probably from an earlier run; ` +
-          'choose a new file with --out',
+        `line ${linesLearned + other.line} of ${path} ${other.description}. ` +
+          'The file is probably from an earlier run; choose a new file with --out',
       );
       return;
     }
@@ -153,7 +153,7 @@ function findDifference(
   const line = ours?.findIndex((text, index) => text !== theirs?.[index]) ?? 0;
   return {
     line: line + 1,
-    description: `the file has ${quoteLine(theirs?.[line])} here, but this learner learned ${quoteLine(ours?.[line])}`,
+    description: `is ${quoteLine(theirs?.[line])}, but this learner learned ${quoteLine(ours?.[line])}`,
   };
 }
 

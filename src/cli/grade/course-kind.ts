@@ -50,7 +50,7 @@ const courseTests = {
     planOverrides: { acceptors: runningOfThreeAcceptors(1), timeLimitMs: 5_000 },
   },
   'own-loss': {
-    about: 'each receiver loses 10% of its messages, independently',
+    about: 'each receiver loses a different 10% of the multicasts',
     values: 100,
     planOverrides: { rules: [{ ...noFault, lossRatio }] },
   },

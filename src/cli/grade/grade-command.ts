@@ -17,7 +17,7 @@ The tests are:
   run            each of two clients sends 100 values
   run-1000       each of two clients sends 1,000 values
   loss           10% of the multicasts are lost, and reach no receiver
-  own-loss       each receiver loses 10% of its messages, independently
+  own-loss       each receiver loses a different 10% of the multicasts
   catch-up       one learner starts late and must learn the earlier values
   2-acceptors    only two of the three acceptors are started
   1-acceptor     only one of three acceptors runs: learners must learn nothing
@@ -31,7 +31,7 @@ Each submission is one program, which is started once per node (see
 that clients send. List the program files on the command line. If you list
 folders instead, --bin names the program in each folder.
 
-A single program gets the test "calm" (no faults), and one test for each fault:
+The test "calm" injects no faults. Each other test injects one kind of fault:
 
   delay, loss, partition, pause, kill
 
@@ -81,7 +81,7 @@ export function addGradeCommand(
     .addOption(
       new Option(
         '-w, --workload <name>',
-        'grade single programs instead of course projects, using this workload (see below)',
+        'grade programs written for "paxos-tui host"; the workload is the kind of requests that clients send to them',
       ).choices(hostedWorkloads),
     )
     .option('--bin <file>', 'the name of the program in each folder')
@@ -96,7 +96,7 @@ export function addGradeCommand(
       '--config <file>',
       "config file with the multicast addresses (default: paxos.conf in the submission's folder, or in its parent)",
     )
-    .option('--may-leave', 'run even if no isolated network can be created; messages may then reach other computers')
+    .option('--may-leave', 'run even if multicast messages might leave this machine and reach other computers')
     .addHelpText('after', helpText)
     .action(async (submissions: readonly string[], own: GradeCommandOptions) => {
       const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;

@@ -269,10 +269,9 @@ export async function runWithRetries({
 }
 
 function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attempt {
-  const [busy, all] = [busyMs, passedMs].map((ms) => Math.round(ms / 1_000));
   const reason =
     `${attempt.reason}. The test gets no verdict, because other software was slowing this machine down ` +
-    `for ${busy} s of the test's ${all} s`;
+    `for ${Math.round((100 * busyMs) / passedMs)}% of the time`;
   return { ...attempt, state: 'too busy', reason };
 }
 

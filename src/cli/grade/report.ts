@@ -66,7 +66,7 @@ function formatFailures({ name, problem, results }: Grade): readonly string[] {
     name,
     ...(problem === null ? [] : [`  ${problem}`]),
     ...failed.flatMap(([test, { reason, recording }]) => [
-      `  ${test}: ${reason}`,
+      `  test "${test}": ${reason}`,
       ...(recording === null ? [] : [`    paxos-tui replay ${shellQuoted([recording])}`]),
     ]),
     ...remarks.map((remark) => `  also: ${remark}`),

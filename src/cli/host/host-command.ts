@@ -133,7 +133,7 @@ export function addHostCommand(
     .option('--time-limit <seconds>', 'how long clients send requests (default with --headless: 60 s)', parseSeconds)
     .option('--rate <n>', 'requests per second, summed over all clients', parseRate, 5)
     .addOption(
-      new Option('--concurrency <n>', 'number of clients, such as 10; write "4n" for four per node')
+      new Option('--concurrency <n>', 'number of clients, such as 10; "4n" means four per node, "1n" one per node')
         .argParser(parseConcurrency)
         .default({ count: 1, isEach: true }, '1n'),
     )
@@ -165,7 +165,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--topology <name>',
-        'for the broadcast workload: how the nodes are arranged; a "topology" message tells each node its neighbours',
+        'with -w broadcast: which nodes are neighbours. Each node gets its neighbours in a "topology" message',
       )
         .choices(topologyNames)
         .default('grid'),
@@ -214,7 +214,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--acceptors <n>',
-        'with --course: how many acceptors to start, such as 2 (two out of three) or 2/5 (two out of five)',
+        'with --course: how many of the three acceptors to start; for a cluster of five acceptors, write 2/5 to start two',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
@@ -227,7 +227,7 @@ export function addHostCommand(
     )
     .option(
       '--may-leave',
-      'with --course: run even if no isolated network can be created; messages may then reach other computers',
+      'with --course: run even if multicast messages might leave this machine and reach other computers',
     )
     .addHelpText('after', helpText)
     .action(async (programArguments: readonly string[], own: HostCommandOptions, command: Command) => {

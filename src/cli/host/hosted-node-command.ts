@@ -20,8 +20,9 @@ three kinds of faults.
   paxos-tui host --bin ./paxos-node -w lin-kv --nemesis partition,kill,pause
 
 Exit codes:
-  0 the input ended   2 bad usage or input, or the disk cannot be opened
-  70 the disk failed, or an internal error
+  0 the input ended
+  2 bad usage or input, or the disk cannot be opened
+  70 the disk failed, or an internal error occurred
 `;
 
 export function addNodeCommand(program: Command, setExitCode: (code: number) => void): void {
@@ -31,7 +32,7 @@ export function addNodeCommand(program: Command, setExitCode: (code: number) => 
     .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
     .option(
       '--script <file>',
-      'only write a start script for the node; some test tools need a program without arguments',
+      'write a script that starts the node, then exit. Give the script to a test tool as the program to test',
     )
     .addHelpText('after', helpText)
     .action(async (options: HostedNodeOptions) => {

@@ -220,17 +220,18 @@ const quoteJsonWord = (value: unknown): string =>
     ),
   );
 
+const missingKeyError: MessageBody = { type: 'error', code: 20, text: 'the key does not exist' };
+
 function replyBodyOf({ type }: MessageBody, result: string): MessageBody {
   if (type === 'read') {
     const words = parseWords(result);
     const [value = null] = typeof words === 'string' ? [] : words;
-    if (value === null) return { type: 'error', code: 20, text: 'the key does not exist' };
+    if (value === null) return missingKeyError;
     return { type: 'read_ok', value: parseExactJson(value) };
   }
   if (result === 'ok') return { type: `${type}_ok` };
   if (type !== 'cas') return { type: 'error', code: 12, text: result };
-  const isMissing = result === 'no: the value is (none)';
-  return { type: 'error', code: isMissing ? 20 : 22, text: result };
+  return result === 'no: the value is (none)' ? missingKeyError : { type: 'error', code: 22, text: result };
 }
 
 /** Writes a wrapper script that starts the node, for harnesses that cannot pass arguments to a program. */
@@ -252,7 +253,7 @@ function writeStartScript(file: string, disk: string | undefined): number {
     printNotice(
       `--disk ${disk} is an absolute path, so all tests use the same folder. ` +
         'A test may fail on data that an earlier test left there. ' +
-        'Use a relative path: "paxos-tui host" starts each node in a new, empty folder',
+        'Use a relative path, so that each test under "paxos-tui host" starts with empty disks',
     );
   }
   return exitCodes.success;

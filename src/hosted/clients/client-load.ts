@@ -180,7 +180,7 @@ export class ClientLoad {
         run.note(
           'info',
           'the nodes still give different answers to the final read. ' +
-            `The clients will retry until the answers agree, or until no answer has changed for ${seconds} s`,
+            `The clients will read again until the nodes agree. They give up if no answer changes for ${seconds} s`,
         );
       }
       before = texts;

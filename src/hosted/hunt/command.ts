@@ -93,7 +93,11 @@ export function parseSchedule(text: string): ParsedSchedule {
 }
 
 function parseCommand(line: string): ParseResult<HuntCommand> {
-  const fault = parseProcessCommand(line.split(/\s+/), ['kill', 'restart'], 'a hunt can only kill and restart nodes');
+  const fault = parseProcessCommand(
+    line.split(/\s+/),
+    ['kill', 'restart'],
+    '"paxos-tui hunt" can only kill and restart nodes',
+  );
   if (fault !== null) return fault.ok ? parsedValue({ type: fault.value.action, node: fault.value.name }) : fault;
   const command = parseOtherCommand(line);
   return command === null

@@ -30,7 +30,7 @@ import {
   sendFromHost,
   sendInit,
 } from '../programs/init.js';
-import { invalidLineText } from '../programs/line.js';
+import { invalidLineReport, invalidLineText } from '../programs/line.js';
 import { createProgramOutput, lastErrorText } from '../programs/program-output.js';
 import { exitText, Program } from '../programs/program.js';
 import { type NetworkParticipant, readyEvent, TraceReporter } from '../programs/trace-reports.js';
@@ -312,7 +312,7 @@ export class HuntedCluster {
       participants: this.#participants,
       onInvalidLine: (text, problem) => {
         this.#happened.push(`${node.name} prints ${invalidLineText(text, problem)}`);
-        return `${problem}: ${text}`;
+        return invalidLineReport(text, problem);
       },
       onHostMessage: ({ type }) => {
         if (type === 'init_ok') node.onInitialized();

@@ -1,7 +1,7 @@
 /** The `init` message, which tells a hosted program its name. Also explains why a program did not answer it. */
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import type { StartFailure } from './hosted-programs.js';
-import { messageLine } from './line.js';
+import { invalidLineReport, messageLine } from './line.js';
 import { readFirstLine } from './program-file.js';
 import { truncateText } from '../../views/words/printable.js';
 import { lastErrorText } from './program-output.js';
@@ -46,7 +46,7 @@ export function initFailureOf(
   }
   const seconds = initTimeoutMs / 1_000;
   const hint = initFailureHint(node, program);
-  const reason = `${node.name} did not answer the "init" message within ${seconds} s; ${hint}${lastError}`;
+  const reason = `${node.name} did not answer the "init" message within ${seconds} s. ${hint}${lastError}`;
   return { reason, problem: 'late' };
 }
 
@@ -58,17 +58,19 @@ const missingShebangText =
 function initFailureHint({ hasPrinted, firstInvalidLine }: PrintedOutput, program: Program): string {
   if (firstInvalidLine !== null) {
     const { problem, text } = firstInvalidLine;
-    return `it printed an invalid line: ${problem}. The line was: ${truncateText(text, quoteLengthMax)}`;
+    return `It printed an invalid line: ${invalidLineReport(truncateText(text, quoteLengthMax), problem)}`;
   }
-  if (hasPrinted) return 'it printed messages, but not the expected reply (init_ok)';
+  if (hasPrinted) return 'It printed messages, but not the expected reply (init_ok)';
   const begun = program.unfinishedLine();
   if (begun === '') {
     const advice = 'flush the output after each line';
-    return `it printed nothing. Perhaps its output is stuck in a buffer: ${advice}${program.bufferedOutputHint()}`;
+    return `It printed nothing. Perhaps its output is stuck in a buffer: ${advice}${program.bufferedOutputHint()}`;
   }
-  const advice = begun.trimStart().startsWith('{')
-    ? 'end each message with \\n'
-    : 'your program cannot prompt for input here, since its standard input carries messages';
-  const text = JSON.stringify(truncateText(begun, quoteLengthMax));
-  return `it printed ${text} without a line break at the end: ${advice}`;
+  const text = truncateText(begun, quoteLengthMax);
+  if (begun.trimStart().startsWith('{'))
+    return `It printed a message without a line break. End each message with \\n. The message was: ${text}`;
+  return (
+    `It printed ${JSON.stringify(text)} and may be waiting for a user to type. ` +
+    'Remove any such prompt: your program receives only JSON messages on standard input'
+  );
 }

@@ -28,6 +28,9 @@ export const messageLine = (src: string, dest: string, bodyText: string): string
 export const invalidLineText = (text: string, problem: string): string =>
   `the line "${text}", which is not a valid message (${problem})`;
 
+/** Says what is wrong with an invalid line, and then quotes the line. */
+export const invalidLineReport = (text: string, problem: string): string => `${problem}. The line was: ${text}`;
+
 export function parseProgramLine(text: string, isParticipant: (name: string) => boolean): ParsedLine {
   let value: unknown;
   try {
@@ -44,9 +47,10 @@ export function parseProgramLine(text: string, isParticipant: (name: string) => 
   if (!isObject(value)) return invalidLine('not a JSON object');
   const { src, dest, body } = value;
   if (typeof dest !== 'string') return invalidLine('no "dest"');
-  if (!isObject(body)) return invalidLine('"body" is not an object');
+  if (!isObject(body)) return invalidLine('the field "body" is not a JSON object');
   if (typeof src !== 'string') return invalidLine('no "src"');
-  if (!isParticipant(src)) return invalidLine(`"src" is ${JSON.stringify(src)}, but no node or client has that name`);
+  if (!isParticipant(src))
+    return invalidLine(`the field "src" is ${JSON.stringify(src)}, but no node or client has that name`);
   return { ok: true, src, dest, body, text: bodyTextOf(text, value) };
 }
 

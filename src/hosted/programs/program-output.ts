@@ -43,13 +43,13 @@ const isStackFrame = (line: string): boolean => stackFramePatterns.some((frame) 
 const missingInputPattern = /\bEOFError\b|\bNo line found\b|\bEOF when reading\b/;
 
 /**
- * Returns a suffix such as "; its last output: ..." for an error message about a failed program. Returns '' if `line`
- * is empty.
+ * Returns a suffix such as ". Its last output was ..." for an error message about a failed program. Returns '' if
+ * `line` is empty.
  */
 export function lastErrorText(line: string): string {
   if (line === '') return '';
-  const advice = missingInputPattern.test(line) ? ' (under paxos-tui, your program cannot ask a user for input)' : '';
-  return `; its last output: ${line}${advice}`;
+  const advice = missingInputPattern.test(line) ? '. Under paxos-tui, your program cannot ask a user for input' : '';
+  return `. Its last output was "${line}"${advice}`;
 }
 
 export function createProgramOutput(options: {

@@ -204,7 +204,7 @@ export class Program {
     if ((process.env[flushVariable] ?? '') === '' || !this.#runsPython()) return '';
     return (
       '. In Python, use print(..., flush=True). ' +
-      `You have set the environment variable ${flushVariable}, but paxos-tui does not pass it to your program`
+      `Setting ${flushVariable} in your shell does not help, because paxos-tui does not pass that variable on`
     );
   }
 

@@ -72,7 +72,7 @@ export class TrafficMonitor {
     const floods = [...this.#sent].filter(([name, { count }]) => perSecond(count) > limit && !this.#reported.has(name));
     const words = (senders: readonly (readonly [string, SentMessageCounts])[]): string => {
       const all = perSecond(senders.reduce((sum, [, { count }]) => sum + count, 0));
-      const asked = requests === 0 ? '' : `, while clients send ${formatQuantity(requests, 'request')}`;
+      const asked = requests === 0 ? '' : `, while clients send ${formatQuantity(requests, 'request')} a second`;
       return `${formatThousands(all)} messages a second${mainMessageTypeText(senders)}${asked}`;
     };
     this.#latestText = words([...this.#sent]);
@@ -88,7 +88,7 @@ export class TrafficMonitor {
 
   /**
    * Describes the traffic of the last second, such as: 9,400 messages a second, mostly "gossip", while clients send 100
-   * requests.
+   * requests a second.
    */
   trafficText(): string {
     return this.#latestText;

@@ -86,7 +86,7 @@ function handleRequest<Node extends ProgramNode>(
   const { run, network, preset, programs } = options;
   if (run.isClosed) return requestRejected('the run has ended');
   if (isNodeFault(request))
-    return requestRejected('this fault does not work on your own program; kill or pause it instead');
+    return requestRejected('this fault does not work on your own program; kill or pause the node instead');
   switch (request.type) {
     case 'kill':
     case 'stop':

@@ -41,6 +41,7 @@ import {
   sendFromHost,
   sendInit,
 } from '../programs/init.js';
+import { invalidLineReport } from '../programs/line.js';
 import { createNemesis, runNemesis } from './nemesis.js';
 import { type HostedEnvelope, HostedNetwork } from '../clients/network.js';
 import { type HostedRunPlan, presetOfPlan, topologyRequest } from './plan.js';
@@ -191,7 +192,7 @@ class HostedSession {
       },
       restart: (node, wipe) => this.#restart(node, wipe),
       propose: (value, client) => this.#sendTypedRequest(value, client),
-      loadRefusalReason: 'the clients already send requests automatically: set the rate with --rate',
+      loadRefusalReason: 'you cannot change the load during this run; set it at the start with --rate',
     });
   }
 
@@ -287,7 +288,7 @@ class HostedSession {
     const envelopes = readOutput(this.#run.traceReporter, node, lines, {
       participants: this.#participants,
       onInvalidLine: (text, problem) =>
-        this.#countInvalidLine(node) ? `${problem}: ${truncateText(text, quoteLengthMax)}` : null,
+        this.#countInvalidLine(node) ? invalidLineReport(truncateText(text, quoteLengthMax), problem) : null,
       onHostMessage: ({ type, in_reply_to }) => {
         if (type === 'init_ok' && in_reply_to === 1) node.onInitialized();
       },
@@ -388,7 +389,7 @@ class HostedSession {
     }));
     if (mayFaultsBlockRequests(this.#network.faultSettings, states)) return;
     const advice = 'Try fewer nodes or a lower --rate, or change your program to resend messages less often';
-    this.#run.noteProcessorShortage(`. They send ${this.#traffic.trafficText()}. ${advice}`);
+    this.#run.noteProcessorShortage(`. The nodes send ${this.#traffic.trafficText()}. ${advice}`);
   }
 
   #watchTraffic(): void {

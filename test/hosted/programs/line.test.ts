@@ -21,9 +21,9 @@ test.each([
   [message + message, 'two messages in one line, perhaps because two threads printed at the same time'],
   [`{"a":"}{\\""}}{"b`, 'not JSON'],
   ['{"src":"n0","body":{}}', 'no "dest"'],
-  ['{"src":"n0","dest":"c1","body":"x"}', '"body" is not an object'],
+  ['{"src":"n0","dest":"c1","body":"x"}', 'the field "body" is not a JSON object'],
   ['{"dest":"c1","body":{}}', 'no "src"'],
-  ['{"src":"n7","dest":"c1","body":{}}', '"src" is "n7", but no node or client has that name'],
+  ['{"src":"n7","dest":"c1","body":{}}', 'the field "src" is "n7", but no node or client has that name'],
 ])('%s is not a message: %s', (text, problem) => {
   expect(parseProgramLine(text, isKnown)).toEqual({ ok: false, problem });
 });

@@ -19,7 +19,7 @@ function toldIn(nodes: number, seconds: readonly Second[], type: (index: number)
 
 test('a node that sends in a loop is named in a single warning', () => {
   const second = { requests: 20, n1: 40, n2: 9_000 };
-  const text = 'n2 sends 9,000 messages a second, nearly all "hello", while clients send 20 requests';
+  const text = 'n2 sends 9,000 messages a second, nearly all "hello", while clients send 20 requests a second';
   expect(toldIn(3, [second, second]).told).toEqual([
     `${text}. That is a lot: check for a loop that sends without pausing`,
     null,
@@ -36,8 +36,10 @@ test.each([
 test('the traffic summary names the most common message type', () => {
   const second = { requests: 100, n1: 300, n2: 300 };
   expect(toldIn(25, [second], (index) => (index % 4 === 0 ? 'ok' : 'gossip')).words).toBe(
-    '600 messages a second, mostly "gossip", while clients send 100 requests',
+    '600 messages a second, mostly "gossip", while clients send 100 requests a second',
   );
   // No type is named if every message has a different one.
-  expect(toldIn(25, [second], (index) => index).words).toBe('600 messages a second, while clients send 100 requests');
+  expect(toldIn(25, [second], (index) => index).words).toBe(
+    '600 messages a second, while clients send 100 requests a second',
+  );
 });
