@@ -13,17 +13,17 @@ Without an argument, the dashboard connects to your running cluster. If you have
 several clusters, choose one from the list, or give its address as the argument.
 
 If you started the nodes yourself, give their config file with --config. The
-file can have any name. It lists one of the following:
-  - the addresses of the replicas, as for "paxos-tui replica"
-  - one multicast address for each role, as for "paxos-tui course"
+file can have any name. Use the same file that you gave to "paxos-tui replica"
+or "paxos-tui course".
 
 You can start the nodes and the dashboard in any order. The nodes find the
 dashboard within a second or so, and keep running when you close the dashboard.
 With --key, nodes on other hosts can also reach the dashboard, over TCP.
 
 General options that also apply:
-  --app <app>  the app that the replicas run; only used with --config (default:
-               the app of a replica that runs on this host, otherwise chat)
+  --app <app>  with --config: the app that the replicas run. By default, the
+               dashboard uses the app of a replica on this host. If there is
+               no such replica, it assumes chat.
 
 Examples:
   paxos-tui attach

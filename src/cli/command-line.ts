@@ -44,15 +44,17 @@ Examples:
   paxos-tui run3 --json > run3.ndjson  save a recording, one event per line
 
 Exit codes:
-  0 the run had the outcome that its preset expects, such as a decision
-  1 a property (a rule that Paxos must never break) was violated
-  2 bad usage or input
-  3 the run did not have the expected outcome
-  4 the run could not be fully checked
-  5 "paxos-tui check" repeated a recorded run and got different steps
-  70 an internal error
-  129, 130, 143 ended by a signal
-  141 the output pipe was closed
+  0    the run had the outcome that its preset expects, such as a decision
+  1    the run violated a property: a rule that Paxos must never break
+  2    bad usage or input
+  3    the run did not have the expected outcome
+  4    the run could not be fully checked
+  5    the replay of a run differs from its recording (only "paxos-tui check")
+  70   paxos-tui had an internal error
+  129  the terminal was closed (SIGHUP)
+  130  you pressed ctrl-c (SIGINT)
+  141  the output pipe was closed
+  143  another process stopped paxos-tui (SIGTERM)
 `;
 
 /** Runs the command line. Resolves to the exit code. */
@@ -130,7 +132,7 @@ function usageErrorText(
   if (code === 'commander.missingMandatoryOptionValue') {
     const options = program.commands.find((command) => command.name() === word)?.options ?? [];
     const { long, argChoices } = options.find(({ flags }) => message.includes(`'${flags}'`)) ?? {};
-    if (argChoices !== undefined) return `missing ${long}: give one of ${argChoices.join(', ')}`;
+    if (argChoices !== undefined) return `add the option ${long} with one of these values: ${argChoices.join(', ')}`;
   }
   const [first = '', ...rest] = message.replace(/^error: /, '').split('\n');
   const hint = rest.map((line) => line.replace(/^\(Did you mean (.*)\?\)$/, '; did you mean $1?')).join('');
@@ -190,7 +192,7 @@ function createProgram(version: string): Command {
     .addOption(
       new Option(
         '--netem <where>',
-        'simulate message loss with firewall rules (needs root, and a preset that uses multicast)',
+        'let the firewall of the kernel drop the lost messages; needs root and a preset that uses multicast',
       ).choices(['kernel']),
     )
     .addOption(

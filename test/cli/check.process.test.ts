@@ -76,9 +76,7 @@ describe('a recording', () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/^.*whole\.ndjson: run3, seed 2, \d+ records of 9 nodes\ndecided: decree 0 = \d+\n\n/);
     expect(stdout.match(/^holds {5}\S+ +\S/gm)).toHaveLength(propertyCount);
-    expect(stdout).toMatch(
-      /\n\nreplay: paxos-tui ran \d+ recorded steps again, and got the recorded results\n\nsafety/,
-    );
+    expect(stdout).toMatch(/\n\nreplay: paxos-tui ran \d+ recorded steps again, and got the same results\n\nsafety/);
     expect(stdout).toMatch(/\n\nsafety holds: no property was violated\n$/);
   });
 
@@ -87,8 +85,12 @@ describe('a recording', () => {
     expect(code).toBe(1);
     expect(stdout).toMatch(/^VIOLATED {2}learned-means-chosen {5}\S.*\n {12}\d+\.\d{3} s: .*\n {12}\d+\.\d{3} s: /m);
     expect(stdout).toMatch(/^safety is VIOLATED: \d+ violations?$/m);
-    expect(stdout).toMatch(/^replay: .* The first difference .* step of l\d at .*"incarnation":1 and "sequence":\d+$/m);
-    expect(stdout).toMatch(/^ {2}- has votes from a quorum in ballot .* is decided\n {2}\+ \(nothing\)$/m);
+    expect(stdout).toMatch(
+      /^replay: .*\n {2}The first difference .* step of l\d at .*\n(?: {4}in the .*\n)+.*"incarnation":1 and "sequence":\d+$/m,
+    );
+    expect(stdout).toMatch(
+      /^ {4}in the recording: has votes from a quorum in ballot .* is decided\n {4}in the replay: {4}\(nothing\)$/m,
+    );
   });
 
   test('with a gap makes all properties unknown, with exit code 4', async () => {
@@ -155,7 +157,7 @@ describe('a recording with one harmless fact changed', () => {
     await change(true);
     const { code, stdout } = await run('check', file);
     expect(code).toBe(5);
-    expect(stdout).toMatch(/^replay: .*\. Either the recording was edited, or .* The first difference /m);
+    expect(stdout).toMatch(/^replay: .*\. Either the recording was edited, or .*\n {2}The first difference /m);
     expect(stdout).toMatch(/\nthe recording cannot be trusted: [^\n]*\n$/);
     const junit = await run('check', file, '--junit');
     expect(junit.code).toBe(5);
@@ -167,7 +169,7 @@ describe('a recording with one harmless fact changed', () => {
     const { code, stdout } = await runHere('check', file);
     expect(code).toBe(0);
     expect(stdout).toMatch(
-      /^replay: .*\. The cause may be that another version of paxos-tui wrote the recording\. The first difference /m,
+      /^replay: .*\. Perhaps another version of paxos-tui wrote the recording\.\n {2}The first difference /m,
     );
   });
 });

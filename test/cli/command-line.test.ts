@@ -94,12 +94,11 @@ test.each<readonly [words: string, sentence: string]>([
   ['explore --duplicate some', '--duplicate some: expected a whole number from 0 to 99, or the word "any"; see --help'],
   [
     'explore --loss --duplicate any',
-    '--loss does not work with "--duplicate any". Remove --loss. You do not need it, ' +
-      'because the search always includes runs in which messages never arrive',
+    'you cannot combine --loss with "--duplicate any". Leave out --loss; lost messages are explored anyway',
   ],
   [
     'explore --quirk answers-before-sync',
-    '"explore" cannot find the bug answers-before-sync, because the search assumes that disks are never slow ' +
+    'the search cannot find the bug "answers-before-sync", because "explore" assumes that disks are never slow ' +
       'and never lose data. To see the bug, run "paxos-tui gallery answers-before-sync"',
   ],
   [
@@ -113,26 +112,26 @@ test.each<readonly [words: string, sentence: string]>([
       'accept-respects-promise, one-value-per-ballot, learned-means-chosen',
   ],
   ['explore --log --learners 1', 'leave out --learners: in a replicated log, every replica is a learner'],
-  ['explore --log --loss', 'leave out --loss: with --log, the search always includes lost and duplicated messages'],
+  ['explore --log --loss', 'leave out --loss: in a replicated log, lost and duplicated messages are always explored'],
   ['explore --log --timers 1', 'leave out --timers: this option does not apply to a replicated log (--log)'],
   [
     'explore --quirk unites-runs',
-    '"explore" cannot find the bug unites-runs, because it does not support atomic broadcast. ' +
+    'the search cannot find the bug "unites-runs", because "explore" does not support atomic broadcast. ' +
       'To see the bug, run "paxos-tui gallery unites-runs"',
   ],
   [
     'explore --quirk executes-again',
-    'executes-again is a bug in the replicated log; add --log to explore that protocol',
+    'the bug "executes-again" occurs only in a replicated log; add --log to explore it',
   ],
   ['explore --log --proposers 4', '--proposers 4: expected at most 3 for 5 replicas'],
   [
     'explore --log --quirk forgets-promise',
-    'forgets-promise is a bug in single-decree Paxos; leave out --log to explore it',
+    'the bug "forgets-promise" occurs only in single-decree Paxos; leave out --log to explore it',
   ],
   [
     'explore --log --quirk joiner-votes',
-    '"explore" cannot find the bug joiner-votes, ' +
-      'because the bug is in a part of the protocol that the search does not run. ' +
+    'the search cannot find the bug "joiner-votes", ' +
+      'because "explore" does not run the code that has this bug. ' +
       'To see the bug, run "paxos-tui gallery joiner-votes"',
   ],
   ['explore --out ./none/x', `--out ./none/x: there is no folder ${path.resolve('none')}`],

@@ -211,7 +211,7 @@ describe('an invalid request is refused in one sentence with exit code 2', () =>
       'package.json is not a recording of a run. To make a recording, use --record, ' +
         'as in "paxos-tui run2 --record run.ndjson"',
     ],
-    [['why', decided, '7'], `${decided}: there is no decree 7: the run has only one decree, and its number is 0`],
+    [['why', decided, '7'], `${decided}: there is no decree 7: the run has only decree 0`],
     [['why', twoDecrees, '2'], `${twoDecrees}: there is no decree 2: the run's decrees are numbered 0 to 1`],
     [
       ['why', toldBy('decisions')],
@@ -219,7 +219,7 @@ describe('an invalid request is refused in one sentence with exit code 2', () =>
         'record again with --set trace=steps',
     ],
     [['why', decided, 'x'], 'expected the number of the decision to explain (0 or greater), found "x"'],
-    [['export', decided], 'missing --as: give one of text, mermaid, svg, shiviz, html'],
+    [['export', decided], 'add the option --as with one of these values: text, mermaid, svg, shiviz, html'],
     [['export', decided, '--as', 'png'], '--as png: expected one of text, mermaid, svg, shiviz, html; see --help'],
     [
       ['export', decided, '--as', 'svg', '--from', '1'],

@@ -139,10 +139,13 @@ describe('the summary', () => {
 
   test('names the goals that no seed reached, and says what that means after many seeds', () => {
     const duel = describeCoverageGoal('a duel');
-    const missing = `25 of 26 known corner cases of Paxos occurred in these runs. Never seen: ${duel}`;
-    expect(linesOf(1_000, duelless).slice(2)).toEqual([missing]);
-    expect(linesOf(1_001, duelless).slice(2)).toEqual([
-      missing,
+    const missing = [
+      '25 of 26 known corner cases of Paxos occurred in these runs. These did not occur:',
+      `  - ${duel}`,
+    ];
+    expect(linesOf(1_000, duelless).slice(3)).toEqual(missing);
+    expect(linesOf(1_001, duelless).slice(3)).toEqual([
+      ...missing,
       'not every corner case can occur in every cluster; for example, some need two proposers',
     ]);
   });
@@ -150,23 +153,24 @@ describe('the summary', () => {
   test('names only five missing goals after a few seeds, and all of them after many', () => {
     const reached = Object.fromEntries(Object.entries(all).slice(7));
     const seventh = describeCoverageGoal(singleDecreeCoverageGoals[6] ?? '');
-    expect(linesOf(10, reached)[2]).toMatch(/, and 2 more$/);
-    expect(linesOf(10, reached)[2]).not.toContain(seventh);
-    expect(linesOf(1_001, reached)[2]).toContain(seventh);
+    expect(linesOf(10, reached).at(-1)).toBe('  - and 2 more');
+    expect(linesOf(10, reached).join('\n')).not.toContain(seventh);
+    expect(linesOf(1_001, reached).join('\n')).toContain(seventh);
   });
 
   test('describes a missing goal in plain words if its name is unclear', () => {
     const { 'a wiped acceptor asked to vote': _wiped, ...others } = all;
-    expect(linesOf(1_000, others).slice(2)).toEqual([
-      '25 of 26 known corner cases of Paxos occurred in these runs. Never seen: ' +
-        'an acceptor that was asked to vote after it had lost its disk',
+    expect(linesOf(1_000, others).slice(3)).toEqual([
+      '25 of 26 known corner cases of Paxos occurred in these runs. These did not occur:',
+      '  - an acceptor that was asked to vote after it had lost its disk',
     ]);
   });
 
   test('is short if every goal was reached', () => {
     expect(linesOf(10_000, all)).toEqual([
       'run3, seeds 1 to 10000: 10,000 runs finished, no property was violated',
-      '20,000,000 events, 0 decrees; not checked: whether the same seed gives the same result twice',
+      'in total there were 20,000,000 events and 0 decrees',
+      'paxos-tui did not check whether the same seed gives the same result twice',
       '26 of 26 known corner cases of Paxos occurred in these runs',
     ]);
   });

@@ -36,8 +36,9 @@ test('--shrink prints the size before and after, then a scenario with its verdic
   );
   const [about = ''] = scenario.join('\n').split('\ncluster ');
   expect(about.replaceAll('\n# ', ' ')).toContain(
-    ' This is a shortened run of the preset "duel" with the bug "promises-any-ballot" under random faults (seed 1). ' +
-      `The original had ${sizes?.[1]}; this one has ${sizes?.[2]}.`,
+    ' This is a shortened run of the preset "duel" under random faults (seed 1). ' +
+      'The nodes have the bug "promises-any-ballot". ' +
+      `The original run had ${sizes?.[1]}. The shortened run has ${sizes?.[2]}.`,
   );
   const replay = replayScenario(scenario.join('\n'), createMachine);
   expect(replay).toMatchObject({ ok: true, text: scenario.join('\n') });

@@ -98,7 +98,7 @@ describe('one seed', () => {
     const file = path.join(folder, 'config.txt');
     writeFileSync(file, 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');
     const { code, stdout, stderr } = await runHere('sim', file);
-    expect(stderr).toContain("as if you had typed --set 'clients.0.lanes=[[hello]]'");
+    expect(stderr).toContain("adapt this option: --set 'clients.0.lanes=[[hello]]'");
     expect(stdout).toMatch(/^the expectation held: 1 operation answered, and all 3 running replicas applied 1 slot$/m);
     expect(code).toBe(0);
     const nobody = await runHere('sim', file, '--set', 'clients=0');
@@ -136,7 +136,7 @@ describe('many seeds', () => {
     expect(code).toBe(0);
     expect(stdout).toMatch(/^run3, seeds 1 to 4: 4 runs finished, no property was violated\n/);
     expect(stdout).toMatch(
-      /^[\d,]+ events, \d+ decrees; repeated every run, to check that the same seed gives the same result\n/m,
+      /^in total there were [\d,]+ events and \d+ decrees\npaxos-tui simulated every seed twice, to check that both runs are the same\n/m,
     );
     expect(stdout).toMatch(/^\d+ of \d+ known corner cases of Paxos occurred in these runs/m);
     // On a slow machine, a progress line may precede this summary.

@@ -211,7 +211,7 @@ export async function loadAllEntries(
       group: '',
       name: '',
       title: `${path.basename(name)}, ${timeText(savedAt, now)}`,
-      teaches: [`A ${kind} in this folder. ${description}`.trimEnd()],
+      teaches: [`This ${kind} file is in the current folder. ${description}`.trimEnd()],
       target:
         kind === 'scenario'
           ? ({ type: 'play', scenario: name } as const)

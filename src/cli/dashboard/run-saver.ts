@@ -151,7 +151,8 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   const commands = commandsFromTrace(records, configuration, wholeTrace);
   const script = withRemainingNodes({ quirks, log: null, hasElection: true, commands }, configuration);
   try {
-    const text = scenarioText(script, [`A run of ${preset.name}, seed ${preset.seed}.`], createMachine);
+    const comment = `The steps come from a run of the preset "${preset.name}" with seed ${preset.seed}.`;
+    const text = scenarioText(script, [comment], createMachine);
     return { text, note: formatQuantity(script.commands.length, 'command') };
   } catch {
     // The commands could not be replayed. Real processes may fire their timers in an order that a scenario cannot

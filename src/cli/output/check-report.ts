@@ -139,20 +139,18 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   const rest =
     skipped === 0
       ? ''
-      : `. Part of the recording is missing, so ${formatQuantity(skipped, 'step')} could not be run again`;
+      : `. It skipped ${formatQuantity(skipped, 'other step')}, because part of the recording is missing`;
   if (difference === null) {
-    return [
-      `replay: paxos-tui ran ${formatQuantity(steps, 'recorded step')} again, and got the recorded results${rest}`,
-    ];
+    return [`replay: paxos-tui ran ${formatQuantity(steps, 'recorded step')} again, and got the same results${rest}`];
   }
   const { node, incarnation, sequence, atMs, recorded, now } = difference;
-  const cause = isSame ? coreMismatchText : 'The cause may be that another version of paxos-tui wrote the recording';
+  const cause = isSame ? coreMismatchText : 'Perhaps another version of paxos-tui wrote the recording';
   return [
-    `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}. ` +
-      `The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s. ` +
-      `In the recording, the line of that step contains "incarnation":${incarnation} and "sequence":${sequence}`,
-    ...recorded.map((line) => `  - ${line}`),
-    ...(now ?? [`(in the replay, ${node} fails with an error at this step)`]).map((line) => `  + ${line}`),
+    `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}.`,
+    `  The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s:`,
+    ...recorded.map((line) => `    in the recording: ${line}`),
+    ...(now ?? [`${node} fails with an error`]).map((line) => `    in the replay:    ${line}`),
+    `  To find the step, search the recording for a line with "incarnation":${incarnation} and "sequence":${sequence}`,
   ];
 }
 

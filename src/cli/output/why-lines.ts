@@ -52,7 +52,7 @@ function undecidedDecreeLines(
   configuration: ClusterLayout,
   columns: number,
 ) {
-  const reason = obstacle ?? 'a decision was still possible when the recording ended';
+  const reason = obstacle ?? 'the recording ended too early. The nodes could still have decided a value';
   return [
     `${{ decree: 'Decree', slot: 'Slot' }[decisionUnitOf(configuration)]} ${decree} is not decided.`,
     ...indentText(`Why: ${reason}.`, columns),

@@ -14,8 +14,10 @@ Examples:
   paxos-tui ask                        list all questions
   paxos-tui ask partition              search for the word "partition"
   paxos-tui ask 45                     show question 45 and its example run
-  paxos-tui ask 45 --without-rule      break the first rule behind answer 45
-  paxos-tui ask 45 --without-rule 3    break the third rule behind answer 45
+  paxos-tui ask 45 --without-rule      show what goes wrong if the nodes break
+                                       a rule that the answer relies on
+  paxos-tui ask 45 --without-rule 3    if the answer relies on several rules of
+                                       Paxos, break the third one
 
 With --headless, the answers are printed as plain text.
 `;
@@ -24,10 +26,11 @@ export function addAskCommand(program: Command, installation: Installation, setE
   program
     .command('ask')
     .description('ask a question about Paxos in your own words')
-    .argument('[words...]', 'keywords of the question, or its number')
+    .argument('[question...]', 'a few keywords to search for, or the number of a question')
     .option(
-      '--without-rule [which]',
-      'show what goes wrong if the nodes break a rule of Paxos; a number selects the rule (default: 1, see below)',
+      '--without-rule [number]',
+      'show what goes wrong if the nodes break a rule of Paxos; ' +
+        'if the answer relies on several rules, choose one by number (default: 1)',
     )
     .addHelpText('after', helpText)
     .action(async (words: readonly string[], { withoutRule }: { readonly withoutRule?: true | string }) => {
@@ -37,8 +40,9 @@ export function addAskCommand(program: Command, installation: Installation, setE
       if (withoutRule !== undefined && (number === null || !(rule >= 1))) {
         setExitCode(
           exitWithUsageError(
-            'expected a question number, as in "ask 45 --without-rule". ' +
-              'To break the third rule instead of the first, use "ask 45 --without-rule 3"',
+            number === null
+              ? '--without-rule needs the number of a question, as in "paxos-tui ask 45 --without-rule"'
+              : `--without-rule ${withoutRule}: expected the number of a rule, such as 1`,
           ),
         );
       } else if (isHeadless(options)) {

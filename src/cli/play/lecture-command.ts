@@ -17,8 +17,10 @@ Examples:
   paxos-tui lecture leader            a leader that dies
   paxos-tui lecture disk              acceptors that forget their promises
   paxos-tui lecture mine.txt          a lecture that you wrote
-  paxos-tui lecture duel --figures slides --handout pages
-                                      write an SVG for each step, and web pages
+  paxos-tui lecture duel --figures ./slides
+                                      save a picture of each step in ./slides
+  paxos-tui lecture duel --handout ./pages
+                                      save the lecture as web pages in ./pages
 
 A lecture file looks like this:
   # Two proposers in a duel
@@ -29,13 +31,14 @@ A lecture file looks like this:
   until 1.p1
   Another proposer has a higher ballot.
 
-The first line is the title. The line "run duel" says what to simulate: name a
-preset, a scenario or a broken version of Paxos. Lines right below it, such as
-"seed: 3", change settings of the preset.
+The first line is the title. After "run", name what to simulate: a preset (here
+"duel"), a scenario or a broken version of Paxos. To change a setting of the
+preset, add a line such as "seed: 3" directly below the "run" line.
 
-Each step begins with "until" and the moment at which the run stops. The lines
-below it are the text for the class. A moment can be a ballot (1.p1), a time
-(2.0s), a slot (slot 7), an event (event 92), or any text from the event log.
+Each step begins with "until" and the moment at which the run stops. For
+example, "until 1.p1" stops the run at ballot 1.p1. The next lines are the text
+for the class. A moment can also be a time (2.0s), a slot (slot 7), an event
+(event 92), or any text from the event log.
 `;
 
 type LectureOptions = { readonly figures?: string; readonly handout?: string };
@@ -56,7 +59,7 @@ export function addLectureCommand(
       const options = program.opts<RunOptions>();
       const isWriting = own.figures !== undefined || own.handout !== undefined;
       if (name === undefined && isWriting)
-        setExitCode(exitWithUsageError('name the lecture to write; run "paxos-tui lecture" for a list'));
+        setExitCode(exitWithUsageError('name the lecture that you want to export; run "paxos-tui lecture" for a list'));
       else if (name === undefined) setExitCode(await printLectures(installation, options.json === true));
       else if (isWriting || isHeadless(options)) setExitCode(await writeLecture(name, own, installation));
       else {

@@ -31,10 +31,10 @@ Examples:
   paxos-tui play mine.txt        replay your saved steps, then play on by hand
 
 Exit codes:
-  0 you quit, or all steps were printed
-  1 with --print: the scenario violates a property
-  2 bad usage or input
-  130 you quit with ctrl-c
+  0    you quit, or all steps were printed
+  1    the printed scenario violates a property (only with --print)
+  2    bad usage or input
+  130  you quit with ctrl-c
 `;
 
 export function addPlayCommand(
@@ -51,7 +51,7 @@ export function addPlayCommand(
     .option('--out <file>', 'with --as html: write the web page to this file')
     .option('--acceptors <n>', 'number of acceptors, if you give no scenario (default: 5)', parseCount)
     .option('--proposers <n>', 'number of nodes that may propose, if you give no scenario (default: all)', parseCount)
-    .option('--names <names>', 'if you give no scenario: names of the nodes, such as Ann,Bob,Cleo', parseNames)
+    .option('--names <names>', 'names of the nodes, such as Ann,Bob,Cleo, if you give no scenario', parseNames)
     .addHelpText('after', helpText)
     .action(async (scenario: string | undefined, own: PlayOptions) => {
       const { playByHand } = await import('./play.js');

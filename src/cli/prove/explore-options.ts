@@ -35,9 +35,9 @@ export type ExploreOptions = {
 const unexplorableBugs: readonly BugName[] = ['answers-before-sync', 'wiped-disk-votes'];
 
 const unexplorableBugText = (bug: BugName, reason: string): string =>
-  `"explore" cannot find the bug ${bug}, because ${reason}. To see the bug, run "paxos-tui gallery ${bug}"`;
+  `the search cannot find the bug "${bug}", because ${reason}. To see the bug, run "paxos-tui gallery ${bug}"`;
 
-const perfectDisksReason = 'the search assumes that disks are never slow and never lose data';
+const perfectDisksReason = '"explore" assumes that disks are never slow and never lose data';
 
 /** Returns what to explore: a single decree or a log, and its bounds. For invalid options, returns an error text. */
 export function explorationSubject(
@@ -46,7 +46,7 @@ export function explorationSubject(
 ): Exploration['subject'] | string {
   const ofBroadcast = quirks.find(isBroadcastBug);
   if (ofBroadcast !== undefined) {
-    return unexplorableBugText(ofBroadcast, 'it does not support atomic broadcast');
+    return unexplorableBugText(ofBroadcast, '"explore" does not support atomic broadcast');
   }
   return options.log === true ? replicatedLogSubject(options, quirks) : singleDecreeSubject(options, quirks);
 }
@@ -62,12 +62,9 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
     return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
-    return (
-      '--loss does not work with "--duplicate any". Remove --loss. You do not need it, ' +
-      'because the search always includes runs in which messages never arrive'
-    );
+    return 'you cannot combine --loss with "--duplicate any". Leave out --loss; lost messages are explored anyway';
   const ofLog = quirks.find(isLogBug);
-  if (ofLog !== undefined) return `${ofLog} is a bug in the replicated log; add --log to explore that protocol`;
+  if (ofLog !== undefined) return `the bug "${ofLog}" occurs only in a replicated log; add --log to explore it`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
   if (outside !== undefined) return unexplorableBugText(outside, perfectDisksReason);
   const counts = { proposers, acceptors, learners, rounds, timers };
@@ -79,7 +76,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   if (options.learners !== undefined) return 'leave out --learners: in a replicated log, every replica is a learner';
   if (options.duplicate !== undefined || options.loss !== undefined) {
     const name = options.loss === true ? '--loss' : '--duplicate';
-    return `leave out ${name}: with --log, the search always includes lost and duplicated messages`;
+    return `leave out ${name}: in a replicated log, lost and duplicated messages are always explored`;
   }
   // The model of a replicated log has no retransmission timers: it assumes that any message can be resent at any time.
   if (options.timers !== undefined) return 'leave out --timers: this option does not apply to a replicated log (--log)';
@@ -97,9 +94,8 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   const outside = quirks.find((name) => !explorableLogBugs.includes(name));
   if (outside !== undefined) {
     if (unexplorableBugs.includes(outside)) return unexplorableBugText(outside, perfectDisksReason);
-    if (isLogBug(outside))
-      return unexplorableBugText(outside, 'the bug is in a part of the protocol that the search does not run');
-    return `${outside} is a bug in single-decree Paxos; leave out --log to explore it`;
+    if (isLogBug(outside)) return unexplorableBugText(outside, '"explore" does not run the code that has this bug');
+    return `the bug "${outside}" occurs only in single-decree Paxos; leave out --log to explore it`;
   }
   const bounds = { replicas: acceptors, leaders: proposers, slots, rounds, catchUps: catchUp, crashes: crash };
   return { type: 'log', bounds };

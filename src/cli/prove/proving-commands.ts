@@ -21,7 +21,8 @@ General options that also apply:
                      preset and seed always give the same run
   --set <key=value>  change a setting of the preset; may be repeated
   --json             print each event as a line of JSON, and the verdict on
-                     stderr; with --seeds or --shrink: print one object
+                     stderr. With --seeds or --shrink, print only the result,
+                     as one JSON object.
   --record <file>    record the run for the commands check, why and replay
 
 Examples:
@@ -32,9 +33,11 @@ Examples:
   paxos-tui sim run2 --seeds 1..99 --quirk skips-prepare
                                        find a seed that exposes this bug
   paxos-tui sim run2 --seed 1 --swarm --quirk skips-prepare --shrink
-                                       show the bug in as few steps as possible
+                                       shorten a run that fails because of this
+                                       bug to as few steps as possible
   paxos-tui sim replicas --set nodes.replicas=5 --seeds 1..1000 --strokes
-                                       random walks with several leaders at once
+                                       test five replicas with random steps;
+                                       often several replicas lead at once
   paxos-tui sim ./my-protocol.js --seeds 1..1000
                                        a protocol of your own, with random
                                        faults: see docs/library.md
@@ -42,8 +45,8 @@ Examples:
                                        print the events as JSON
 
 Random faults (--seeds, --swarm):
-  With --seeds (many runs) or --swarm (one run), random faults replace the
-  faults of the preset. Each run begins with a period of faults:
+  These options ignore the faults that the preset lists, and inject random
+  ones. --swarm simulates one run, and --seeds many. In the first part of a run:
   - Messages are lost (up to 30 %), duplicated (up to 50 %), delayed and
     reordered. Links are cut, and the network is partitioned.
   - Nodes are killed, crash in the middle of a step, restart, pause and lose
@@ -52,22 +55,25 @@ Random faults (--seeds, --swarm):
   the nodes comes back. Now the cluster is expected to make progress: it must
   decide on a value within a minute of simulated time.
 
-Random walks (--strokes):
-  A random walk simulates neither time nor a network. It picks one random step
-  after another, such as "elect r1 with the promises of r0 and r2", "propose" or
-  "restart". It does not wait for timeouts, so it often elects a new leader
-  while the old one still leads. At the end all messages are delivered, and
-  every node is expected to finish its pending work.
+Testing with random steps (--strokes):
+  A stroke is one step, such as "elect r1 with the promises of r0 and r2",
+  "propose" or "restart". With --strokes, paxos-tui picks one random step after
+  another (a random walk), and simulates neither time nor a network. It does not
+  wait for timeouts, so it often elects a new leader while the old one still
+  leads. At the end all messages are delivered, and every node is expected to
+  finish its pending work.
 
 Exit codes:
-  0 every property held, and the run ended as expected
-  1 a property was violated
-  2 bad usage or input
-  3 the run did not end as expected; for example, nothing was decided in time
-  4 the run could not be fully checked
-  70 one seed gave two different runs
-  129, 130, 143 ended by a signal
-  141 the output pipe was closed
+  0    every property held, and the run ended as expected
+  1    a property was violated
+  2    bad usage or input
+  3    the run did not end as expected; for example, nothing was decided in time
+  4    the run could not be fully checked
+  70   the simulator gave two different runs for the same seed
+  129  the terminal was closed (SIGHUP)
+  130  you pressed ctrl-c (SIGINT)
+  141  the output pipe was closed
+  143  another process stopped paxos-tui (SIGTERM)
 `;
 
 const scenarioHelpText = `
@@ -87,15 +93,15 @@ Examples:
   paxos-tui scenario                           list the scenarios by topic, each
                                                with the rule that it shows
   paxos-tui scenario duels-end-by-backing-off  replay one of them
-  paxos-tui scenario ./mine.txt --write        replay your own, and write the
-                                               output into it
+  paxos-tui scenario ./mine.txt --write        replay your own file, and save
+                                               the output in that file
 
 Commands for single-decree Paxos (the nodes agree on one value):
   cluster proposers=1 acceptors=3 learners=1 clients=1
                            Creates the nodes. Add quirk=NAME to run a broken
                            version of Paxos (see "paxos-tui gallery").
-                           A node's name is its role's letter and its id. Here
-                           the names are p0, a1, a2, a3, l4 and c5.
+                           Here the proposer is p0, the acceptors are a1, a2
+                           and a3, the learner is l4, and the client is c5.
   propose c5 value=x       Client c5 asks the cluster to choose the value x.
   deliver c5->p0 request   Delivers one message. Give the sender, the receiver
                            and the first words of the message.
@@ -110,14 +116,15 @@ Commands for a replicated log (replicas agree on a sequence of operations):
   propose c4 value=put a x
                            Client c4 sends the operation "put a x".
   deliver everything       Delivers messages of all types, until none is left.
-  campaign r2 with r1      Like "lead", but r2 only sends its prepare messages.
-                           You decide which ones to deliver.
+  campaign r2 with r1      Makes r2 start an election, with r1 as a voter. The
+                           prepare messages wait until you deliver them.
   applied                  Shows how far each replica has executed the log.
 
 Commands for an atomic broadcast (learners print values in the same order):
   cluster broadcast proposers=2 acceptors=3 learners=1 clients=1 late=l1
-                           Creates the nodes. Here each role is numbered from 1.
-                           Learner l1 stays down until the command "start l1".
+                           Creates the nodes p1, p2, a1, a2, a3, l1 and c1.
+                           A "late" node stays down until you start it, here
+                           with the command "start l1".
   lead p1 with a1,a2       Makes p1 the leader, with promises from a1 and a2.
   submit c1 value=x        Client c1 sends x to all proposers.
   deliver p1->acceptors accept
@@ -125,20 +132,26 @@ Commands for an atomic broadcast (learners print values in the same order):
   start p1 again           Starts a second process with the same id as p1.
 
 Other commands:
-  for messages             drop, duplicate, in-flight (list the messages),
-                           inject (add a message that nobody sent)
-  for nodes                crash, restart, pause, resume, timer, timers
-  for disks                state, hold-disk (delay a node's writes),
-                           sync (complete the delayed writes)
-  for the cluster          election (let the nodes hold their first election),
-                           open-decree (start the next instance of Paxos)
+  in-flight                Lists the messages in flight.
+  drop, duplicate          Drops or duplicates a message.
+  inject                   Adds a message that nobody sent.
+  crash, restart           Crashes or restarts a node.
+  pause, resume            Pauses a node, or lets it continue.
+  timers                   Lists the timers that are set.
+  timer                    Fires a timer of a node.
+  state                    Shows what a node has saved on its disk.
+  hold-disk                Delays a node's writes to its disk.
+  sync                     Completes the delayed writes.
+  election                 Lets the nodes hold their first election.
+  open-decree              Starts the next instance of Paxos.
 
 To shorten the output of any command, put the word "quietly" before it.
 docs/scenarios.md in the repository explains every command and setting.
 
 Exit codes:
-  0 all output is as expected   1 some output differs
-  2 bad usage or input
+  0  all output is as expected
+  1  some output differs from the expected output
+  2  bad usage or input
 `;
 
 type SetExitCode = (code: number) => void;
@@ -154,10 +167,7 @@ export function addSimCommand(program: Command, installation: Installation, setE
       parseRange,
     )
     .option('--swarm', `replace the preset's faults with random ones (see "Random faults" below)`)
-    .option(
-      '--strokes',
-      'test a replicated log or an atomic broadcast by taking random steps (see "Random walks" below)',
-    )
+    .option('--strokes', 'test a replicated log or an atomic broadcast with random steps, called strokes (see below)')
     .option('--small', 'for a replicated log: use fewer replicas, commands and slots, so that rare cases happen sooner')
     .option('--shrink', 'if a property is violated, shorten the run and print its steps as a scenario')
     .option('--out <file>', 'with --shrink: save the shortened run in this file')
@@ -169,8 +179,8 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
-      'with --seeds: simulate every n-th seed twice, to check that both runs are the same; ' +
-        '0 turns this off (default: 1)',
+      'with --seeds: check that a seed gives the same run twice; ' +
+        '10 checks every tenth seed, 0 checks none (default: check every seed)',
       wholeNumberParser(0, 999_999),
     )
     .option('--cores <n>', 'with --seeds: number of cores to use (default: all)', wholeNumberParser(1, 999_999))
@@ -199,7 +209,7 @@ export function addScenarioCommand(
   program
     .command('scenario')
     .description('replay scenarios (scripted runs that each show one rule of Paxos); list them if no name is given')
-    .argument('[name...]', 'names of scenarios, or files of your own')
+    .argument('[name...]', 'the scenarios to replay: built-in ones, or files of your own')
     .option('--write', 'save the output of each step in the scenario file, as its expected output')
     .option('--quiet', 'print only the output that differs from the expected output')
     .addHelpText('after', scenarioHelpText)
@@ -248,9 +258,9 @@ Examples:
                                      to 100 times, until a run fails
 
 Exit codes:
-  0 the list was printed, or the run was shown in the dashboard
-  1 the run was printed (the code is 1 because the run violates a property)
-  2 bad usage
+  0  the list was printed, or the run was shown in the dashboard
+  1  the printed run violates a property, as every run in the gallery does
+  2  bad usage
 `;
 
 export function addGalleryCommand(
@@ -261,7 +271,7 @@ export function addGalleryCommand(
   program
     .command('gallery')
     .description('show broken versions of Paxos, each with a run that violates safety')
-    .argument('[quirk]', 'name of a broken version of Paxos; leave it out to list them all')
+    .argument('[quirk]', 'the broken version of Paxos to show (default: list all broken versions)')
     .addHelpText('after', galleryHelpText)
     .action(async (name: string | undefined) => {
       const { listGallery, showBrokenVersion } = await import('./gallery.js');
@@ -291,8 +301,7 @@ General options that also apply:
 What is explored for single-decree Paxos (the nodes agree on one value):
   - The nodes are proposers, acceptors and learners. No leader is elected. Each
     proposer has one request with its own value.
-  - Messages arrive in any order, and some never arrive. So the search always
-    includes lost messages.
+  - Messages may arrive in any order, or get lost.
   - A node that crashes restarts from its disk at once. It may also crash
     between saving to its disk and sending its messages.
   - States that differ only in the names of acceptors count once (symmetry
@@ -303,10 +312,9 @@ What is explored with --log:
   - Some replicas are proposers: they try to become leader. --proposers sets how
     many. Each proposer has one client.
   - A proposer's message may arrive late, several times, or never.
-  - The replies to these messages are simplified, to keep the search small:
-      The promises or votes of a quorum arrive together.
-      A rejection arrives immediately or never.
-      A replica that asks for missed decisions (--catch-up) gets them at once.
+  - To keep the search small, the promises or votes of a quorum arrive together.
+  - A rejection arrives immediately or never.
+  - A replica that asks for missed decisions (--catch-up) gets them at once.
   - There are no periodic heartbeats. A leader sends a heartbeat only when it
     has a decided slot to announce.
   - Reads, snapshots, membership changes and cluster startup are not explored.
@@ -320,12 +328,14 @@ Examples:
   paxos-tui explore --log --quirk claims-above-its-ballot
 
 Exit codes:
-  0 every state was visited, and every property holds
-  1 a property is violated; the shortest run that violates it is printed
-  2 bad usage or input
-  4 the search stopped at --states-max, without a violation
-  70 an internal error
-  129, 130, 143 ended by a signal
+  0    every state was visited, and every property holds
+  1    a property is violated; the shortest run that violates it is printed
+  2    bad usage or input
+  4    no violation was found, but the search reached the limit --states-max
+  70   paxos-tui had an internal error
+  129  the terminal was closed (SIGHUP)
+  130  you pressed ctrl-c (SIGINT)
+  143  another process stopped paxos-tui (SIGTERM)
 `;
 
 export function addExploreCommand(program: Command, setExitCode: (code: number) => void): void {
@@ -348,7 +358,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--rounds <n>',
-      'highest round that a ballot may have (ballot 2.p0 has round 2)',
+      'highest round of a ballot; 2 allows the ballots 1.p0 and 2.p0, but not 3.p0',
       wholeNumberParser(1, rounds),
       1,
     )
@@ -361,7 +371,8 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--loss',
-      'drop messages explicitly; you rarely need this, because the search gets slower and the verdict is the same',
+      'make the loss of a message a separate step, which slows the search. ' +
+        'You rarely need this: the search already tries runs in which a message never arrives',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(

@@ -214,21 +214,23 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   const isTame = unseen.length > 0 && seeds > seedsForFullCoverage;
   // With only a few seeds, most coverage goals are missed. Listing them all would push the result off the screen.
   const missing = unseen.slice(0, isTame ? undefined : missingGoalsShownMax).map(describeCoverageGoal);
-  const more = unseen.length > missing.length ? `, and ${unseen.length - missing.length} more` : '';
+  const more = unseen.length > missing.length ? [`and ${unseen.length - missing.length} more`] : [];
   return [
     `${name}, seeds ${first} to ${last}: ${runs} finished, ${held}`,
-    `${formatThousands(events)} events, ${formatThousands(decrees)} ${slotWord}; ${repeatedSeedsText(seeds, repeated)}`,
+    `in total there were ${formatThousands(events)} events and ${formatThousands(decrees)} ${slotWord}`,
+    repeatedSeedsText(seeds, repeated),
     `${sights.length - unseen.length} of ${sights.length} known corner cases of Paxos occurred in these runs${
-      unseen.length === 0 ? '' : `. Never seen: ${missing.join(', ')}${more}`
+      unseen.length === 0 ? '' : '. These did not occur:'
     }`,
+    ...[...missing, ...more].map((goal) => `  - ${goal}`),
     ...(isTame ? [unreachableGoalHint] : []),
   ];
 }
 
 function repeatedSeedsText(seeds: number, repeated: number): string {
-  if (repeated === 0) return 'not checked: whether the same seed gives the same result twice';
-  const which = repeated === seeds ? 'every run' : `${formatThousands(repeated)} of the runs`;
-  return `repeated ${which}, to check that the same seed gives the same result`;
+  if (repeated === 0) return 'paxos-tui did not check whether the same seed gives the same result twice';
+  const which = repeated === seeds ? 'every seed' : `${formatThousands(repeated)} of the seeds`;
+  return `paxos-tui simulated ${which} twice, to check that both runs are the same`;
 }
 
 /** Names the seeds that were not run yet. */

@@ -63,8 +63,8 @@ const printableLines = (text: string): string => text.split('\n').map(printable)
 function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedResult): number {
   if (verdict.state === 'unknown') {
     process.stdout.write(
-      `seed ${seed}: no violation was found, so --shrink has no failing run to shorten\n` +
-        `but the run could not be fully checked: ${verdict.unknown[0]}\n`,
+      `seed ${seed}: no violation was found, so --shrink has no failing run to shorten.\n` +
+        `The run may still contain a violation: ${verdict.unknown[0]}\n`,
     );
     return exitCodes.verdictUnknown;
   }
@@ -94,7 +94,7 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
     notes.push(
-      'one decree (instance of Paxos) was not enough to show the violation, so --shrink started from all decrees',
+      'the scenario may include several decrees (instances of Paxos), because one alone did not show the violation',
     );
   if (keptPart === 'election')
     notes.push('the scenario includes the leader election, because the violation depends on it');
@@ -109,11 +109,11 @@ function scenarioComment(
 ): readonly string[] {
   const { property, violation, before, after } = shrunk;
   const bugs = quirks.map((quirk) => `"${quirk}"`).join(' and ');
-  const wrong = quirks.length === 0 ? '' : ` with the ${quirks.length === 1 ? 'bug' : 'bugs'} ${bugs}`;
+  const wrong = quirks.length === 0 ? '' : ` The nodes have the ${quirks.length === 1 ? 'bug' : 'bugs'} ${bugs}.`;
   const faults = { plain: '', swarm: ' under random faults', strokes: ' with randomly chosen steps' }[mode];
   return [
     `${property} is violated: ${violation.text}.`,
-    `This is a shortened run of the preset "${name}"${wrong}${faults} (seed ${seed}). ` +
-      `The original had ${runSizeText(before)}; this one has ${runSizeText(after)}.`,
+    `This is a shortened run of the preset "${name}"${faults} (seed ${seed}).${wrong} ` +
+      `The original run had ${runSizeText(before)}. The shortened run has ${runSizeText(after)}.`,
   ];
 }

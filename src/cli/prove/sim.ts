@@ -91,8 +91,8 @@ async function loadSimulatedPreset(
   }
   if (suggestedOverride === null) return loaded;
   printNotice(
-    `the preset "${nameOrPath}" defines no input for its clients. ` +
-      `This run uses sample input, as if you had typed --set ${shellQuoted([suggestedOverride])}`,
+    `"${nameOrPath}" gives the clients nothing to send, so this run uses sample input. ` +
+      `To send your own input, adapt this option: --set ${shellQuoted([suggestedOverride])}`,
   );
   return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
 }

@@ -46,16 +46,17 @@ Checking the output of your own Paxos (--course):
   paxos-tui also checks that each value is learned exactly as often as it was
   proposed, and that no file ends in the middle of a line.
 
-  If too few acceptors ran to form a quorum (see --acceptors), the learners must
-  learn nothing. A correct Paxos then fails check 3.
+  Without a quorum of acceptors, Paxos must not decide anything. So if too few
+  acceptors ran (see --acceptors), paxos-tui expects the learners' files to be
+  empty.
 
 Exit codes:
-  0 every property holds
-  1 a property is violated, or a check of --course failed unexpectedly
-  2 bad usage or input
-  4 unknown: events are missing from the recording
-  5 a replay of the run differs from the recording, although the same version
-    of paxos-tui recorded it
+  0  every property holds
+  1  a property is violated, or a check of --course failed unexpectedly
+  2  bad usage or input
+  4  the verdict is unknown, because events are missing from the recording
+  5  a replay of the run differs from the recording, although the same version
+     of paxos-tui recorded it
 `;
 
 const whyHelpText = `
@@ -69,11 +70,11 @@ Examples:
   paxos-tui why run3.ndjson 0    explain decree (or slot) number 0
 
 Exit codes:
-  0 a value was decided, or no decision was expected
-  1 a property is violated
-  2 bad usage or input
-  3 an expected decision was not reached
-  4 unknown: events are missing from the recording
+  0  a value was decided, or no decision was expected
+  1  a property is violated
+  2  bad usage or input
+  3  an expected decision was not reached
+  4  the verdict is unknown, because events are missing from the recording
 `;
 
 const exportHelpText = `
@@ -94,7 +95,8 @@ Examples:
   paxos-tui export run3.ndjson --as mermaid --from 10ms --to 0.1s --node p0 a1
 
 Exit codes:
-  0 the diagram was written   2 bad usage or input
+  0  the diagram was written
+  2  bad usage or input
 `;
 
 type CheckOptions = CheckCourseOptions & { readonly junit?: true };
@@ -123,8 +125,8 @@ export function addRecordingCommands(
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many acceptors ran, such as 2 (two out of three) or 2/5 (two out of five); ' +
-        'by default, all three ran',
+      'with --course: how many of the three acceptors were running (default: all). ' +
+        'For a cluster of another size, write 2/5 to mean two of five',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)
@@ -135,11 +137,7 @@ export function addRecordingCommands(
     .command('why')
     .description('explain why a value was chosen, or why none was')
     .argument('<file>', recordingArgument)
-    .argument(
-      '[decree]',
-      'a run can decide many values, one per decree or log slot; give the number of the one to explain, ' +
-        'counting from 0 (default: the last one decided)',
-    )
+    .argument('[number]', 'which decree or log slot to explain, counting from 0 (default: the last one decided)')
     .addHelpText('after', whyHelpText)
     .action(async (file: string, decree: string | undefined) => {
       const { runWhyCommand } = await import('./why.js');

@@ -121,7 +121,7 @@ function highestDecreeIn(record: TraceRecord): number {
 
 const decreeRangeText = (place: string, last: Decree): string =>
   last === firstDecree
-    ? `the run has only one ${place}, and its number is ${firstDecree}`
+    ? `the run has only ${place} ${firstDecree}`
     : `the run's ${place}s are numbered ${firstDecree} to ${last}`;
 
 function formatReport(answer: DecisionReport, { preset }: RunStartRecord): string {

@@ -125,9 +125,8 @@ export async function openQuestion(
     return {
       ok: false,
       reason:
-        `--without-rule ${withoutRule}: there is no rule ${withoutRule}. ` +
-        `The answer to question ${number} relies on only ` +
-        `${formatQuantity(rules.length, 'rule')} of Paxos`,
+        `--without-rule ${withoutRule}: the number is too high. ` +
+        `This answer relies on only ${formatQuantity(rules.length, 'rule')} of Paxos`,
     };
   const galleryText = await readFile(path.join(installation.galleryFolder, `${rule.bug}.txt`), 'utf8');
   const scenario =
