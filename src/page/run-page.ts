@@ -220,9 +220,7 @@ export class RunPage {
       create('b', {}, `Branch here, with ${node.label}:`),
       change(isAlive(node) ? 'kill' : 'restart', isAlive(node) ? 'X' : 'r'),
       change(node.lossRatio === 1 ? 'heal' : 'cut-off', 'l'),
-      this.#branch === null
-        ? ''
-        : button(isRecorded ? 'to your branch' : 'back to the recorded run', { key: 'V' }, 'V'),
+      this.#branch === null ? '' : button(isRecorded ? 'show your branch' : 'show the recording', { key: 'V' }, 'V'),
     );
   }
 

@@ -43,7 +43,7 @@ function multicastKindOf(replicas: string | undefined, ofLog: string | undefined
     ok: false,
     problem: {
       path: [ofLog],
-      text: 'this setting needs replicas, but a multicast preset has none. Remove the setting',
+      text: `remove the setting "${ofLog}". It is only for replicas, and a cluster that uses multicast has no replicas`,
     },
   };
 }

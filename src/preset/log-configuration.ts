@@ -103,7 +103,7 @@ export function problemOfClients(shape: LogShape): Problem | null {
     if (load !== undefined && !Number.isInteger(Math.round(load.reads * 1e6) / 1e4)) {
       return {
         path: [...path, 'load', 'reads'],
-        text: `expected a multiple of 1% (0.01), found ${load.reads}`,
+        text: `expected a whole percentage, found ${Math.round(load.reads * 1e6) / 1e4}%`,
       };
     }
     const operations = operationCountOf(client);
@@ -115,8 +115,8 @@ export function problemOfClients(shape: LogShape): Problem | null {
     }
     if (!hasValidSessionEnd(client)) {
       const text =
-        `"${endSessionCommand}" must be the last operation in its list, and a client may send it only once. ` +
-        'So do not repeat the list with "times" or with several "keys"';
+        `a client may send "${endSessionCommand}" only once, as the last operation of a list. ` +
+        'If the setting "times" or "keys" repeats that list, remove the setting';
       return { path: [...path, 'lanes'], text };
     }
   }

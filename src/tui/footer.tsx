@@ -45,7 +45,7 @@ function FooterContent({ state, facts }: Props) {
   }
   if (backgroundSearch !== null && overlay === null) {
     const { text, progress } = backgroundSearch;
-    return <Line text={` ${text}: ${Math.floor(100 * progress)} %. Esc ends it.`} {...looks.accent} />;
+    return <Line text={` ${text}: ${Math.floor(100 * progress)} %. Esc cancels.`} {...looks.accent} />;
   }
   return <KeyHints hints={fittingKeyHints(state, facts)} columns={columns} />;
 }

@@ -137,7 +137,7 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: '?', text: 'the dashboard has not heard from this node yet' },
   {
     keys: 'acceptor?',
-    text: 'at startup, this node waits for the elected node (marked "E") to make it an acceptor',
+    text: 'a role with a question mark is planned. The node takes that role once the cluster has started up',
   },
   { keys: 'in, out', text: 'how many messages the node has received (in) and sent (out)' },
   { keys: 'lost', text: 'how many messages to this node the network has lost' },
@@ -168,9 +168,9 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'wait 6s', text: 'the node waits for a timer that fires within 6 s, for example to start an election' },
   {
     keys: 'sent token 10',
-    text: 'the node has sent a message (a "token") that suggests node 10 as the winner of the startup election',
+    text: 'at startup, the nodes elect one node to hand out the roles. This node has nominated node 10',
   },
-  { keys: 'asks 55', text: 'the client wants the value 55 to be chosen' },
+  { keys: 'asks 55', text: 'the client asks the cluster to choose the value 55' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
   {
     keys: 'unknown',
@@ -182,8 +182,8 @@ const symbolHelp: readonly HelpLine[] = [
 const logWordHelp: readonly HelpLine[] = [
   { keys: 'member', text: 'the role of a replica that belongs to the cluster and votes, but does not lead' },
   {
-    keys: 'joiner',
-    text: 'the role of a joining replica: it copies the log, but may not vote until it is added as a member',
+    keys: 'joining',
+    text: 'the role of a new replica: it copies the log, but may not vote until it is added as a member',
   },
   { keys: 'removed', text: 'the role of a replica that was a member, and whose votes no longer count' },
   {
@@ -260,13 +260,11 @@ const broadcastWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'known',
-    text:
-      'in this column, "42" means that the acceptor knows the decisions for slots 0 to 41. The number is updated ' +
-      'only now and then',
+    text: 'the acceptor knows the decisions of all slots below this number. The number is updated only now and then',
   },
   {
     keys: 'top',
-    text: 'in this column, "42" means that the acceptor has not voted in slot 42 or any later slot',
+    text: 'the slot just after the highest slot for which the acceptor has stored a value',
   },
   {
     keys: '1 check pending',
@@ -302,15 +300,15 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'burst',
     text:
-      'a burst is a short outage of a link. With "burst 5%", the link fails at random, after 20 messages on ' +
-      'average. With "leave 25%", it recovers after 4 messages on average. A failed link loses every message, ' +
-      'unless you add an option such as "lose 80%"',
+      'a burst is a short outage of a link. With "burst 5%", each message has a 5% chance to start an outage. ' +
+      'Add "leave 25%" to set the chance that a message ends the outage. An outage loses all messages; add ' +
+      '"lose 80%" to lose fewer',
   },
   {
     keys: 'load 100 64b 20%',
     text:
-      'each client keeps 100 operations pending: after every answer, it sends a new operation. Each operation has ' +
-      '64 bytes, and 20% of the operations are reads',
+      'makes each client send operations nonstop, 100 at a time. "64b" is the size of an operation in bytes. ' +
+      '"20%" is the share of reads',
   },
   {
     keys: 'mend, heal',
@@ -321,11 +319,12 @@ const commandWordHelp: readonly HelpLine[] = [
     text: '"hold" keeps messages in the network, undelivered; "release" delivers the held messages',
   },
   {
-    keys: 'crash, spare',
+    keys: 'crash',
     text:
-      '"crash a3 before-send promise" makes a3 crash just before it sends its next promise. "spare a3" cancels ' +
-      'that plan. "crash a3" alone kills a3 at once',
+      '"crash a3" kills a3 at once. You can also plan a crash for later: with "crash a3 before-send promise", a3 ' +
+      'crashes just before it sends its next promise',
   },
+  { keys: 'spare', text: '"spare a3" cancels the planned crashes of a3' },
   {
     keys: 'lie, honest',
     text:

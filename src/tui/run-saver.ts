@@ -145,7 +145,7 @@ export function clipboardText(store: Store): { readonly text: string; readonly d
   if (list !== null) {
     return {
       text: listClipboardText(state, facts),
-      description: list.type === 'held' ? 'the held messages' : 'the faults in force',
+      description: list.type === 'held' ? 'the held messages' : 'the list of faults',
     };
   }
   const page = currentPage(state, facts);

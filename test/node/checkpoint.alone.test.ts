@@ -139,6 +139,12 @@ test('a torn checkpoint leaves the old log', () => {
   expect(open().recoveredRecords).toEqual(old);
 });
 
+const damagedCheckpoint = (cause: RegExp): Error =>
+  expect.objectContaining({
+    message: expect.stringContaining('saved data is damaged or missing (at byte 32)'),
+    cause: expect.stringMatching(cause),
+  });
+
 test('a truncated checkpoint is refused as damage, since it was complete before the rename', () => {
   append(open(), [checkpoint, round(4)]);
   const path = join(folder, 'paxos.log');
@@ -149,12 +155,7 @@ test('a truncated checkpoint is refused as damage, since it was complete before 
     for (let length = marked === mark ? 33 : 53; length < whole.length; length++) {
       writeFileSync(path, whole.subarray(0, length));
       writeFileSync(join(folder, 'paxos.mark'), marked);
-      expect(open).toThrow(
-        new RegExp(
-          'offset 32: saved data is damaged or missing \\(write #0\\)\\. ' +
-            'That write had finished: (?:it is a snapshot|the disk had reported)',
-        ),
-      );
+      expect(open).toThrow(damagedCheckpoint(/^write #0: (?:it is a snapshot|the disk had reported)/));
     }
   }
   writeFileSync(path, whole);
@@ -174,7 +175,7 @@ test('after a checkpoint, a torn last write is removed, but earlier damage is re
   const torn = readFileSync(path);
   torn[60] = (torn[60] ?? 0) ^ 0x10;
   writeFileSync(path, torn);
-  expect(open).toThrow(/offset 32: saved data is damaged or missing \(write #0\)\. .* finished: more data was written/);
+  expect(open).toThrow(damagedCheckpoint(/^write #0: more data was written/));
 });
 
 test('a lying disk also defers a checkpoint, which replaces the writes deferred before it', () => {

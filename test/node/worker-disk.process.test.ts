@@ -100,9 +100,8 @@ describe('a worker with a disk', () => {
     const exit = await worker.exit;
     expect(exit.code).toBe(4);
     expect(exit.lastWords).toBe(
-      `${file}: offset 32: saved data is damaged or missing (write #0). That write had finished: ` +
-        'more data was written afterwards. The node may have forgotten promises that it made, so it ' +
-        'refuses to start. To restart it with an empty disk, type ":wipe a1" in the dashboard. ' +
+      `${file}: saved data is damaged or missing (at byte 32). The node refuses to start, because it may have ` +
+        'forgotten its promises. To restart it with an empty disk, type ":wipe a1" in the dashboard. ' +
         'A wiped acceptor or replica cannot vote\n',
     );
   });

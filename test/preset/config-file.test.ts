@@ -155,13 +155,13 @@ describe('a mistake is reported in one sentence with its line number', () => {
     expect(await withKey(text)).toEqual({
       ok: false,
       reason:
-        'config.txt:2: the file mixes network addresses with the local address localhost in line 1, ' +
-        'which other computers cannot reach. Give every replica the network address of its computer',
+        'config.txt:2: other computers cannot reach the local address localhost (line 1). ' +
+        'Give every replica the network address of its computer',
     });
     for (const [host, reason] of [
       [
         '127.0.1.1',
-        'the file mixes network addresses with the local address 127.0.1.1, which other computers cannot reach. ' +
+        'other computers cannot reach the local address 127.0.1.1. ' +
           'Give every replica the network address of its computer',
       ],
       [

@@ -138,7 +138,7 @@ test.each([
   [
     'a cut of three nodes',
     { faults: [{ at: '1s', cut: '0 1 -> 3' }] },
-    'faults[0].cut: expected a text such as 0 -> 3',
+    'faults[0].cut: expected a text such as "0 -> 3"',
   ],
   ['a cut to an unknown node, as a text', { faults: [{ at: '1s', cut: '0 -> 8' }] }, 'this cluster has no node'],
   [

@@ -55,7 +55,7 @@ describe('a file that is loaded as a preset', () => {
     [
       'run.sh',
       harness,
-      /^run.sh: run this script with bash, .* from a folder .*\n.*, run "paxos-tui course-kit paxos"/,
+      /^run.sh: paxos-tui cannot run this script. To run it with bash, .*\nstep 1: run "paxos-tui course-kit paxos"/,
     ],
     ['client.sh', '#!/bin/sh\nexec ./client $1 $2\n', /^client.sh: this script starts one client, not a whole cluster/],
     [
@@ -106,19 +106,19 @@ describe('a file that is given to nodes that are started by hand', () => {
       'paxos.conf',
       conf,
       config,
-      /^paxos.conf: .* it lists multicast addresses. To start a node .*, run: paxos-tui course acceptor 1 /,
+      /^paxos.conf: .* The file lists multicast addresses. To start a node .*, run: paxos-tui course acceptor 1 /,
     ],
     [
       'config.txt',
       replicas,
       groups,
-      /^config.txt: .* it lists the addresses of replicas. To start a replica, run: paxos-tui replica --id 0 --config /,
+      /^config.txt: .* The file lists the addresses of replicas. To start a replica, run: paxos-tui replica --id 0 --config /,
     ],
     [
       'hosts.txt',
       'proposers 1\n',
       config,
-      /^hosts.txt: this command cannot use this file, because it lists the nodes of .*: paxos-tui hosts.txt$/,
+      /^hosts.txt: wrong kind of file for this command. The file lists the nodes of .*: paxos-tui hosts.txt$/,
     ],
     ['run.ndjson', recording, config, 'run.ndjson: this is a recording; open it with "paxos-tui replay run.ndjson"'],
     ['paxos.conf', libPaxos, config, libPaxosWords],

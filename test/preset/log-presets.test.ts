@@ -160,8 +160,8 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a pause without lanes',
     { f: 1, clients: [{ pause: '1s' }] },
-    'clients[0]: "keys", "times" and "pause" need operations to work on. ' +
-      'List the operations in "lanes", as in "lanes: [[put A 9, get A]]"',
+    'clients[0]: the settings "keys", "times" and "pause" work only if you list the operations to send. ' +
+      'Add a line such as "lanes: [[put A 9, get A]]"',
   ],
   [
     'an empty lane',
@@ -181,14 +181,14 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'operations after the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
-    'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
-      'So do not repeat the list with "times" or with several "keys"',
+    'clients[0].lanes: a client may send "end-session" only once, as the last operation of a list. ' +
+      'If the setting "times" or "keys" repeats that list, remove the setting',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
-    'clients[0].lanes: "end-session" must be the last operation in its list, and a client may send it only once. ' +
-      'So do not repeat the list with "times" or with several "keys"',
+    'clients[0].lanes: a client may send "end-session" only once, as the last operation of a list. ' +
+      'If the setting "times" or "keys" repeats that list, remove the setting',
   ],
   [
     'too many operations',
@@ -203,7 +203,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'half a percent',
     { f: 1, clients: [{ load: { reads: 0.005 } }] },
-    'clients[0].load.reads: expected a multiple of 1% (0.01), found 0.005',
+    'clients[0].load.reads: expected a whole percentage, found 0.5%',
   ],
   ['a client with a value', { f: 1, clients: [{ value: '55' }] }, 'clients[0].value: unknown key'],
   [

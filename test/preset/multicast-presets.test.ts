@@ -149,7 +149,7 @@ describe('a mistake is refused in one sentence', () => {
       'a log',
       'clients:\n',
       'f: 1\nclients:\n',
-      '4: f: this setting needs replicas, but a multicast preset has none. Remove the setting',
+      '4: f: remove the setting "f". It is only for replicas, and a cluster that uses multicast has no replicas',
     ],
     [
       'acceptors-max below the number of acceptors',

@@ -35,7 +35,7 @@ describe('a file of the course is read', () => {
         ignoredLines: [
           {
             lineNumber: 1,
-            reason: 'this line is ignored, because "client" is not a known setting; did you mean clients?',
+            reason: 'the unknown setting "client" is ignored; did you mean clients?',
           },
         ],
       },
@@ -61,8 +61,8 @@ describe('a file of the course is read', () => {
       {
         ...plain,
         ignoredLines: [
-          { lineNumber: 1, reason: 'this line is ignored, because "quorum" is not a known setting' },
-          { lineNumber: 6, reason: 'this line is ignored, because "time" is not a known setting' },
+          { lineNumber: 1, reason: 'the unknown setting "quorum" is ignored' },
+          { lineNumber: 6, reason: 'the unknown setting "time" is ignored' },
         ],
       },
     ],
@@ -79,17 +79,17 @@ const line = (lineNumber: number, change: (line: string) => string): string =>
 
 describe('an invalid file is refused with the line number', () => {
   test.each([
-    ['', null, 'the multicast address of the clients is missing. Add a line such as "clients 239.0.0.1 5000"'],
+    ['', null, 'the file needs a line with the multicast address of the clients, such as "clients 239.0.0.1 5000"'],
     [
       line(3, () => ''),
       null,
-      'the multicast address of the acceptors is missing. Add a line such as "acceptors 239.0.0.1 7000"',
+      'the file needs a line with the multicast address of the acceptors, such as "acceptors 239.0.0.1 7000"',
     ],
     [
       line(3, (text) => text.replace('acceptors', 'aceptors')),
       null,
-      'the multicast address of the acceptors is missing. Add a line such as "acceptors 239.0.0.1 7000". ' +
-        'Also check line 3: this line is ignored, because "aceptors" is not a known setting; did you mean acceptors?',
+      'the file needs a line with the multicast address of the acceptors, such as "acceptors 239.0.0.1 7000". ' +
+        'In line 3, the unknown setting "aceptors" is ignored; did you mean acceptors?',
     ],
     [
       conf.replace(/clients.*\n/, '').replaceAll(/ +239/g, '=239'),

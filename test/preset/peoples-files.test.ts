@@ -230,8 +230,7 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'counts that do not add up',
     'ACCEPTORS 1',
     'ACCEPTORS 3',
-    ':10: 1 proposer, 3 acceptors and 1 learner make 5 nodes, ' +
-      'but the file lists 3 consensus nodes (lines marked "con")',
+    ':10: the file has 3 lines marked "con", but needs 5: one for each proposer, acceptor and learner',
   ],
   [
     'a hosts.txt that is overwritten halfway',
@@ -307,15 +306,13 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'one node too few',
     'localhost 10002 con\n',
     '',
-    ':5: 1 proposer, 1 acceptor and 1 learner make 3 nodes, ' +
-      'but the file lists 2 consensus nodes (lines marked "con")',
+    ':5: the file has 2 lines marked "con", but needs 3: one for each proposer, acceptor and learner',
   ],
   [
     'one node too many',
     'localhost 10003 cli',
     'localhost 10003 con',
-    ':7: 1 proposer, 1 acceptor and 1 learner make 3 nodes, ' +
-      'but the file lists 4 consensus nodes (lines marked "con")',
+    ':7: the file has 4 lines marked "con", but needs 3: one for each proposer, acceptor and learner',
   ],
   ['no acceptors', 'ACCEPTORS 1', 'ACCEPTORS 0', ':2: the number of ACCEPTORS must be at least 1, found 0'],
   [

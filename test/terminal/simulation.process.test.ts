@@ -100,7 +100,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('s');
     await terminal.until(/branched at event 6\d[\s\S]*decided \d+, known to/);
     terminal.press('V');
-    await terminal.until(/Branched at event 6\d,[\s\S]*This branch +│ Other branch[\s\S]*p0 has ended \(SIGKILL\)/);
+    await terminal.until(/split at event 6\d [\s\S]*This branch +│ Other branch[\s\S]*p0 has ended \(SIGKILL\)/);
     terminal.press('V');
     await terminal.until(/event (\d{3,}) of \1, \S+ s: press s to resume[\s\S]*Switched to the other branch/);
   });

@@ -249,7 +249,7 @@ test('Esc stops saving the log, and the notice says how many lines were written'
   const { store, feed } = open();
   const saving = saveEventLog(store, feed.timeline, folder);
   expect(store.state.backgroundSearch?.text).toMatch(/^Saving the event log/);
-  expect(screenOf(store.state, feed).at(-1)).toMatch(/ 0 %\. Esc ends it\./);
+  expect(screenOf(store.state, feed).at(-1)).toMatch(/ 0 %\. Esc cancels\./);
   store.handleKeyPresses([{ type: 'key', name: 'esc', text: null }]);
   const { isSaved, text } = await saving;
   expect(isSaved).toBe(false);

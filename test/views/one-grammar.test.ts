@@ -41,7 +41,7 @@ function inHunt(line: string): string {
 }
 
 const notAtPrompt = (line: string): string =>
-  `"${line}" does not work here: only a scenario can choose whether a disk write survives a crash.`;
+  `"${line}" does not work here: it is a command for scenarios. To crash a node, use "kill".`;
 const notInHunt = (line: string): string =>
   `"${line}" does not work here: "paxos-tui hunt" can only kill and restart nodes`;
 const invalidStep = expect.stringContaining('is not a valid step; the steps are');
@@ -114,7 +114,7 @@ test.each(['crash a2 before', 'crash a2 accept'])('the prompt answers "%s" with 
 });
 
 test('the help page says that "crash" without a crash point kills the node', () => {
-  expect(helpLines('crash alone kills').map(({ keys }) => keys)).toContain('crash, spare');
+  expect(helpLines('crash kills at once').map(({ keys }) => keys)).toContain('crash');
 });
 
 test('the playground describes both spellings of a command alike', () => {

@@ -57,6 +57,8 @@ type UnreadableDisk = {
   readonly problem: 'damaged' | 'other version' | 'no disk';
   readonly offset: number;
   readonly reason: string;
+  /** How we know that a batch is damaged, not torn by a crash. It is for debugging; users see only `reason`. */
+  readonly cause?: string;
 };
 
 /** The characters 'PXDK'. */
@@ -116,8 +118,7 @@ export function readDisk(bytes: Buffer, syncMarker: SyncMarker | null): ReadDisk
   }
   if (bytes.length < identityBytes) return damagedDisk(0, 'the file header is incomplete');
   const checksum = bytes.readUInt32LE(28);
-  if (crc32(bytes.subarray(0, 28)) !== checksum)
-    return damagedDisk(0, 'the file header is damaged (its checksum is wrong)');
+  if (crc32(bytes.subarray(0, 28)) !== checksum) return damagedDisk(0, 'the file header is damaged');
   const itsVersion = bytes.readUInt32BE(4);
   if (itsVersion !== diskFormatVersion)
     return diskOfOtherVersion(
@@ -137,7 +138,7 @@ export function readDisk(bytes: Buffer, syncMarker: SyncMarker | null): ReadDisk
     if (next === null) {
       const sign = damageEvidence(bytes, logTail);
       if (sign === null) break;
-      return damagedDisk(logTail.offset, damagedBatchText(logTail, sign));
+      return damagedBatch(logTail, sign);
     }
     const found = decodeRecords(bytes.subarray(logTail.offset + batchHeaderBytes, next.offset), records);
     if (typeof found === 'number')
@@ -145,20 +146,20 @@ export function readDisk(bytes: Buffer, syncMarker: SyncMarker | null): ReadDisk
         logTail.offset,
         `the file has a record of type ${found}, which this paxos-tui cannot read`,
       );
-    if (found !== null)
-      return damagedDisk(logTail.offset, `the data of write #${logTail.batchCount} is damaged: ${found}`);
+    if (found !== null) return damagedBatch(logTail, found);
     lastBatchOffset = logTail.offset;
     logTail = next;
   }
   if (syncMarker !== null && syncMarker.diskId === identity.diskId && lacksSyncedBatches(logTail, syncMarker)) {
-    return damagedDisk(logTail.offset, damagedBatchText(logTail, 'the disk had reported the write as saved'));
+    return damagedBatch(logTail, 'the disk had reported the write as saved');
   }
   return { ok: true, identity, records, logTail, lastBatchOffset };
 }
 
-/** The error message for a damaged batch. `evidence` says how we know that the batch was once completely written. */
-const damagedBatchText = ({ batchCount }: DiskLogTail, evidence: string): string =>
-  `saved data is damaged or missing (write #${batchCount}). That write had finished: ${evidence}`;
+const damagedBatch = ({ offset, batchCount }: DiskLogTail, evidence: string): UnreadableDisk => ({
+  ...damagedDisk(offset, 'saved data is damaged or missing'),
+  cause: `write #${batchCount}: ${evidence}`,
+});
 
 const damagedDisk = (offset: number, reason: string): UnreadableDisk => ({
   ok: false,

@@ -101,9 +101,12 @@ function reopenDisk(path: string, options: DiskOptions): Storage {
   const bytes = readFileSync(path);
   const syncMarkerDescriptor = openSyncMarker(options.folder);
   const reading = readDisk(bytes, decodeSyncMarker(readFileSync(syncMarkerDescriptor)));
-  const refuse = (diskRefusal: DiskRefusal, reason: string): WorkerFailure =>
-    new WorkerFailure(workerExitCodes.badDisk, `${path}: ${reason}`, { diskRefusal });
-  if (!reading.ok) throw refuse(reading.problem, `offset ${reading.offset}: ${reading.reason}`);
+  const refuse = (diskRefusal: DiskRefusal, reason: string, cause?: string): WorkerFailure =>
+    new WorkerFailure(workerExitCodes.badDisk, `${path}: ${reason}`, { diskRefusal, cause });
+  if (!reading.ok) {
+    const place = reading.offset === 0 ? '' : ` (at byte ${reading.offset})`;
+    throw refuse(reading.problem, `${reading.reason}${place}`, reading.cause);
+  }
   const { identity, records: recoveredRecords, logTail, lastBatchOffset } = reading;
   if (identity.cluster !== options.cluster) {
     throw refuse('other cluster', `this disk file belongs to another cluster (cluster id ${identity.cluster})`);

@@ -105,9 +105,9 @@ function replicaLineMistake(
   if (host === '0.0.0.0')
     return "other computers cannot reach a replica at 0.0.0.0. Write the real address of the replica's computer";
   if (first !== undefined && isLoopback(first) !== isLoopback(replica)) {
-    const local = isLoopback(replica) ? host : `${first.host} in line ${first.lineNumber}`;
+    const local = isLoopback(replica) ? host : `${first.host} (line ${first.lineNumber})`;
     return (
-      `the file mixes network addresses with the local address ${local}, which other computers cannot reach. ` +
+      `other computers cannot reach the local address ${local}. ` +
       'Give every replica the network address of its computer'
     );
   }

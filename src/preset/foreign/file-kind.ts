@@ -35,12 +35,12 @@ export function wrongFileKindReason(wanted: 'config' | 'groups', file: string, t
   if (kind === null || kind === wanted) return null;
   const name = shellQuoted([file]);
   const what = {
-    config: `it lists the addresses of replicas. To start a replica, run: paxos-tui replica --id 0 --config ${name}`,
-    groups: `it lists multicast addresses. To start a node that uses them, run: paxos-tui course acceptor 1 ${name}`,
-    hosts: `it lists the nodes of a whole cluster. To start them all, run: paxos-tui ${name}`,
-    'run script': `it is a shell script that starts a cluster. To start that cluster, run: paxos-tui ${name}`,
+    config: `lists the addresses of replicas. To start a replica, run: paxos-tui replica --id 0 --config ${name}`,
+    groups: `lists multicast addresses. To start a node that uses them, run: paxos-tui course acceptor 1 ${name}`,
+    hosts: `lists the nodes of a whole cluster. To start them all, run: paxos-tui ${name}`,
+    'run script': `is a shell script that starts a cluster. To start that cluster, run: paxos-tui ${name}`,
   };
-  return `${file}: this command cannot use this file, because ${what[kind]}`;
+  return `${file}: wrong kind of file for this command. The file ${what[kind]}`;
 }
 
 function fileKindByContent(text: string): Exclude<FileKind, 'yaml'> | null {
@@ -132,9 +132,9 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
   }
   if (!/(?:^|[\s/])(?:acceptor|learner)\.sh\s+\S/m.test(text)) return null;
   return [
-    `${file}: run this script with bash, not with paxos-tui. The script starts the nodes from a folder of programs`,
-    'to create that folder, run "paxos-tui course-kit paxos"',
-    `then run "bash ${shellQuoted([file])} paxos 100" ("paxos" is the folder, and each client submits 100 values)`,
+    `${file}: paxos-tui cannot run this script. To run it with bash, follow these two steps`,
+    'step 1: run "paxos-tui course-kit paxos" to put the programs for the nodes in the folder "paxos"',
+    `step 2: run "bash ${shellQuoted([file])} paxos 100" to start the nodes, with 100 values for each client`,
     'to start the same nodes without the script, run "paxos-tui multicast"',
   ].join('\n');
 }

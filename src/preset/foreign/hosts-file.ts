@@ -74,13 +74,13 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   const nodes = processes.filter(({ isClient }) => !isClient).length;
   const seats = proposers + acceptors + learners;
   if (nodes === seats) return null;
-  const roles = `${formatQuantity(proposers, 'proposer')}, ${formatQuantity(acceptors, 'acceptor')}`;
-  const sum = `${roles} and ${formatQuantity(learners, 'learner')} make ${seats} nodes`;
   // The error points at the first surplus node, or at the last node if the file lists too few.
   const lineNumber = processes[Math.min(seats, nodes - 1)]?.lineNumber ?? null;
   return {
     lineNumber,
-    reason: `${sum}, but the file lists ${formatQuantity(nodes, 'consensus node')} (lines marked "con")`,
+    reason:
+      `the file has ${formatQuantity(nodes, 'line')} marked "con", but needs ${seats}: ` +
+      'one for each proposer, acceptor and learner',
   };
 }
 

@@ -56,7 +56,7 @@ export function readPaxosConf(text: string): PaxosConfResult {
     const key =
       confKeys.find((known) => known === word) ?? (loose !== undefined && !exact.has(loose) ? loose : undefined);
     if (key === undefined) {
-      const reason = `this line is ignored, because ${quote(word)} is not a known setting${didYouMean(word, confKeys)}`;
+      const reason = `the unknown setting ${quote(word)} is ignored${didYouMean(word, confKeys)}`;
       passedOver.push({ lineNumber, reason });
       continue;
     }
@@ -119,8 +119,8 @@ function missingRoleReason(
     return `the multicast address of the clients is missing. Add the line "${example}"`;
   }
   const [strange] = passedOver;
-  const instead = strange === undefined ? '' : `. Also check line ${strange.lineNumber}: ${strange.reason}`;
-  return `the multicast address of the ${name} is missing. Add a line such as "${exampleLines[name]}"${instead}`;
+  const missing = `the file needs a line with the multicast address of the ${name}, such as "${exampleLines[name]}"`;
+  return strange === undefined ? missing : `${missing}. In line ${strange.lineNumber}, ${strange.reason}`;
 }
 
 const exampleLines: { readonly [name in ConfKey]: string } = {

@@ -90,8 +90,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'Speed of a run without the dashboard (--headless). The choices are the same as for "pace". The speed ' +
-        'affects how far the run has got when a timed fault happens.',
+      'The speed at which the cluster runs when you start it with --headless. The choices are the same as for "pace".',
     ),
     'full',
   ),

@@ -38,7 +38,7 @@ const operationShape = (() => {
     v.union([v.string(message), v.number(message)], message),
     v.transform(String),
     v.trim(),
-    v.nonEmpty(message),
+    v.nonEmpty(expectedMessage('an operation such as "put A 9"')),
     v.maxLength(operationLengthMax, message),
     v.regex(/^[^\n\r]*$/, message),
   );
@@ -121,8 +121,8 @@ const clientShape = v.pipe(
   ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    '"keys", "times" and "pause" need operations to work on. ' +
-      'List the operations in "lanes", as in "lanes: [[put A 9, get A]]"',
+    'the settings "keys", "times" and "pause" work only if you list the operations to send. ' +
+      'Add a line such as "lanes: [[put A 9, get A]]"',
   ),
 );
 
@@ -156,9 +156,8 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. A membership change is delayed by the same number ' +
-        'of slots, so that it cannot affect a slot that is already in progress. With "window: 10", a change decided ' +
-        'in slot 5 applies 10 slots later, from slot 15.',
+      'How many slots the leader may work on at the same time. Slots in progress must keep their members, ' +
+        'so a membership change takes effect only this many slots later.',
     ),
     defaultLogSettings.window,
   ),

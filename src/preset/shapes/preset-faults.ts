@@ -44,7 +44,7 @@ function textOrSectionShape<Shape extends v.GenericSchema>(
   const text = v.pipe(
     v.string(),
     v.description(`${about} Example: "${example}".`),
-    v.check((typed) => parse(typed) !== null, expectedMessage(`a text such as ${example}`)),
+    v.check((typed) => parse(typed) !== null, expectedMessage(`a text such as "${example}"`)),
     v.transform(parse),
     shape,
   );
@@ -68,7 +68,7 @@ export const partitionShape = (naming: NodeNaming, about: string) =>
 function partitionListShape({ nodeShape, partitionExample }: NodeNaming, about: string) {
   const message = expectedMessage(`at least two groups of nodes with "|" between them, such as ${partitionExample}`);
   return v.pipe(
-    v.array(v.array(nodeShape('A node in one group of the partition.'), expectedMessage('a list of nodes')), message),
+    v.array(v.array(nodeShape('One of the nodes in this group.'), expectedMessage('a list of nodes')), message),
     v.description(about),
     v.minLength(2, message),
     v.check(
@@ -97,8 +97,7 @@ const messageTypeShape = (protocol: Protocol, about: string) => {
 
 const lossBurstShape = sectionShape({
   enter: ratioShape(
-    'A burst is a period in which messages are lost. With "enter: 5%" (or 0.05), each message has a 5% chance of ' +
-      'starting a burst.',
+    'The chance that a message starts a burst, such as 5% or 0.05. A burst is a period in which messages are lost.',
   ),
   leave: ratioShape(
     'During a burst of losses, each message has this chance of ending the burst. With 25% (1 in 4), a burst lasts ' +
@@ -152,9 +151,8 @@ export const crashShape = (naming: NodeNaming) =>
   textOrSectionShape(
     crashSectionShape(naming),
     `${naming.linkExample[1]} before-persist accept`,
-    `Crashes a node while it handles a message. For example, "${naming.linkExample[1]} before-persist accept" ` +
-      `names the node (${naming.linkExample[1]}), the moment (before it writes to disk), and the type of the ` +
-      'message (accept).',
+    'Crashes a node while it handles a message. Name the node, the moment of the crash, and the type of the ' +
+      'message. The moment "before-persist" is just before the node writes to its disk.',
     (text) => {
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
@@ -175,8 +173,8 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     ),
     on: messageTypeShape(
       protocol,
-      'Type of the message that triggers the crash. The node crashes when it receives such a message. With ' +
-        '"point: before-send", it crashes just before sending one instead.',
+      'Type of the message that triggers the crash. This is an incoming message, unless the crash point is ' +
+        '"before-send".',
     ),
     nth: v.optional(
       describe(
@@ -270,7 +268,7 @@ const linkShape = ({ nodeShape, linkExample }: NodeNaming, about: string) =>
 const trueShape = (text: string) => describe(v.literal(true, expectedMessage('true')), text);
 
 const faultFieldShapes = (naming: NodeNaming) => ({
-  at: durationShape(`Time of the fault, measured from the moment when all nodes are ready. ${slowedDownNote}`),
+  at: durationShape(`How long to wait before the fault, once all nodes are ready. ${slowedDownNote}`),
   start: v.optional(naming.nodeShape('Starts this node at the time given by "at". Until then, the node is down.')),
   stop: v.optional(naming.nodeShape('Shuts this node down cleanly, unlike "kill".')),
   kill: v.optional(naming.nodeShape('Kills this node (SIGKILL).')),
@@ -306,9 +304,7 @@ const faultFieldShapes = (naming: NodeNaming) => ({
       'The disk of this node starts to lie: it reports writes as saved, but loses them when the node stops or crashes.',
     ),
   ),
-  honest: v.optional(
-    naming.nodeShape('Ends the fault "lie" on this node. From then on, a crash loses none of the saved writes.'),
-  ),
+  honest: v.optional(naming.nodeShape('The disk of this node stops lying: from then on, it really saves every write.')),
 });
 
 type FaultFieldShapes = ReturnType<typeof faultFieldShapes>;

@@ -26,7 +26,7 @@ function parseDuration(text: string): number | null {
 }
 
 /** A sentence to append to the help text of every duration that slow motion stretches. */
-export const slowedDownNote = 'If the run is slowed down, this duration gets longer too.';
+export const slowedDownNote = 'Give the time for full speed; slow motion stretches it automatically.';
 
 /** The shape of a duration, such as `500ms`, `2s`, `1.5s` or `1m`. The result is in milliseconds. */
 export function durationShape(about: string) {

@@ -206,8 +206,8 @@ const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 export const commandNotes: ReadonlyMap<string, string> = new Map([
   [
     membersUsage,
-    'changes which replicas vote, as in "members add r3". To require 3 promises in phase 1 and 2 votes in phase ' +
-      '2, type "members quorums 3+2"',
+    'changes which replicas vote, as in "members add r3". After "quorums", give the quorum sizes of phase 1 ' +
+      'and phase 2, joined by "+"',
   ],
 ]);
 
@@ -354,7 +354,7 @@ function parseSlotCommand(text: string, facts: RunFacts): ParsedCommand {
 }
 
 function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedCommand | null {
-  const limit = 'only a scenario can choose whether a disk write survives a crash';
+  const limit = 'it is a command for scenarios. To crash a node, use "kill"';
   const command = parseProcessCommand(words, ['kill', 'stop', 'pause', 'resume', 'restart', 'wipe'], limit);
   if (command === null) return null;
   // A mistyped "crash" is left to the parser of planned crashes, whose errors list the crash points.

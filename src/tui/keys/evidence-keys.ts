@@ -18,7 +18,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'enter esc',
         hint: 'go to this event',
-        label: 'close this view and show the run as it was at the selected event',
+        label: 'return to the run, at the selected event',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {
@@ -37,7 +37,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'space',
         hint: 'next step',
-        label: 'go to the next step of the explanation on the screen, such as a lecture',
+        label: 'go to the next step of the lecture or explanation',
         effect: (state) => stepGuide(state, 1),
       },
       {

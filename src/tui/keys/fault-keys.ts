@@ -102,7 +102,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' The new key for duplicating is "2".'),
+        effect: releaseChosenMessage('duplicate', ' Next time, press 2 instead of d.'),
         whyUnavailable: mayReleaseMessages,
       },
       {
@@ -167,7 +167,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = 'There is nothing to undo, so "u" opened the details of the run instead.';
+  const text = 'There is nothing to undo. This page describes the run; Esc closes it.';
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 

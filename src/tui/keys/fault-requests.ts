@@ -269,7 +269,7 @@ export function undoLastChange(state: State, facts: RunFacts): Transition {
   const text =
     deed.type === 'end'
       ? `Nothing to undo: ${nodeLabelIn(facts, deed.node)} is already running again.`
-      : `Cannot undo "${deed.text}": the faults have changed since then.`;
+      : `Cannot undo "${deed.text}": the faults were changed again afterwards.`;
   return transitionTo(withFooterNotice(left, text, 'warning'));
 }
 

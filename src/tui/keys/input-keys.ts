@@ -223,12 +223,12 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   },
   fault: {
     prompt: ({ overlay }) => (overlay?.type === 'input' && overlay.replacedFault !== null ? 'Change:' : 'Add:'),
-    hint: (text) => `Enter applies the fault, Esc cancels. ${commandUsageFor(text)}`,
+    hint: (text) => `Enter applies, Esc cancels. Syntax: ${commandUsageFor(text)}`,
     parse: parseFaultInput,
   },
   'home-filter': {
     prompt: () => 'Search:',
-    hint: () => 'Up/Down select, Enter opens. Tab moves to the matches. Esc cancels.',
+    hint: () => 'Up/Down select, Enter opens. Tab moves to the search results. Esc cancels.',
     parse(text, { home }) {
       if (text.trim() === '') return parsedCommands();
       return chosenEntry(home) === undefined

@@ -153,8 +153,8 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (!wipe && !isRisky) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const warning = isRisky
-    ? 'This is unsafe: a whole quorum of acceptors would then have no data. They could decide a different value for ' +
-      'a slot that is already decided.'
+    ? 'This is unsafe: too many acceptors would then be without data. Together they could form a quorum and ' +
+      'decide a slot again, with a different value.'
     : protocolScreenOf(facts).wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

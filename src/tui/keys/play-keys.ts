@@ -70,7 +70,7 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
   if (scenarioProgress === null) {
     return title === 'play' || title === ''
       ? 'No scenario is loaded. Press Enter to deliver a message.'
-      : 'Your moves differ from the scenario. Press u to undo your moves, or Enter to play on without the scenario.';
+      : 'You have left the scenario by making your own moves. Press u to undo them, or Enter to keep playing.';
   }
   return scenarioProgress.nextCommand === null
     ? 'The scenario has no more steps. You can go on with moves of your own.'
@@ -160,7 +160,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: 'f',
         hint: 'play freely',
-        currentHint: ({ playView }) => (playView?.isFreePlay === true ? 'back to the scenario' : null),
+        currentHint: ({ playView }) => (playView?.isFreePlay === true ? 'follow scenario' : null),
         label: 'switch between following the scenario and choosing the moves yourself',
         effect: plays((state, { playView }) =>
           transitionTo({ ...state, playView: { ...playView, isFreePlay: !playView.isFreePlay } }),
@@ -431,7 +431,7 @@ function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Trans
 function withNewKeyNotice(effect: KeyEffect, action: string, newKey: string): KeyEffect {
   return (before, facts) => {
     const { state, commands } = effect(before, facts);
-    const text = `Next time, press ${newKey} to ${action}. You used an older shortcut.`;
+    const text = `The key to ${action} has changed. Next time, press ${newKey}.`;
     return transitionTo(withFooterNotice(state, text, 'info'), ...commands);
   };
 }

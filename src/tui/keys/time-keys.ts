@@ -131,7 +131,7 @@ export const timeKeys: KeySection = {
       hint: 'compare',
       currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other branch' : null),
       label:
-        'after you start a branch with A, press V to compare it with the original run. Press V again to switch ' +
+        'compare your branch with the original run (the key A starts a branch). Press V again to switch ' +
         'between the two',
       effect: compareBranches,
       whyUnavailable: mayCompareBranches,

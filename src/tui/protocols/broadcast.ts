@@ -179,13 +179,10 @@ function learnerRows(node: NodeView, replica: ReplicaView, facts: RunFacts): rea
       'lag',
       lag === 0
         ? 'none'
-        : `has yet to print ${formatThousands(lag)} of the ${formatThousands(submitted)} values submitted so far`,
+        : `${formatThousands(lag)} of the ${formatThousands(submitted)} submitted values, not printed yet`,
     ),
-    pageRow(
-      'slots',
-      replica.lastAppliedSlot === null ? 'none yet' : `has printed the values up to slot ${replica.lastAppliedSlot}`,
-    ),
-    ...(replica.isCatchingUp ? [pageRow('', 'is asking the acceptors for the slots that it missed')] : []),
+    pageRow('slots', replica.lastAppliedSlot === null ? 'none yet' : `printed up to slot ${replica.lastAppliedSlot}`),
+    ...(replica.isCatchingUp ? [pageRow('', 'this learner is asking the acceptors for the slots that it missed')] : []),
   ];
 }
 
@@ -193,7 +190,9 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
   const parts: { readonly [part in ReplicaView['state']]: string } = {
     idle: 'no, and this node does not know who leads',
     scouting: 'not yet: this node is asking for promises (phase 1)',
-    leading: node.isLeader ? 'yes' : 'no: this node thinks that it leads, but another node has a higher ballot',
+    leading: node.isLeader
+      ? 'yes'
+      : 'not any more. Another node has a higher ballot, but this node has not noticed yet',
     following: 'no; this node believes that another proposer is the leader',
   };
   return [
@@ -205,7 +204,7 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    "do not erase another acceptor's disk. A whole quorum would then have no data, and could overwrite a decision.",
+    'do not wipe any more disks. The acceptors without data could then form a quorum and decide a slot again.',
   ),
 ];
 
@@ -234,13 +233,11 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
     ),
     pageRow(
       'known',
-      replica.decidedBelow === null
-        ? 'not reported yet'
-        : `the decided value of every slot before slot ${replica.decidedBelow}`,
+      replica.decidedBelow === null ? 'not reported yet' : `all decisions before slot ${replica.decidedBelow}`,
     ),
     pageRow(
       'empty slots',
-      replica.endSlot === null ? 'not reported yet' : `from slot ${replica.endSlot} on, this acceptor has no votes`,
+      replica.endSlot === null ? 'not reported yet' : `${replica.endSlot} and later (no votes yet)`,
     ),
   ];
 }
@@ -345,7 +342,7 @@ export function courseCheckRows(facts: RunFacts, width: number, rows: number, gl
 function courseChecksTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
   const { traffic, cluster, elapsedMs } = facts;
   const { operationsPerSecond } = traffic.currentTraffic(elapsedMs);
-  const parts = [{ text: "of the learners' output", paint: dim }];
+  const parts = [{ text: "learners' output", paint: dim }];
   if (operationsPerSecond > 0 && facts.endReason === null)
     parts.push({ text: `${rateText(operationsPerSecond)} values/s`, paint: accent });
   const { submittedCount = 0, unsubmittedCount = 0 } = cluster.learnedValues ?? {};

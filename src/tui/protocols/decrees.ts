@@ -141,13 +141,13 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
         'role',
         node.hasAssignedRole
           ? node.roles.join(', ')
-          : `will be ${node.roles.join(', ')} once the startup election is over`,
+          : `none yet. This node becomes ${node.roles.join(', ')} once the cluster has started up`,
       ),
       pageRow(
         'election',
         node.isLeader
-          ? 'this node won the startup election. The winner only gives each node its role, and is not a Paxos leader'
-          : 'the winner of the startup election gives each node its role. This node is not the winner',
+          ? 'won. At startup, the nodes elected this node to hand out the roles. It is not a Paxos leader'
+          : 'not won. At startup, the nodes elect one node to hand out the roles',
       ),
       pageRow('disk', disk),
     ],
@@ -161,7 +161,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       pageRow(
         'decided',
         node.decidedProposal === null
-          ? 'this node has not learned a decision'
+          ? 'nothing yet, as far as this node knows'
           : formatProposalIn(facts, node.decidedProposal),
       ),
     ],

@@ -191,7 +191,9 @@ function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterVie
   const parts: { readonly [part in ReplicaView['state']]: string } = {
     idle: 'no, and this node does not know who leads',
     scouting: 'not yet: this node is asking for promises (phase 1)',
-    leading: node.isLeader ? 'yes' : 'no: this replica thinks that it leads, but another replica has a higher ballot',
+    leading: node.isLeader
+      ? 'yes'
+      : 'not any more. Another replica has a higher ballot, but this replica has not noticed yet',
     following: 'no; this replica believes that another replica is the leader',
   };
   return [
@@ -204,10 +206,7 @@ function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterVie
 function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, facts: RunFacts): readonly PageRow[] {
   const upTo = (slot: number | null): string => (slot === null ? 'nothing yet' : `up to slot ${slot}`);
   const lag = slotsBehind(replica, log);
-  const lagText =
-    lag === 0
-      ? 'none'
-      : `${formatCount(lag, 'slot')}${replica.isCatchingUp ? ', which this replica is now fetching' : ''}`;
+  const lagText = lag === 0 ? 'none' : `${formatCount(lag, 'slot')}${replica.isCatchingUp ? ' (catching up)' : ''}`;
   const waits = replica.nodesBlockingStart.map((other) => nodeLabelIn(facts, other)).join(', ');
   return [
     ...(waits === '' ? [] : [pageRow('waits for', waits)]),

@@ -32,7 +32,7 @@ type Props = { readonly home: Home; readonly columns: number; readonly rows: num
 export function HomeScreen({ home, columns, rows, glyphs }: Props) {
   const { isBeside, headRows, detailRows, listRows, listColumns } = homeLayoutOf(columns, rows);
   const chosen = chosenEntry(home);
-  const rightText = home.filter === '' ? '' : `search "${home.filter}"; Esc shows all`;
+  const rightText = home.filter === '' ? '' : `results for "${home.filter}"; Esc clears`;
   const lines = homeLines(home, listRows);
   const { match } = searchHome(home);
   return (

@@ -69,7 +69,7 @@ export function runPage(state: State, facts: RunFacts): Page {
       : url === null
         ? [pageRow('address', 'none: other terminals cannot connect to this run')]
         : [
-            pageRow('to watch', 'to watch without making changes, run this in another terminal:'),
+            pageRow('to watch', 'run this command in another terminal (read-only):'),
             pageRow(null, `paxos-tui attach '${url}'`),
           ];
   if (preset === null) return { title: 'This run', rows: [pageRow('this dashboard', rights), ...attach] };
@@ -111,7 +111,7 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
     pageRow(
       'checked',
       checked.length === 0
-        ? `nothing was checked, because a run with the setting trace=${level} records too little`
+        ? `nothing, because a run with the setting trace=${level} records too little`
         : checked.join(', '),
     ),
     pageRow('not checked', `${names.join(', ')}${why}`),
@@ -148,7 +148,7 @@ function violationPage(facts: RunFacts, index: number): Page {
         pageRow('', evidenceSourceText(each, facts)),
         pageRow('', ''),
       ]),
-      pageRow('see it', 'press Enter to see these events in the diagram'),
+      pageRow('diagram', 'press Enter to see these events in the diagram'),
       ...(protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null &&
       decreeOfViolation(violation, facts) !== null
         ? [pageRow('decided', 'press y to see the promises and votes behind each decision')]
@@ -163,8 +163,8 @@ function violationPage(facts: RunFacts, index: number): Page {
 function evidenceSourceText(evidence: Evidence, facts: RunFacts): string {
   const who = evidence.node === null ? 'the supervisor' : nodeLabelIn(facts, evidence.node);
   const seconds = formatSeconds(evidence.atMs);
-  const restart = evidence.incarnation > 1 ? ` after ${who}'s ${formatOrdinal(evidence.incarnation - 1)} restart` : '';
-  return `reported by ${who} at ${seconds} s (its report number ${evidence.sequence}${restart})`;
+  const restart = evidence.incarnation > 1 ? `, after its ${formatOrdinal(evidence.incarnation - 1)} restart` : '';
+  return `reported by ${who} at ${seconds} s${restart}`;
 }
 
 /** The page as plain text, for the clipboard. */
@@ -335,7 +335,7 @@ function slotLines(view: SlotView, facts: RunFacts): readonly string[] {
       : [
           slotPageRow(
             'snapshot',
-            `${nodeLabels(nodesWithSnapshot, facts)} saved a snapshot that covers the log up to this slot`,
+            `saved at this slot by ${formatList(nodesWithSnapshot.map((node) => nodeLabelIn(facts, node)))}`,
           ),
         ]),
     ...(decision === null || standing !== null ? [] : ['', slotPageRow('value', unknownValueText(decision.digest))]),
@@ -475,7 +475,7 @@ function branchesPage({ columns }: State, facts: RunFacts, offset: number): Page
     ['Other branch (V switches to it)', ...branchLines(otherBranch, event, facts)],
   ];
   return {
-    title: `Branched at event ${event}, ${formatSeconds(atMs)} s`,
+    title: `Two branches of the run, which split at event ${event} (${formatSeconds(atMs)} s)`,
     rows: [],
     lines: sideBySide(blocks, columns - 2).map(printable),
     offset,

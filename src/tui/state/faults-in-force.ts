@@ -138,8 +138,8 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
       const lost = lossRatio === 1 ? what : `${percentText(lossRatio)} of ${what}`;
       return (
-        `${lost} are lost during short outages (bursts). An outage starts with a chance of ` +
-        `${percentText(enterRatio)} per message, and ends with a chance of ${percentText(leaveRatio)} per message`
+        `${lost} are lost during short outages (bursts). Each message has a ${percentText(enterRatio)} chance ` +
+        `to start an outage, or a ${percentText(leaveRatio)} chance to end one`
       );
     }
     case 'delay': {

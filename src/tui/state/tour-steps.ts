@@ -143,16 +143,16 @@ export const tourSteps: readonly TourStep[] = [
       'and select Cal with Down. Press p, then Enter, to let him propose. Deliver messages until he has the ' +
       'promises of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, because Barbie has the higher ballot. For all Cal knows, Barbie is already ' +
-      'chosen. Alien is not chosen: Ben checked that in phase 1, before he proposed Barbie.',
+      'Cal must propose Barbie, the film from the higher ballot: it may already be chosen. Alien cannot be ' +
+      'chosen, or Ben would have heard of it in phase 1 and proposed it too.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
     offTrackReason: (seen) =>
       proposedValue(seen, 'Cal') === ''
         ? noMessagesHintForCal(seen)
-        : 'Cal must hear of both Alien and Barbie, but he has heard of only one. Press u to go back. Then deliver ' +
-          "only Amy's and Ben's promises, not Cal's own.",
+        : 'In this step, Cal needs promises that report both films, but he got only one film. Press u to go back. ' +
+          "Then deliver only Amy's and Ben's promises, not Cal's own.",
   },
   {
     name: 'without-phase-1',
@@ -404,8 +404,8 @@ export const challenges: readonly TourStep[] = [
       if (playState.chosenValues.length > 0)
         return 'A film is chosen, but your goal is a duel in which nothing is chosen. Press u to go back.';
       return hasManualBallot(playState)
-        ? 'You started a ballot with the n key, but here a proposer may retry only after a rejection. Press u ' +
-            'until that ballot is gone.'
+        ? 'The n key is not allowed in this step: a proposer must wait for a rejection before it tries again. ' +
+            'Press u until you are back before that move.'
         : null;
     },
     fewestCommands: 40,
@@ -454,8 +454,8 @@ export const logTourSteps: readonly TourStep[] = [
       'press X to kill it. Press R, then y, to restart it with an empty disk. Then type ":members remove r2 add ' +
       'r2" and press Enter.',
     explanation:
-      'r2 now counts as a new member, with no old promises to keep. The "members" command was decided in the ' +
-      'log, like any other command. So all replicas agree on the first slot in which the new r2 may vote.',
+      'r2 has rejoined as a new member, so its forgotten promises do no harm. The replicas decided this change ' +
+      'in the log, like any other command. So they all agree on when r2 may start to vote.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {

@@ -165,10 +165,11 @@ function decreeCellText(node: NodeView, facts: ShownRun): string {
   return value === null ? ballotText(node.ballot ?? node.promisedBallot, facts) : `asks ${value}`;
 }
 
-/** Returns the role in a replicated log: "leader", "member", "joiner", "removed" or "client". */
+/** Returns the role in a replicated log: "leader", "member", "joining", "removed" or "client". */
 export function logRoleText(node: NodeView, facts: ShownRun): string {
   if (node.replica === null) return 'client';
   const standing = membershipStatusOf(node.node, node.replica.diskId, logViewOf(facts));
+  if (standing === 'joiner') return 'joining';
   return node.isLeader && standing === 'member' ? 'leader' : standing;
 }
 
@@ -225,7 +226,7 @@ function logCellText(node: NodeView, facts: ShownRun): string {
   const slot = replica?.lastAppliedSlot ?? null;
   const role = logRoleText(node, facts);
   // Joining and removed replicas show their role instead of the last applied slot.
-  if (slot === null || role === 'joiner' || role === 'removed') return role;
+  if (slot === null || role === 'joining' || role === 'removed') return role;
   return lagging === '' ? `${slot}` : `${slot} lag ${lagging}`;
 }
 

@@ -9,8 +9,12 @@ import type { Storage, SyncStats } from '../../../src/node/storage/storage.js';
 import { decreeNumber, nodeId } from '../../../src/paxos/ballot.js';
 import type { PersistRecord } from '../../../src/paxos/effect.js';
 
-const damagedText = (write: number): string =>
-  `saved data is damaged or missing (write #${write}). That write had finished: `;
+/** Matches the error for a damaged write. `evidence` is how the node knows that the write was not merely torn. */
+const damaged = (offset: number, write: number, evidence = ''): Error =>
+  expect.objectContaining({
+    message: `${file}: saved data is damaged or missing (at byte ${offset})`,
+    cause: expect.stringContaining(`write #${write}: ${evidence}`),
+  });
 
 let folder: string;
 let file: string;
@@ -170,7 +174,7 @@ describe('damage before the last batch', () => {
     for (let offset = first; offset < second; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: ${damagedText(1)}`);
+      expect(() => open()).toThrow(damaged(first, 1));
     }
   });
 
@@ -178,39 +182,41 @@ describe('damage before the last batch', () => {
     const [, first = 0, second = 0, third = 0] = await writeThreeBatches();
     damage(second - 1);
     truncateSync(file, third - 1);
-    expect(() => open()).toThrow(`${file}: offset ${first}: ${damagedText(1)}more data was written afterwards`);
+    expect(() => open()).toThrow(damaged(first, 1, 'more data was written afterwards'));
   });
 
   test('is refused where a batch is missing, or is of another disk', async () => {
     const [identity = 0, first = 0, second = 0] = await writeThreeBatches();
     const whole = readFileSync(file);
     writeFileSync(file, Buffer.concat([whole.subarray(0, first), whole.subarray(second)]));
-    const missing = `offset ${first}: ${damagedText(1)}` + `a later write (#2, at offset ${first}) is intact`;
-    expect(() => open()).toThrow(`${file}: ${missing}`);
+    const missing = damaged(first, 1, `a later write (#2, at offset ${first}) is intact`);
+    expect(() => open()).toThrow(missing);
     rmSync(file);
     open();
     writeFileSync(file, Buffer.concat([readFileSync(file), whole.subarray(identity, first)]));
-    const foreign = `offset ${identity}: ${damagedText(0)}` + `a later write (#0, at offset ${identity}) is intact`;
-    expect(() => open()).toThrow(`${file}: ${foreign}`);
+    const foreign = damaged(identity, 0, `a later write (#0, at offset ${identity}) is intact`);
+    expect(() => open()).toThrow(foreign);
   });
 
   test('is refused in the file header', () => {
     open();
     for (let offset = 0; offset < 32; offset++) {
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset 0: `);
+      expect(() => open()).toThrow(
+        /paxos\.log: (?:the file header is damaged|this file is not a paxos-tui disk file)$/,
+      );
       damage(offset);
     }
   });
 
   test('is refused if the file is not a paxos-tui disk', () => {
     writeFileSync(file, 'shopping list');
-    expect(() => open()).toThrow(`${file}: offset 0: this file is not a paxos-tui disk file`);
+    expect(() => open()).toThrow(`${file}: this file is not a paxos-tui disk file`);
   });
 });
 
 describe('a batch that was reported as durable counts as damaged, not torn', () => {
-  const durable = (write: number): string => `${damagedText(write)}the disk had reported the write as saved`;
+  const durable = 'the disk had reported the write as saved';
 
   test('if the last batch has a flipped bit or is truncated', async () => {
     const { storage } = open();
@@ -221,11 +227,11 @@ describe('a batch that was reported as durable counts as damaged, not torn', () 
     for (let offset = first; offset < whole.length; offset++) {
       writeFileSync(file, whole);
       damage(offset);
-      expect(() => open()).toThrow(`${file}: offset ${first}: ${damagedText(1)}`);
+      expect(() => open()).toThrow(damaged(first, 1));
     }
     for (const length of [first, first + 1, whole.length - 1]) {
       writeFileSync(file, whole.subarray(0, length));
-      expect(() => open()).toThrow(`${file}: offset ${first}: ${durable(1)}`);
+      expect(() => open()).toThrow(damaged(first, 1, durable));
     }
     writeFileSync(file, whole);
     expect(open().storage.recoveredRecords).toEqual([promised(1), promised(2)]);
@@ -234,11 +240,11 @@ describe('a batch that was reported as durable counts as damaged, not torn', () 
   test('if all batches are missing, or the header is incomplete', async () => {
     await append(open().storage, [promised(1)]);
     truncateSync(file, 32);
-    expect(() => open()).toThrow(`${durable(0)}`);
+    expect(() => open()).toThrow(damaged(32, 0, durable));
     truncateSync(file, 31);
-    expect(() => open()).toThrow(`${file}: offset 0: the file header is incomplete`);
+    expect(() => open()).toThrow(`${file}: the file header is incomplete`);
     truncateSync(file, 0);
-    expect(() => open()).toThrow(`${file}: offset 0: the file header is incomplete`);
+    expect(() => open()).toThrow(`${file}: the file header is incomplete`);
   });
 
   test.each([
@@ -253,7 +259,7 @@ describe('a batch that was reported as durable counts as damaged, not torn', () 
     truncateSync(file, readFileSync(file).length - 1);
     expect(open().storage.recoveredRecords).toEqual([promised(1)]);
     truncateSync(file, readFileSync(file).length - 1);
-    expect(() => open()).toThrow(`${durable(0)}`);
+    expect(() => open()).toThrow(damaged(32, 0, durable));
   });
 
   test('but the sync marker of a deleted disk does not apply to a new disk', async () => {
@@ -273,7 +279,7 @@ describe('data from another version is refused with that reason', () => {
     writeFileSync(file, bytes);
     expect(refusalOf(() => open())).toMatchObject({
       diskRefusal: 'other version',
-      message: `${file}: offset 0: this disk file has format version 2, but this paxos-tui reads only version 1`,
+      message: `${file}: this disk file has format version 2, but this paxos-tui reads only version 1`,
     });
   });
 
@@ -285,7 +291,7 @@ describe('data from another version is refused with that reason', () => {
     writeFileSync(file, bytes);
     expect(refusalOf(() => open())).toMatchObject({
       diskRefusal: 'other version',
-      message: `${file}: offset 32: the file has a record of type 200, which this paxos-tui cannot read`,
+      message: `${file}: the file has a record of type 200, which this paxos-tui cannot read (at byte 32)`,
     });
   });
 });

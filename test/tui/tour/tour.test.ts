@@ -70,7 +70,7 @@ const played: { readonly [name: string]: Played } = {
     right: ['deliver Cal->Ben prepare', 'deliver Ben->Cal promise'],
     astray: [
       ['propose Cal value=Jaws', 'deliver all prepare', 'deliver Cal->Cal promise', 'deliver Ben->Cal promise'],
-      /both Alien and Barbie, but he has heard of only one\. Press u to go back/,
+      /both films, but he got only one film\. Press u to go back/,
     ],
   },
   'without-phase-1': {
@@ -106,7 +106,7 @@ const played: { readonly [name: string]: Played } = {
     right: duel(10).slice(duel(3).length),
     astray: [
       Array.from({ length: 18 }, (_, at) => `ballot ${at < 9 ? 'Amy' : 'Cal'}`),
-      /with the n key, but here a proposer may retry only after a rejection/,
+      /The n key is not allowed in this step: a proposer must wait for a rejection/,
     ],
   },
 };
