@@ -60,7 +60,7 @@ export function createExpectation(): ExpectationFold {
         (view.learnedValues?.orderedLineCount ?? 0) > 0;
     },
     state(elapsedMs) {
-      if (view.preset === null || answers === null) return { state: 'open', text: 'the run has not begun' };
+      if (view.preset === null || answers === null) return { state: 'open', text: 'no node has started yet' };
       const { outcome, withinMs } = view.preset.expect;
       if (outcome === 'learned') return learnedExpectationState(view, elapsedMs, withinMs);
       if (outcome === 'answered') return answers.state(view, view.preset, elapsedMs, withinMs);
@@ -97,7 +97,7 @@ export function undecidedReason(
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   if (last.state === 'held' || inTime.state === 'failed') return last;
-  return { state: 'unknown', text: `the recording stops before the outcome is known. At that point, ${inTime.text}` };
+  return { state: 'unknown', text: `the recording ends too early. At its end, ${inTime.text}` };
 }
 
 /**
@@ -114,8 +114,9 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
         `and all ${decidedNodesCount} running learners and clients have learned it`,
     };
   }
-  const share = `${decidedNodesCount} of the ${decisionReceiversCount}`;
-  const known = `${share} running nodes that need the decision have learned it`;
+  const only = decidedNodesCount > 0 && decidedNodesCount < decisionReceiversCount ? 'only ' : '';
+  const share = `${only}${decidedNodesCount} of the ${decisionReceiversCount}`;
+  const known = `${share} running learners and clients ${decidedNodesCount === 1 ? 'knows' : 'know'} the decision`;
   if (elapsedMs < withinMs) return { state: 'open', text: known };
   return { state: 'failed', text: `after ${secondsText(withinMs)}, ${known}` };
 }
@@ -156,7 +157,7 @@ export function learnedExpectationState(view: ClusterView, elapsedMs: number, wi
   const problem = notLearnedReason(view) ?? unproposedValueText(view);
   if (problem === null) return { state: 'held', text: allLearnedText(view) };
   if (elapsedMs < withinMs) return { state: 'open', text: problem };
-  return { state: 'failed', text: `${problem} after ${Math.round(withinMs / 100) / 10} s` };
+  return { state: 'failed', text: `after ${secondsText(withinMs)}, ${problem}` };
 }
 
 /**
@@ -166,10 +167,7 @@ export function learnedExpectationState(view: ClusterView, elapsedMs: number, wi
 function unproposedValueText({ learnedValues }: ClusterView): string | null {
   const count = learnedValues?.unproposedValues.count ?? 0;
   if (count === 0) return null;
-  return (
-    `${formatQuantity(count, 'value')} ${count === 1 ? 'was' : 'were'} learned, but the checker has not yet ` +
-    `seen a client submit ${count === 1 ? 'it' : 'them'}`
-  );
+  return `the learners have ${formatQuantity(count, 'value')} that no client is known to have submitted`;
 }
 
 function allLearnedText(view: ClusterView): string {
@@ -179,7 +177,7 @@ function allLearnedText(view: ClusterView): string {
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;
   if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
-  const excuse = 'The other values may be lost: their clients exited without an answer and cannot resend them';
+  const excuse = 'The other values are not required, because their clients exited before getting an answer';
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 
@@ -218,7 +216,7 @@ class LogAnswerTracker {
     const missing = this.#missingText(view, preset);
     if (missing === null) return { state: 'held', text: this.#heldText(view, preset) };
     if (elapsedMs < withinMs) return { state: 'open', text: missing };
-    return { state: 'failed', text: `${missing} after ${Math.round(withinMs / 100) / 10} s` };
+    return { state: 'failed', text: `after ${secondsText(withinMs)}, ${missing}` };
   }
 
   #step({ node, incarnation, effects, cause }: StepRecord): void {
@@ -279,13 +277,13 @@ class LogAnswerTracker {
     const silent = live.filter(({ node }) => this.#isLate(node));
     if (silent.length > 0) {
       const who = formatList(silent.map((node) => node.label));
-      return `every operation is answered; waiting for a status report from ${who}`;
+      return `the checker is still waiting for a status report from ${who}`;
     }
     const top = Math.max(0, ...this.#applied.values());
     const behind = live.filter(({ node }) => (this.#applied.get(node) ?? 0) < top);
     if (behind.length === 0) return null;
     const who = formatList(behind.map((node) => node.label));
-    return `every operation is answered; waiting for ${who} to apply the log up to slot ${top - 1}`;
+    return `${who} ${behind.length === 1 ? 'has' : 'have'} not yet applied the log up to slot ${top - 1}`;
   }
 
   /**

@@ -199,7 +199,7 @@ describe('gaps', () => {
     const gone = votes[1] as StepRecord;
     expect(verdictOf(without(script, gone))).toMatchObject({
       state: 'unknown',
-      unknown: ['the recording lacks report 1 from p0 (incarnation 1)'],
+      unknown: ['the recording is missing step 1 of p0'],
     });
   });
 
@@ -221,7 +221,7 @@ describe('gaps', () => {
     script.promises(a2, low, '0.1', proposal('1.0', 'x'));
     expect(verdictOf(without(script, lost))).toMatchObject({
       state: 'violated',
-      unknown: [`the recording lacks report ${lost.sequence} from a2 (incarnation 1)`],
+      unknown: [`the recording is missing step ${lost.sequence} of a2`],
       violations: [{ property: 'promise-monotone' }],
     });
   });
@@ -232,7 +232,7 @@ describe('gaps', () => {
     const note = script.records.at(-1);
     script.supervisor({ kind: 'note', level: 'info', text: 'kept' });
     expect(verdictOf(script.records.filter((record) => record !== note)).unknown).toEqual([
-      'the recording lacks report 1 from the supervisor, the process that starts the nodes',
+      'the recording is missing step 1 of the supervisor, the process that starts the nodes',
     ]);
   });
 

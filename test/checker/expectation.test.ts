@@ -27,7 +27,7 @@ describe('a decision is expected', () => {
     const script = decides(expecting('decided'), l5);
     expect(stateOf(script, 10)).toEqual({
       state: 'open',
-      text: '1 of the 2 running nodes that need the decision have learned it',
+      text: 'only 1 of the 2 running learners and clients knows the decision',
     });
     expect(stateOf(decides(script, c6), 2000).state).toBe('held');
   });
@@ -35,7 +35,7 @@ describe('a decision is expected', () => {
   test('it fails when the time is over', () => {
     expect(stateOf(decides(expecting('decided'), l5), 1000)).toEqual({
       state: 'failed',
-      text: 'after 1 s, 1 of the 2 running nodes that need the decision have learned it',
+      text: 'after 1 s, only 1 of the 2 running learners and clients knows the decision',
     });
   });
 
@@ -71,5 +71,5 @@ describe('no decision is expected', () => {
 });
 
 test('the expectation is open before the run has begun', () => {
-  expect(createExpectation().state(10_000)).toEqual({ state: 'open', text: 'the run has not begun' });
+  expect(createExpectation().state(10_000)).toEqual({ state: 'open', text: 'no node has started yet' });
 });

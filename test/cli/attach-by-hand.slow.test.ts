@@ -115,9 +115,7 @@ describe('replicas and a client that were started by hand', () => {
     await asked('put C 4');
     const { state, violations, unknown } = verdictOf(recordsOf(watcher));
     expect({ state, violations }).toEqual({ state: 'unknown', violations: [] });
-    expect(unknown).toContainEqual(
-      expect.stringMatching(/^the recording lacks reports 0 to \d+ from r0 \(incarnation 1\)$/),
-    );
+    expect(unknown).toContainEqual(expect.stringMatching(/^the recording is missing steps 0 to \d+ of r0$/));
 
     const [file = ''] = readdirSync(meetings);
     expect(statSync(path.join(meetings, file)).mode & 0o777).toBe(0o600);

@@ -97,7 +97,7 @@ describe('a recording', () => {
     const { code, stdout } = await runHere('check', gappy);
     expect(code).toBe(4);
     expect(stdout.match(/^unknown {3}/gm)).toHaveLength(propertyCount);
-    expect(stdout).toMatch(/^unknown: the recording lacks report 4 from .*$/m);
+    expect(stdout).toMatch(/^unknown: the recording is missing step 4 of .*$/m);
   });
 
   test('that is truncated is checked up to its end, and reported as cut short', async () => {

@@ -165,7 +165,7 @@ describe('recordings', () => {
     expect(early.stdout).toMatch(
       new RegExp(
         "^the preset's expected outcome could not be checked: " +
-          'the recording stops before the outcome is known\\. At that point, 0 of the \\d+ ',
+          'the recording ends too early\\. At its end, 0 of the \\d+ ',
         'm',
       ),
     );
@@ -179,7 +179,7 @@ describe('recordings', () => {
     const missing = records.findIndex((record) => record.kind === 'step' && record.node === 1 && record.sequence === 3);
     const { code, stdout } = await runHere('replay', write('gap.ndjson', records.toSpliced(missing, 1)), '--headless');
     expect(code).toBe(4);
-    expect(stdout).toContain('safety is unknown: the recording lacks report 3 from a1 (incarnation 1)');
+    expect(stdout).toContain('safety is unknown: the recording is missing step 3 of a1');
   });
 
   test('two decided values give exit code 1, with the evidence', async () => {

@@ -80,7 +80,7 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'kv.mjs',
       '-w lin-kv -- cached',
-      /linearizability: c\d read the value \d+ from key \d+\. That result is wrong: c\d had already/,
+      /linearizability: c\d read the value \d+ from key \d+\. That result is out of date: c\d had already/,
     ],
     ['logs.mjs', '-w kafka --node-count 2 -- split', /unique-offsets: in log "\d+", two entries share position \d/],
     [
@@ -116,7 +116,11 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
       '-w g-counter --node-count 3 --nemesis kill -- late',
       /right-sum: at the end of the run, the counter at n\d is \d+, but/,
     ],
-    ['kv.mjs', '-w lin-kv -- memory', /linearizability: c\d .*\. That result is wrong: c\d had already/],
+    [
+      'kv.mjs',
+      '-w lin-kv -- memory',
+      /linearizability: c\d .*\. That result is (?:wrong|out of date): c\d had already/,
+    ],
     ['kv.mjs', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- leader', /linearizability: c\d .*/],
     ['register.sh', '-w lin-kv --node-count 1 --concurrency 3 --nemesis kill -- forgetful', /linearizability: c\d .*/],
   ] as const;
@@ -125,12 +129,12 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'logs.mjs',
       '-w kafka --node-count 2 -- leaps',
-      /committed-offsets: n\d says that clients have read log "\d" up to position \d+ \(the committed offset\)/,
+      /committed-offsets: n\d says that log "\d" is committed \(marked as read\) up to position \d+/,
     ],
     [
       'transactions.mjs',
       '-w txn-rw-register --node-count 2 -- aborts',
-      /read-committed: transaction T1 wrote .* aborted, but transaction T2 still read .* an aborted read; .* G1a/,
+      /read-committed: transaction T1 wrote .* aborted, but transaction T2 still read .* an aborted read\)/,
     ],
     [
       'transactions.mjs',

@@ -160,7 +160,7 @@ describe('y', () => {
     const page = currentPage(state, factsOf(whole, { decisionReasons }));
     const slot = facts.cluster.logView?.lastDecidedSlot;
     expect(page?.title).toMatch(new RegExp(`^Why a batch of \\d+ values was chosen in slot ${slot}$`));
-    expect(page?.lines?.[0]).toMatch(/^"\d+", "\d+", "\d+" and \d+ more were chosen in slot/);
+    expect(page?.lines?.[0]).toMatch(/^"\d+", "\d+", "\d+" and \d+ more were chosen together in slot/);
   });
 
   test('on an acceptor says that no slot is decided yet', async () => {

@@ -181,8 +181,8 @@ describe('the three checks', () => {
     expect(learnedExpectationState(run.view, 1, 1000)).toEqual({
       state: 'held',
       text:
-        'l1 and l2 learned 2 of 3 submitted values, in the same order. The other values may be lost: ' +
-        'their clients exited without an answer and cannot resend them',
+        'l1 and l2 learned 2 of 3 submitted values, in the same order. The other values are not required, ' +
+        'because their clients exited before getting an answer',
     });
   });
 });

@@ -122,8 +122,8 @@ export class ConfigurationChecker {
       origin,
       `${this.violations.label(node)} has started to use the acceptors listed in configuration ${configuration.number}`,
     );
-    const charge = (flaw: string): void => {
-      const what = `configuration ${configuration.number} (a list of acceptors) is invalid: ${flaw}`;
+    const charge = (flaw: string, number = configuration.number): void => {
+      const what = `configuration ${number} (a list of acceptors) is invalid: ${flaw}`;
       this.violations.addViolation(
         'membership',
         what,
@@ -153,9 +153,9 @@ export class ConfigurationChecker {
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
     const newer = Math.max(other.number, configuration.number);
-    const rule = `Configuration ${newer} removes ${this.#names(left)}, but this protocol may only add acceptors`;
-    const disks = 'An acceptor with a new disk is a different acceptor, so it cannot take the place of the old one';
-    charge(`configuration ${other.number} is also in use. ${rule}. ${disks}`);
+    const older = Math.min(other.number, configuration.number);
+    const removal = `it removes ${this.#names(left)} from configuration ${older}`;
+    charge(`${removal}. Acceptors may only be added, never removed or given a new disk`, newer);
   }
 
   #flawOf(configuration: MemberConfiguration): string | null {
@@ -173,8 +173,7 @@ export class ConfigurationChecker {
       const rule = `Each quorum must contain more than half of the ${this.#acceptorsMax} acceptors`;
       return `${sizes}. ${rule}, so that any two quorums overlap`;
     }
-    if (from !== 0)
-      return `it starts at slot ${from}, but in an atomic broadcast every configuration must start at the first slot`;
+    if (from !== 0) return `it applies only from slot ${from} on. In an atomic broadcast, it must apply to all slots`;
     return null;
   }
 
@@ -186,8 +185,10 @@ export class ConfigurationChecker {
       return !writers.has(acceptor) && !acceptor.mayHaveLostReports;
     });
     if (members.length - missing.length >= quorums.phase1) return;
-    const who = `${this.#names(missing)} had not stored that configuration`;
-    const text = `configuration ${number} is already in use, but too few acceptors have stored it. ${who}`;
+    const names = this.#names(missing);
+    const who = `${names} had not saved configuration ${number} to disk`;
+    const early = `configuration ${number} (a list of acceptors) was used before a quorum had saved it to disk`;
+    const text = `${early}. ${names} had not saved it yet`;
     this.violations.addMissingEvent(
       'membership',
       text,

@@ -104,9 +104,10 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   // before `atMs`.
   const time = last.isRecovered === true ? `before ${secondsText(last.atMs)}` : `at ${secondsText(last.atMs)}`;
   const voters = `a quorum (${quorum.phase2} of ${formatQuantity(acceptors.length, 'acceptor')})`;
-  const [were, them] = (certificate.commands?.length ?? 1) > 1 ? ['were', 'them'] : ['was', 'it'];
+  const [chosen, them] =
+    (certificate.commands?.length ?? 1) > 1 ? ['were chosen together', 'them'] : ['was chosen', 'it'];
   const accepted = `had accepted ${them} in ballot ${certificateNames.ballotText(ballot)}`;
-  return `${value} ${were} chosen in ${place} ${time}. By then, ${voters} ${accepted}.`;
+  return `${value} ${chosen} in ${place} ${time}. By then, ${voters} ${accepted}.`;
 }
 
 function voteSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
@@ -246,8 +247,7 @@ function proposalSentence(
   }
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
   const because = `because ${reports(forced)}`;
-  const over =
-    lower.length === 0 ? '' : `; ${reports(lower)}, but a proposer must take the value with the highest ballot`;
+  const over = lower.length === 0 ? '' : `. ${reports(lower)}, but only the vote with the highest ballot counts`;
   return `${opening} ${who} ${because}${over}. The promises came from ${heard}.`;
 }
 
@@ -284,7 +284,8 @@ function learnedDecisionSentences(
     const [first] = those;
     if (first === undefined) return [];
     const names = formatList(those.map(({ node }) => certificateNames.nodeLabel(node)));
-    return [`${names} ${how[way]}${those.length === 1 ? '' : ', starting'} at ${secondsText(first.atMs)}.`];
+    const who = those.length === 1 ? '' : `. ${certificateNames.nodeLabel(first.node)} was the first,`;
+    return [`${names} ${how[way]}${who} at ${secondsText(first.atMs)}.`];
   });
 }
 

@@ -344,7 +344,7 @@ function checkAllLearned({ learned, proposed, fileNames, tooFewAcceptorsText }: 
   const isNothing = learned.every(({ file }) => file.values.length === 0);
   const bad =
     tooFewAcceptorsText !== null && isNothing
-      ? `this failure is expected: nothing can be learned with only ${tooFewAcceptorsText}`
+      ? `as it should: with only ${tooFewAcceptorsText}, no value can be learned`
       : `${formatList(each)} ${of}`;
   // Without a quorum, every value is expected to be missing, so we do not list them.
   const kept = tooFewAcceptorsText !== null && isNothing ? [] : findings.firstFindings;
@@ -364,10 +364,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
   // This check also fails if a value was never proposed or never learned. Checks 2 and 3 already list those values.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
-  const others = 'some values were learned but never proposed (see check 2), or proposed but never learned (check 3)';
-  const bad =
-    `${formatQuantity(findings.count, 'value')} ${findings.count === 1 ? 'was' : 'were'} not learned ` +
-    'exactly as often as proposed';
+  const others = 'the learned values are not the same as the proposed values; checks 2 and 3 list the differences';
+  const bad = `the learners printed ${formatQuantity(findings.count, 'value')} too often or not often enough`;
   const found = createCheck('as-often', null, findings, good, findings.count === 0 ? others : bad);
   return hasOthers && findings.count === 0 ? { ...found, state: 'Failed', text: others } : found;
 }
@@ -411,7 +409,7 @@ function checkNothingLearned({ learned, fileNames, tooFewAcceptorsText }: Checke
     null,
     findings,
     good,
-    `values were learned without a quorum: there were only ${tooFewAcceptorsText}`,
+    `a learner printed a value, although there was no quorum (only ${tooFewAcceptorsText})`,
   );
 }
 

@@ -138,7 +138,7 @@ export class CourseRunChecker {
       const why = way === null ? 'which no client had submitted' : way;
       const first = evidence(
         this.#values.values().next().value?.lastSubmission ?? origin,
-        'no client submitted the printed value',
+        `no client had submitted ${quoteBytes(text)}`,
       );
       this.violations.addViolation('only-submitted', `${label} printed ${quoteBytes(text)}, ${why}`, first, printed);
       return;

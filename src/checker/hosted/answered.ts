@@ -77,13 +77,15 @@ export class HostedAnswerTracker {
     if (elapsedMs < withinMs && fulfilled === 0) return { state: 'open', text };
     if (fulfilled === 0 && this.#requestCount > 0) return { state: 'failed', text };
     const problem = this.#problemOfEnd(label) ?? this.#problemOfShare(configuration.guests?.availability);
-    return problem === null ? { state: 'held', text } : { state: 'failed', text: `${problem}; ${text}` };
+    return problem === null
+      ? { state: 'held', text }
+      : { state: 'failed', text: `${problem}. In the whole run, ${text}` };
   }
 
   #problemOfShare(availability = 0): string | null {
     if (this.#outcomeCounts.fulfilled >= availability * this.#requestCount) return null;
     const wished = availability === 1 ? 'all requests' : `${Number((100 * availability).toFixed(3))} % of the requests`;
-    return `too few requests succeeded: with this --availability, ${wished} must succeed, even during faults`;
+    return `--availability requires ${wished} to succeed, even during faults`;
   }
 
   /**
@@ -100,7 +102,7 @@ export class HostedAnswerTracker {
       return `${formatList(silentNodes.map(label))} no longer ${answer}, although all faults have ended`;
     }
     if (finals.length === 0 || finals.some(([, outcome]) => outcome === 'fulfilled')) return null;
-    return 'every node answered its final request with an error, although all faults have ended';
+    return 'every node still answers with an error, although all faults have ended';
   }
 }
 

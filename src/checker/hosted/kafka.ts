@@ -169,8 +169,8 @@ export class KafkaChecker implements WorkloadChecker {
       const offset = offsets.get(key) ?? -1;
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
-        const highest = `clients had committed only up to position ${highestCommit}`;
-        const known = highestCommit < 0 ? 'no client had committed an offset in this log' : highest;
+        const highest = `the highest position that a client had committed was ${highestCommit}`;
+        const known = highestCommit < 0 ? 'no client had committed any position in that log' : highest;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
@@ -235,7 +235,7 @@ export class KafkaChecker implements WorkloadChecker {
 }
 
 const committedOffsetText = (key: string, offset: string): string =>
-  `clients have read log "${key}" up to position ${offset} (the committed offset)`;
+  `log "${key}" is committed (marked as read) up to position ${offset}`;
 
 type PolledMessages = { readonly [key: string]: readonly (readonly [offset: number, message: unknown])[] | null };
 

@@ -136,14 +136,11 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   const what = describeResult(culprit, key, label);
   const rival = proof.find((each) => each !== culprit && changedSameValue(each, culprit));
   if (rival !== undefined) {
-    const [one, other] = [rival, culprit].map(
-      ({ operation, writtenValue }) => `${label(operation.client)} set it to ${valueText(writtenValue)}`,
-    );
     const old = valueText(culprit.observedValue);
-    return (
-      `two operations both replaced the old value ${old} at key ${key}: ${one}, and ${other}. ` +
-      'Both can succeed only if the old value is written again between them'
+    const [one, other] = [rival, culprit].map(
+      ({ operation, writtenValue }) => `${label(operation.client)} changed ${old} to ${valueText(writtenValue)}`,
     );
+    return `two compare-and-sets on key ${key} replaced the same value, but only one may succeed. ${one}, and ${other}`;
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
@@ -154,11 +151,14 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   const contrary = before.findLast(
     (access) => valueAfter(access) !== null && valueAfter(access) !== seen && access.operation.callIndex > writtenAt,
   );
-  if (contrary !== undefined) {
+  const isPlainWrite = culprit.observedValue === null && culprit.failedCasExpected === null;
+  if (contrary !== undefined && !isPlainWrite) {
     const value = valueText(valueAfter(contrary));
     const done = contrary.writtenValue === null ? 'read' : 'finished writing';
-    const why = `${label(contrary.operation.client)} had already ${done} the value ${value}`;
-    return `${what}. That result is wrong: ${why}`;
+    const already = `${label(contrary.operation.client)} had already ${done}`;
+    return culprit.failedCasExpected === null
+      ? `${what}. That result is out of date: ${already} the newer value ${value}`
+      : `${what}. That result is wrong: ${already} the value ${value}`;
   }
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
   if (refused !== undefined && seen !== null) {
@@ -167,8 +167,7 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     const noWrite = 'but no write in between explains the change';
     return `${cas} reported that key ${key} did not hold the value ${shortenedText(seen)}. ${later}, ${noWrite}`;
   }
-  const noOrder =
-    'The results contradict each other: a single server that handles one request at a time could not give them all';
+  const noOrder = 'No order of the operations on that key explains all their results';
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);
   return isWritten || seen === null ? `${what}. ${noOrder}` : `${what}, but nobody had written that value in this run`;
 }

@@ -219,14 +219,19 @@ export class TransactionChecker implements WorkloadChecker {
       );
       if (hasUnexpectedOwnWrite && (this.hasLists || expected.length === 0)) {
         const contradiction = this.hasLists
-          ? 'but that list contains a value that T1 had not appended yet'
+          ? 'but T1 itself appended one of the values in that list only after this read'
           : 'but T1 itself wrote that value only after this read';
         return { ...step, contradiction };
       }
       if (isExpected) return step;
-      const list = `${before.isWhole ? 'the list' : 'a list ending in'} ${listText(expected)}`;
+      const list = before.isWhole
+        ? `the list ${listText(expected)}`
+        : `a list ending in ${shortenedText(expected.join(', '))}`;
       const known = this.hasLists ? list : (expected[0] ?? 'nothing');
-      return { ...step, contradiction: `but should have got ${known}, given what T1 had read or written before` };
+      return {
+        ...step,
+        contradiction: `which contradicts T1's own earlier reads or writes. T1 should have got ${known}`,
+      };
     });
   }
 
@@ -492,7 +497,7 @@ export class TransactionChecker implements WorkloadChecker {
         const what =
           `transaction T1 wrote ${shown} and then ${last?.value} to key ${key.name}, ` +
           `but transaction T2 saw only the first of these writes ` +
-          anomalyReference('an intermediate read', 'G1b');
+          anomalyReference('an intermediate read');
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
       }
     }
@@ -536,8 +541,9 @@ export class TransactionChecker implements WorkloadChecker {
     const isCommitted = one.slice(0, other.length).some((element, place) => element !== other[place]);
     const place = key.order.findIndex(({ element }, index) => element !== elements[index]);
     const first = key.order[place];
-    const where = `at position ${place + 1} of the list stored under key ${key.name}`;
-    const what = `transaction T1 read ${first?.element} ${where}, but T2 read ${elements[place]}`;
+    const what =
+      `transactions T1 and T2 disagree about item ${place + 1} of the list at key ${key.name}. ` +
+      `T1 read ${first?.element} there, but T2 read ${elements[place]}`;
     report(isCommitted ? 'read-uncommitted' : 'read-committed', key, what, first?.reader ?? reader, reader);
   }
 
@@ -552,21 +558,21 @@ export class TransactionChecker implements WorkloadChecker {
     const name = (place: number): string => `T${places.indexOf(place) + 1}`;
     const keys = [...this.#keys.values()];
     const ordered = (reason: string, one: string, other: string): string =>
-      `${reason}, so ${one} must come before ${other}`;
+      `${one} must come before ${other}, because ${reason}`;
     const told = cycle.map(({ from, to, kind, key }) => {
       const where = `key ${keys[key]?.name}`;
       const [one, other] = [name(from), name(to)];
       const written = `${this.hasLists ? 'appended' : 'wrote'} to ${where}`;
       if (kind === read) return ordered(`${other} saw what ${one} ${written}`, one, other);
       if (kind === overwrite || kind === staleRead)
-        return ordered(`${one} did not see the value that ${other} ${written}`, one, other);
+        return ordered(`${one} missed what ${other} ${written}`, one, other);
       return ordered(`${one} ${written} first`, one, other);
     });
     if (isBackInTime) {
       const [one, other] = [name(cycle.at(-1)?.to ?? 0), name(cycle[0]?.from ?? 0)];
-      told.push(`But ${one} finished before ${other} began`);
+      told.push(`${one} finished before ${other} began`);
     }
-    const facts = `${told.join('. ')}${isBackInTime ? '' : ` ${anomalyName(cycle)}`}`;
+    const facts = `${told.slice(0, -1).join('. ')}. But ${told.at(-1)}${isBackInTime ? '' : ` ${anomalyName(cycle)}`}`;
     const sentence = `no order of these transactions explains their results. ${facts}`;
     const transactions = places.flatMap((place) => this.#transactions[place] ?? []);
     return { model, sentence, transactions, keys: new Set(cycle.flatMap(({ key }) => keys[key] ?? [])) };
@@ -582,18 +588,17 @@ type ReportAnomaly = (
 
 type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Dependency['kind'], key: KeyHistory) => void;
 
-/** Names an anomaly, also by its code in Adya's classification. */
-const anomalyReference = (name: string, code: string): string =>
-  `(this error is called ${name}; docs/hosting.md lists it as ${code})`;
+/** Names an anomaly. docs/hosting.md gives its code in Adya's classification. */
+const anomalyReference = (name: string): string => `(this error is called ${name})`;
 
-/** Names the cycle's anomaly in parentheses, such as "(this error is called write skew; ...)". */
+/** Names the cycle's anomaly in parentheses, such as "(this error is called write skew)". */
 function anomalyName(cycle: readonly Dependency[]): string {
   const overwrites = cycle.filter(({ kind }) => kind >= overwrite).length;
-  if (overwrites > 1) return anomalyReference('write skew', 'G2');
-  if (overwrites === 1) return anomalyReference('read skew', 'G-single');
+  if (overwrites > 1) return anomalyReference('write skew');
+  if (overwrites === 1) return anomalyReference('read skew');
   return cycle.some(({ kind }) => kind === read)
-    ? anomalyReference('circular reads', 'G1c')
-    : anomalyReference('a dirty write', 'G0');
+    ? anomalyReference('circular reads')
+    : anomalyReference('a dirty write');
 }
 
 type MicroOperation = readonly [kind: string, key: unknown, value: unknown];
@@ -603,6 +608,6 @@ const versionId = ({ number }: KeyHistory, value: string | null): string => `${n
 
 const abortedReadText = (value: string, { name }: KeyHistory): string =>
   `transaction T1 wrote ${value} to key ${name} and was aborted, but transaction T2 still read that value ` +
-  anomalyReference('an aborted read', 'G1a');
+  anomalyReference('an aborted read');
 
 const listText = (values: readonly string[]): string => shortenedText(`[${values.join(', ')}]`);

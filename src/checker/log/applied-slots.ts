@@ -180,7 +180,7 @@ export class AppliedSlots {
     };
     const [first, second] = [evidence(known.origin, words(known)), evidence(told.origin, words(told))];
     const hint = determinismHint(this.app);
-    const text = `two snapshots differ, but both should hold the state after the slots below ${slot}${hint}`;
+    const text = `two snapshots differ, although both cover the same slots (those below ${slot})${hint}`;
     this.violations.addViolation('snapshot-keeps-slots', text, first, second);
   }
 
@@ -254,7 +254,10 @@ export class AppliedSlots {
     if (remains.digest !== digest) {
       const [known, other] = [batchOrDigestText(remains.digest, null), batchOrDigestText(digest, null)];
       const text = `nodes applied two different values for slot ${slot}: ${known} and ${other}`;
-      const first = evidence(origin, `other nodes had applied ${known}`);
+      const first = evidence(
+        origin,
+        `slot ${slot} had already been applied with a different value (checksum ${hexDigest(remains.digest)})`,
+      );
       const second = evidence(origin, `${this.violations.label(node)} applied ${other}`, { slot });
       this.violations.addViolation('agreement', text, first, second);
     } else if (remains.historyHash !== history)

@@ -41,7 +41,8 @@ type ExecutedLog = Pick<
 /** Limit on the operations that have an answer but no known position in the log. */
 const answersWithoutSlotMax = 100_000;
 
-const unknownPositionText = 'the recording does not show where in the log the operation took effect';
+const unknownPositionText = (client: string): string =>
+  `${client} got an answer that cannot be checked, because the recording does not show the slot of the request`;
 
 const requestText = (session: number, sequence: number): string => `request ${sequence} of client session ${session}`;
 
@@ -327,7 +328,7 @@ export class ClientChecker {
     const label = this.violations.label(asked.client);
     const isUntold = answer.followsLostStep && !this.#realTime.hasOperationAfter(asked.client, answer.origin);
     if (isUntold || this.replay.lacksValues()) {
-      if (isOver) this.#addUnknownReason(`an answer to ${label} cannot be checked: ${unknownPositionText}`);
+      if (isOver) this.#addUnknownReason(unknownPositionText(label));
       return;
     }
     this.#forget(asked);
@@ -341,9 +342,7 @@ export class ClientChecker {
   /** Drops the oldest answered operation whose position in the log is still unknown. */
   #dropOldestUnplaced(): void {
     for (const asked of this.#unplacedAnswers) {
-      this.#addUnknownReason(
-        `an answer that ${this.violations.label(asked.client)} received cannot be checked: ${unknownPositionText}`,
-      );
+      this.#addUnknownReason(unknownPositionText(this.violations.label(asked.client)));
       this.#forget(asked);
       return;
     }

@@ -284,7 +284,7 @@ export class LogProperties {
     const text =
       `${label} accepts ${words}, but is not a member of the cluster. ` +
       `Only members may vote, and a node that loses its disk is no longer a member`;
-    const first = evidence(origin, `no member list includes ${label} with its current disk (id ${acceptor.disk})`, {
+    const first = evidence(origin, `${label} had not become a member since it got its current disk`, {
       slot,
       nodes: [acceptor.node],
     });

@@ -156,7 +156,7 @@ function judgeDurableState(
   if (held.configurations.has(JSON.stringify(configurations))) return;
   const text = `${label} restarts, and the latest member list is missing from its disk`;
   const first = evidence(origin, `${label} had stored a member list (configuration ${configurations.at(-1)?.number})`);
-  const second = evidence(origin, 'at the restart, that configuration was missing from the disk');
+  const second = evidence(origin, `${label} restarted without that member list on its disk`);
   violations.addViolation('membership', text, first, second);
 }
 
@@ -181,7 +181,7 @@ export function judgeCheckpoint(
       'promise-monotone',
       text,
       first,
-      evidence(origin, `${label} rewrote its data on disk, and left out that promise`),
+      evidence(origin, `${label} rewrote its data on disk, and left out its promise for ballot ${ballot}`),
     );
   }
   acceptor.durableState = held.durableState;
@@ -227,8 +227,8 @@ function judgeVotesOnDisk(
     const text = `${label} ${verb} that it accepted ${what}`;
     const first = evidence(vote.origin, `${label} had accepted ${what}`, { slot, nodes: [acceptor.node] });
     const holds = isOther
-      ? `its disk contains ${batchOrDigestText(0, kept?.value ?? '')} in that slot instead`
-      : 'its disk has neither that vote nor a snapshot that covers the slot';
+      ? `${label}'s disk has a different value for slot ${slot}: ${batchOrDigestText(0, kept?.value ?? '')}`
+      : `${label}'s disk has lost the vote for slot ${slot}, and no snapshot covers that slot`;
     logProperties.violations.addViolation('votes-kept', text, first, evidence(origin, holds));
     return; // One report is enough, even if several slots are affected.
   }
@@ -245,7 +245,7 @@ function reportWrongDecision(
   const words = `${batchOrDigestText(0, told)} as the decision for slot ${history.slot}`;
   const right = batchOrDigestText(chosen.digest, valueTextOf(history, chosen.digest));
   const text = `${violations.label(node)} stores ${words}, but ${right} was chosen`;
-  const second = evidence(origin, `its disk contained ${words}`, { slot: history.slot });
+  const second = evidence(origin, `${violations.label(node)}'s disk contained ${words}`, { slot: history.slot });
   violations.addViolation('agreement', text, chosenValues.quorumEvidence(history, chosen), second);
 }
 

@@ -161,14 +161,17 @@ function judgePromiseSent(
   const { promised } = acceptor;
   if (promised === null || compareBallots(promised.value, message.ballot) !== 0) {
     const held = promised === null ? 'nothing' : violations.ballotText(promised.value);
-    const stored = promised === null ? 'no promise' : `a promise for ballot ${held}`;
-    const text = `${label} sends a promise for ballot ${ballot}, but its disk contains ${stored}`;
+    const isLower = promised !== null && compareBallots(promised.value, message.ballot) > 0;
+    const stored = promised === null ? '' : `. Its last saved promise is for ballot ${held}`;
+    const flaw = isLower
+      ? `although it had promised the higher ballot ${held}`
+      : `which it has not saved to disk${stored}`;
+    const text = `${label} sends a promise for ballot ${ballot}, ${flaw}`;
     const first = evidence(promised?.origin ?? record, `${label} had promised ${held}`);
     const property = 'promise-monotone';
     const second = evidence(record, `${label} sent a promise for ballot ${ballot}`);
-    if (promised !== null && compareBallots(promised.value, message.ballot) > 0) {
-      violations.addViolation(property, text, first, second);
-    } else violations.addMissingEvent(property, text, first, second);
+    if (isLower) violations.addViolation(property, text, first, second);
+    else violations.addMissingEvent(property, text, first, second);
   }
   judgePromiseReport(logProperties, record, acceptor, message);
 }
@@ -201,7 +204,7 @@ function judgePromiseReport(
       violations.ballotText(proposal.ballot),
     );
     const promisedBallot = violations.ballotText(ballot);
-    const text = `${label} never accepted ${what}, but its promise for ballot ${promisedBallot} says that it did`;
+    const text = `${label} reports a false vote in its promise for ballot ${promisedBallot}. It never accepted ${what}`;
     violations.addMissingEvent(
       'safe-at',
       text,
@@ -211,8 +214,8 @@ function judgePromiseReport(
   }
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
-      `${label} promised ballot ${violations.ballotText(ballot)}, but left out its votes for the slots below ` +
-      `${compactedBelow}. An acceptor may leave out only the slots that its snapshot covers`;
+      `${label}'s promise for ballot ${violations.ballotText(ballot)} leaves out the votes for the slots below ` +
+      `${compactedBelow}. That is allowed only with a snapshot of all those slots, and ${label} has no such snapshot`;
     const first = evidence(record, `${label}'s snapshot covers only the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }

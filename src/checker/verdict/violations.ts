@@ -173,10 +173,10 @@ export function missingReportsText(
   from: number,
   to: number,
 ): string {
-  const what = from === to ? `report ${from}` : `reports ${from} to ${to}`;
-  if (node === null) return `the recording lacks ${what} from the supervisor, the process that starts the nodes`;
-  const who = `${violations.label(node)} (incarnation ${incarnation})`;
-  return `the recording lacks ${what} from ${who}`;
+  const what = from === to ? `step ${from}` : `steps ${from} to ${to}`;
+  if (node === null) return `the recording is missing ${what} of the supervisor, the process that starts the nodes`;
+  const when = incarnation > 1 ? `, after its restart number ${incarnation - 1}` : '';
+  return `the recording is missing ${what} of ${violations.label(node)}${when}`;
 }
 
 /** Returns a sentence telling the user that the node's first steps were not recorded and had to be inferred. */
@@ -222,12 +222,13 @@ export const quorumAnswersText = ({ phase1, phase2 }: QuorumSizes): string =>
 /** Describes a configuration in full, so that the reader can see where two configurations differ. */
 function configurationWords(violations: Violations, configuration: MemberConfiguration): string {
   const { number, from, members, quorums } = configuration;
-  const each = members.map(
-    ({ node, seat, disk }) => `${violations.label(node)} (disk ${disk}${seat === node ? '' : `, member id ${seat}`})`,
+  const labels = members.map(
+    ({ node, seat }) => `${violations.label(node)}${seat === node ? '' : ` (member id ${seat})`}`,
   );
   return (
-    `configuration ${number}, with the members ${formatList(each)}. ` +
-    `From slot ${from} on, a decision needs ${quorumAnswersText(quorums)}`
+    `configuration ${number}, with the members ${formatList(labels)}. ` +
+    `From slot ${from} on, a decision needs ${quorumAnswersText(quorums)}. ` +
+    `The members' disk ids are ${formatList(members.map(({ disk }) => disk))}`
   );
 }
 
@@ -252,6 +253,6 @@ export const shortenedText = (text: string): string =>
  */
 export const determinismHint = (app: AppName): string =>
   app === 'custom'
-    ? '; your state machine is not deterministic: its apply function must depend only on the state and the command, ' +
-      'not on the clock, random numbers or files'
+    ? '. Your state machine is not deterministic. Its apply function must use only the state and the command, ' +
+      'not the clock, random numbers or files'
     : '';

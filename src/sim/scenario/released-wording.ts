@@ -233,8 +233,8 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['a recorded event was caused by an event that is missing from the recording', missingCauseText(1)],
   ['the recording has a gap: one event is recorded, but the step that led to it is missing', missingCauseText(1)],
   [
-    'the order of operations of some clients is not known: their clocks cannot be compared',
-    'the order of some operations is unknown: the clocks of their clients cannot be compared',
+    /the order of (?:operations of some clients is not known|some operations is unknown): .* cannot be compared/,
+    'the clients use different clocks, so the checker cannot tell which of their operations came first',
   ],
 ];
 

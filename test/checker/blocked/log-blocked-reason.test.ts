@@ -224,7 +224,7 @@ test('the expectation "answered" needs all answers, and all live replicas to hav
   };
   expect(stateOf(0)).toEqual({
     state: 'open',
-    text: 'every operation is answered; waiting for r1 and r2 to apply the log up to slot 0',
+    text: 'r1 and r2 have not yet applied the log up to slot 0',
   });
   for (const node of [r1, r2]) script.acts(node, script.applied(0, command(1, 'put a 1')));
   expect(stateOf(0)).toEqual({
@@ -232,7 +232,7 @@ test('the expectation "answered" needs all answers, and all live replicas to hav
     text: '1 operation answered, and all 3 running replicas applied 1 slot',
   });
   script.invokes(2, 'put a 2');
-  expect(stateOf(1_000)).toEqual({ state: 'failed', text: 'c3 got answers to 1 of 2 operations after 1 s' });
+  expect(stateOf(1_000)).toEqual({ state: 'failed', text: 'after 1 s, c3 got answers to 1 of 2 operations' });
   script.exits(c3);
   expect(stateOf(1_000).state).toBe('held');
 });
@@ -253,9 +253,7 @@ test('the expectation "answered" waits until the replica that answered has repor
     return expectation.state(0).text;
   };
   expect(stateOf(script.records.filter(({ node }, index) => index < told || node !== r0))).toBe(
-    'every operation is answered; waiting for a status report from r0',
+    'the checker is still waiting for a status report from r0',
   );
-  expect(stateOf(script.records)).toBe(
-    'every operation is answered; waiting for r1 and r2 to apply the log up to slot 1',
-  );
+  expect(stateOf(script.records)).toBe('r1 and r2 have not yet applied the log up to slot 1');
 });

@@ -24,7 +24,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'executed-once',
     rule: 'a value was decided twice, and a learner prints it twice',
     levels: steps,
-    text: 'l1 should have printed 2 lines for the slots below 3, but it printed 3',
+    text: 'l1 printed too many lines. It has learned the slots below 3, which contain 2 values. But it printed 3 lines',
     breaks: (script) => script.decides(2, seven, [l1]),
   },
   {
@@ -84,8 +84,8 @@ export const learnedViolations: readonly Case[] = [
     rule: 'a learner skips a value of a slot',
     levels: steps,
     text:
-      'l2 should have printed 3 lines for the slots below 3, but it printed 2. ' +
-      'It skipped "x", which was decided in slot 2',
+      'l2 skipped "x" from slot 2. It has learned the slots below 3, which contain 3 values. ' +
+      'But it printed 2 lines',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, [l1]);

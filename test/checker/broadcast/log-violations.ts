@@ -114,8 +114,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a configuration is used before a quorum of its members has persisted it',
     levels: steps,
     text:
-      'configuration 1 is already in use, but too few acceptors have stored it. a1, ' +
-      'a2 and a3 had not stored that configuration',
+      'configuration 1 (a list of acceptors) was used before a quorum had saved it to disk. a1, ' +
+      'a2 and a3 had not saved it yet',
     breaks: (script) => script.acts(p1, { type: 'configured', configuration: { ...founded, number: 1 } }),
   },
   {
@@ -123,9 +123,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration drops a member',
     levels: both,
     text:
-      'configuration 1 (a list of acceptors) is invalid: configuration 0 is also in use. ' +
-      'Configuration 1 removes a3, but this protocol may only add acceptors. ' +
-      'An acceptor with a new disk is a different acceptor, so it cannot take the place of the old one',
+      'configuration 1 (a list of acceptors) is invalid: it removes a3 from configuration 0. ' +
+      'Acceptors may only be added, never removed or given a new disk',
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
   {
@@ -133,9 +132,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a new configuration lists a member with a different disk',
     levels: both,
     text:
-      'configuration 1 (a list of acceptors) is invalid: configuration 0 is also in use. ' +
-      'Configuration 1 removes a3, but this protocol may only add acceptors. ' +
-      'An acceptor with a new disk is a different acceptor, so it cannot take the place of the old one',
+      'configuration 1 (a list of acceptors) is invalid: it removes a3 from configuration 0. ' +
+      'Acceptors may only be added, never removed or given a new disk',
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
       script.founds({ ...founded, number: 1, members }, [a1, a2]);

@@ -91,7 +91,7 @@ describe('the certificate of an uncontested value', () => {
         'Ballot 1.p0: p0 proposed x at 0.006 s with promises from a2 and a3. ' +
           'No promise reported a vote, so p0 was free to propose any value.',
         'c6 submitted x at 0.001 s. This request reached p0 at 0.002 s.',
-        'p0 and l5 received the votes of a quorum, starting at 0.010 s.',
+        'p0 and l5 received the votes of a quorum. p0 was the first, at 0.010 s.',
         'c6 learned the value from another node at 0.013 s.',
       ],
     ]);
@@ -161,7 +161,7 @@ test('a chain of three ballots also shows the lower reported votes that were not
   expect(certificate?.chain.map(({ ballot }) => ballot)).toEqual([b('3.0'), b('2.1'), b('1.0')]);
   expect(sentencesOf(script)[0]).toContainEqual(
     expect.stringMatching(
-      /because a4 reported a vote for x in ballot 2\.p1; a3 reported .* ballot 1\.p0, but .* the highest/,
+      /because a4 reported a vote for x in ballot 2\.p1\. a3 reported .* ballot 1\.p0, but .* the highest/,
     ),
   );
 });

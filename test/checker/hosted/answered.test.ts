@@ -66,7 +66,7 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
       [last, silence, 'byHost'],
     ],
     [],
-    /^n2 no longer answers, although all faults have ended; 1 of/,
+    /^n2 no longer answers, although all faults have ended\. In the whole run, 1 of/,
   ],
   [
     'all nodes refuse their final requests',
@@ -76,7 +76,7 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
       [last, refusal],
     ],
     [],
-    /^every node answered its final request with an error, although all faults have ended; 1 of/,
+    /^every node still answers with an error, although all faults have ended\. In the whole run, 1 of/,
   ],
   [
     'all nodes have lost the key of their final reads',
@@ -86,7 +86,7 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
       [lastRead, missingKey],
     ],
     [],
-    /^every node answered its final request with an error, /,
+    /^every node still answers with an error, /,
   ],
 ])('the expectation fails if %s', (_name, exchanges, events, text) => {
   expect(expectationOf(exchanges, events)).toEqual({ state: 'failed', text: expect.stringMatching(text) });
@@ -96,10 +96,9 @@ test.each([
   [
     1,
     'failed',
-    'too few requests succeeded: with this --availability, all requests must succeed, ' +
-      'even during faults; 2 of 3 requests succeeded',
+    '--availability requires all requests to succeed, even during faults. In the whole run, 2 of 3 requests succeeded',
   ],
-  [0.7, 'failed', '70 % of the requests must succeed'],
+  [0.7, 'failed', '70 % of the requests to succeed'],
   [0.6, 'held', '2 of 3 requests succeeded'],
 ])('with a required availability of %d, the expectation has %s', (availability, state, text) => {
   const exchanges: readonly Exchange[] = [

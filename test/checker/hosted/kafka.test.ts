@@ -115,13 +115,13 @@ describe('wrong answers', () => {
     ],
     [
       [commit(4), commit(2), committed(6)],
-      'committed-offsets: n1 says that clients have read log "k" up to position 6 (the committed offset). ' +
-        'But clients had committed only up to position 4',
+      'committed-offsets: n1 says that log "k" is committed (marked as read) up to position 6. ' +
+        'But the highest position that a client had committed was 4',
     ],
     [
       [committed(1)],
-      'committed-offsets: n1 says that clients have read log "k" up to position 1 (the committed offset). ' +
-        'But no client had committed an offset in this log',
+      'committed-offsets: n1 says that log "k" is committed (marked as read) up to position 1. ' +
+        'But no client had committed any position in that log',
     ],
     [
       [

@@ -72,13 +72,13 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a stale read',
       '1w3@1-2 2r3@3-4 1w4@5-6 3r4@7-8 2r3@9-10',
-      'c2 read the value 3 from key k. That result is wrong: c1 had already finished writing the value 4',
+      'c2 read the value 3 from key k. That result is out of date: c1 had already finished writing the newer value 4',
       3,
     ],
     [
       'a read finds no value after a write',
       '1w3@1-2 3r3@3-4 2r-@5-6',
-      'c2 found no value at key k. That result is wrong: c1 had already finished writing the value 3',
+      'c2 found no value at key k. That result is out of date: c1 had already finished writing the newer value 3',
       2,
     ],
     [
@@ -90,7 +90,7 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a read of the new value, and then one of the old value',
       '1w3@1-2 1w4@3-9 2r4@4-5 3r3@6-7',
-      'c3 read the value 3 from key k. That result is wrong: c2 had already read the value 4',
+      'c3 read the value 3 from key k. That result is out of date: c2 had already read the newer value 4',
       4,
     ],
     [
@@ -103,8 +103,8 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'two compare-and-sets succeed from the same value',
       '1w1@1-2 1c1>2@3-4 2c1>3@5-6',
-      'c2 found the value 1 at key k and changed it to 3. That result is wrong: ' +
-        'c1 had already finished writing the value 2',
+      'c2 found the value 1 at key k and changed it to 3. That result is out of date: ' +
+        'c1 had already finished writing the newer value 2',
       3,
     ],
     [

@@ -376,8 +376,8 @@ const cases: readonly Case[] = [
     rule: 'a promise reports slots as compacted that no snapshot covers',
     levels: ['steps'],
     text:
-      'r1 promised ballot 2.r1, but left out its votes for the slots below 1. ' +
-      'An acceptor may leave out only the slots that its snapshot covers',
+      "r1's promise for ballot 2.r1 leaves out the votes for the slots below 1. " +
+      'That is allowed only with a snapshot of all those slots, and r1 has no such snapshot',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });
@@ -418,7 +418,7 @@ const cases: readonly Case[] = [
     rule: 'the first snapshot of a slot differs from the state that the log produces',
     levels: ['steps'],
     settings: { snapshotEvery: 1 },
-    text: 'two snapshots differ, but both should hold the state after the slots below 1',
+    text: 'two snapshots differ, although both cover the same slots (those below 1)',
     breaks: (script) => {
       const { history } = script.applied(0, first);
       script.acts(r0, { type: 'snapshot', decree: slot(1), history, digest: 1, installed: false });

@@ -102,7 +102,7 @@ describe('operations of two clients are no violation', () => {
   test.each(inTurn(bob, [21, 30]))('if they have different clocks; the verdict is unknown: %#', (...told) => {
     const { violations, doubts } = judged(told, (client) => (client === ann ? steady : { ...steady, name: 'other' }));
     expect({ violations, doubts: doubts.length }).toEqual({ violations: [], doubts: 1 });
-    expect(doubts[0]).toMatch(/ the clocks of their clients cannot be compared$/);
+    expect(doubts[0]).toMatch(/^the clients use different clocks, /);
   });
 });
 
