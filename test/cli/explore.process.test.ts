@@ -13,7 +13,7 @@ import { run } from './program.js';
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const bounds = 'messages may be lost\n';
+const bounds = 'Any message may be lost\n';
 
 test('a small state space is explored completely, with the same result on one core and on two', async () => {
   const words = ['explore', '--proposers', '1', '--learners', '1', '--crash', '1'];
@@ -23,8 +23,8 @@ test('a small state space is explored completely, with the same result on one co
     /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?; all properties hold .*\nbounds: /,
   );
   expect(stdout).toContain(
-    'bounds: 1 proposer, 3 acceptors, 1 learner, ballots with round numbers up to 1, ' +
-      `no duplicates, 1 crash, no message is resent, ${bounds}`,
+    'bounds: 1 proposer, 3 acceptors and 1 learner. No ballot has a round number above 1. ' +
+      `Each run has at most 1 crash. No message is resent. The network duplicates no messages. ${bounds}`,
   );
   expect(stderr).toMatch(
     // On a slow machine, progress lines come first.
@@ -62,7 +62,7 @@ test('--log explores a replicated log, and its scenario replays with the same ou
   expect(code).toBe(1);
   expect(stdout).toMatch(/^replaying that run gives this verdict: .* is violated: /m);
   expect(stdout).toContain('bounds: 3 replicas, of which 2 may become leader. ');
-  expect(stdout).toMatch(/Each run has [^.]+ and at most 1 slot\. /);
+  expect(stdout).toMatch(/Each run is limited to 1 slot\b/);
   const replayed = await run('scenario', file);
   expect(replayed).toMatchObject({ code: 0, stdout: readFileSync(file, 'utf8') });
   expect((await run(...words)).stdout).toMatch(

@@ -102,10 +102,10 @@ test('a node that sends to itself for ever does not stop virtual time', () => {
 });
 
 test.each([
-  [() => [{ sent: 1 }], 'message() threw an error: expected an effect'],
+  [() => [{ sent: 1 }], 'message() returned an invalid effect: {"sent":1}. Use { send, to }'],
   [
     () => [{ send: 1, to: 9 }],
-    'message() threw an error: cannot send the message: expected the id of an existing node in "to", found 9',
+    'message() returned an invalid effect: the receiver ("to") must be the id of an existing node, not 9',
   ],
   [() => 5, 'message() must return an array of effects'],
   [() => JSON.parse('{'), 'message() threw an error: '],

@@ -62,8 +62,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'reports-promised-ballot': describeBug(
     'safe-at',
-    'An acceptor accepts x in ballot 1, and later promises ballot 3. Bug: it then reports that it accepted x in ' +
-      'ballot 3. So the old value x may look like the newest.',
+    'An acceptor accepts x in ballot 1, and later promises ballot 3. Bug: it reports its vote for x with ballot ' +
+      '3 instead of ballot 1. So the old value x may look like the newest.',
   ),
   'votes-while-refusing': describeBug(
     'accept-respects-promise',
@@ -83,8 +83,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'wiped-disk-votes': describeBug(
     'promise-monotone',
     'Bug: a node that lost its disk continues to vote, as if it had never promised anything.',
-    'Paxos Made Live (2007), section 5.1, describes this problem and a cure. After a disk loss, the replica does ' +
-      'not vote until the others have started and decided a new slot.',
+    'Paxos Made Live (2007), section 5.1, describes this problem and a cure. A replica that lost its disk does ' +
+      'not vote until a new slot is decided. Work on that slot must have begun after the loss.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
@@ -232,8 +232,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Only one replica knows that a slot is decided. Bug: after a restart, this replica tells the new leader not to ' +
-      'propose in that slot. Then the replica crashes, and the leader waits forever for the decision.',
+    'Only one replica knows the decision for a slot. Bug: a restart makes this replica report the slot as ' +
+      'deleted. So the new leader does not propose in that slot, but waits for the decision. If the replica now ' +
+      'crashes, the leader waits forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -265,14 +266,15 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'An old leader proposed x for a slot, but learns that a newer leader got y chosen. Bug: the old leader keeps ' +
-      'leading. Its next heartbeat says only "the slot is decided", so a follower that accepted x executes x.',
+    'An old leader learns that its proposal for a slot lost to another value. Bug: it keeps leading, and ' +
+      'announces "the slot is decided" without naming the value. So a follower that accepted the losing proposal ' +
+      'executes it.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'An old leader proposed x for a slot, but y was chosen. The old leader catches up from a snapshot, which does ' +
-      'not show which value won. Bug: it keeps leading, and announces "the slot is decided". So a follower that ' +
-      'accepted x executes x.',
+    'An old leader loads a snapshot, which hides that its proposal for a slot lost. Bug: it keeps leading, and ' +
+      'announces "the slot is decided" without naming the value. So a follower that accepted the losing proposal ' +
+      'executes it.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -380,9 +382,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Acceptors tell a new leader that a slot is decided, so the leader proposes nothing for that slot. Bug: the ' +
-      'acceptors have not saved the decision to disk. They restart and forget it, so the learners wait forever for ' +
-      'that slot.',
+      'Bug: acceptors report a slot as decided before they have saved the decision to disk. So the new leader ' +
+      'proposes nothing for that slot. Then the acceptors restart and forget the decision. No node is left that ' +
+      'can tell the learners.',
     known: null,
   },
   'counts-twins-promises': {
@@ -395,8 +397,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer needs a new ballot, so it asks the acceptors what they have promised. Bug: it ignores ' +
-      'the answer of a newly added acceptor. So it uses its last ballot again, for a different value.',
+      'A restarted proposer asks the acceptors which ballots are already used. Only a newly added acceptor reports ' +
+      'the last ballot of this proposer. Bug: the proposer ignores that acceptor, and uses the same ballot again ' +
+      'for a different value.',
     known: null,
   },
   'counts-votes-without-digest': {

@@ -125,8 +125,7 @@ class PlaygroundSession implements Playground {
     const replay = replayScenario(`${opening}${blocks.join('\n\n')}\n`, this.options.createMachine);
     if (!replay.ok)
       throw new Error(
-        `cannot turn your steps into a scenario file, because line ${replay.line} of that file would fail: ` +
-          `${replay.reason}`,
+        `cannot turn your steps into a scenario file, because one step fails when it is replayed: ${replay.reason}`,
       );
     return replay.text;
   }

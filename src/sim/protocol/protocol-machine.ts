@@ -65,6 +65,7 @@ export function createProtocolMachine(
   };
   return {
     step(input) {
+      let failure = 'threw an error';
       try {
         const returned = call(input) ?? [];
         if (!Array.isArray(returned))
@@ -74,10 +75,11 @@ export function createProtocolMachine(
                 'message to node 1',
             ),
           ];
+        failure = 'returned an invalid effect';
         return returned.map((effect: unknown) => toEffect(effect, self, nodes, timerNames));
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
-        return [brokenRule(`${functionOf(input)} threw an error: ${reason}`)];
+        return [brokenRule(`${functionOf(input)} ${failure}: ${reason}`)];
       }
     },
   };
@@ -107,8 +109,8 @@ const savedRecord = (data: unknown): PersistRecord => ({
 });
 
 const expectedEffect =
-  'expected an effect: { send, to } to send a message, { timer, afterMs } to set a timer, { save } to write to ' +
-  'disk, { decide } to decide a value, or { log } to print text';
+  'Use { send, to } to send a message, { timer, afterMs } to set a timer, { save } to write to disk, { decide ' +
+  '} to decide a value, or { log } to print text';
 
 function toEffect(effect: unknown, self: NodeId, nodes: readonly number[], timerNames: string[]): Effect {
   const given = (typeof effect === 'object' && effect !== null ? effect : {}) as { readonly [name: string]: unknown };
@@ -116,15 +118,15 @@ function toEffect(effect: unknown, self: NodeId, nodes: readonly number[], timer
     const to = [given.to].flat();
     const unknown = to.find((node) => !nodes.includes(node as number));
     if (unknown !== undefined || to.length === 0)
-      throw new Error(
-        `cannot send the message: expected the id of an existing node in "to", found ${String(unknown ?? given.to)}`,
-      );
+      throw new Error(`the receiver ("to") must be the id of an existing node, not ${String(unknown ?? given.to)}`);
     return { type: 'send', to: to as NodeId[], message: { type: 'json', body: JSON.stringify(given.send) ?? 'null' } };
   }
   if ('timer' in given) {
     const [name, ms] = [String(given.timer), Number(given.afterMs)];
     if (!(ms >= 0))
-      throw new Error(`timer ${name}: expected a number of milliseconds in "afterMs", found ${String(given.afterMs)}`);
+      throw new Error(
+        `the timer "${name}" needs a number of milliseconds as its "afterMs", not ${String(given.afterMs)}`,
+      );
     if (!timerNames.includes(name)) timerNames.push(name);
     return { type: 'set-timer', timer: { type: 'lane-due', lane: timerNames.indexOf(name) }, minMs: ms, maxMs: ms };
   }
@@ -135,5 +137,5 @@ function toEffect(effect: unknown, self: NodeId, nodes: readonly number[], timer
     return { type: 'decide', decree: decreeNumber(0), proposal: { ballot, value }, counted: true };
   }
   if ('log' in given) return { type: 'print', text: String(given.log), isStray: false };
-  throw new Error(`${expectedEffect}, found ${JSON.stringify(effect)}`);
+  throw new Error(`${JSON.stringify(effect)}. ${expectedEffect}`);
 }

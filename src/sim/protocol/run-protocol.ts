@@ -48,7 +48,7 @@ function presetOf(protocol: UserProtocol, name: string, seed: number, { rules, e
     ...{
       name,
       title: 'a protocol of your own',
-      teaches: 'how your protocol behaves under these faults',
+      teaches: 'This run shows how your protocol behaves under the chosen faults.',
       seed,
       rules,
       events,

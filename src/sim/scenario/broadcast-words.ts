@@ -95,8 +95,11 @@ export function describeBroadcastEffect(effect: Effect, ballotText: BallotFormat
       const words = describeBroadcastRecord(effect.record, ballotText);
       return words === null ? null : `persists ${words}`;
     }
-    case 'configured':
-      return `knows that ${describeConfiguration(effect.configuration)} is active`;
+    case 'configured': {
+      const { number, members } = effect.configuration;
+      const acceptors = members.map(describeMember).join(', ');
+      return `knows that configuration ${number} is active, with the acceptors ${acceptors}`;
+    }
     case 'leader-changed':
       return effect.ballot === null ? 'hears no leader' : `hears ${ballotText(effect.ballot)}`;
     case 'invoke':

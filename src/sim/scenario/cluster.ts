@@ -9,7 +9,7 @@ import {
 } from '../../paxos/configuration.js';
 import { crashPoints } from '../../paxos/node-runner.js';
 import { parseMessageType } from '../../views/words/message-words.js';
-import { formatQuantity } from '../../views/words/words.js';
+import { formatList, formatQuantity } from '../../views/words/words.js';
 import { type BugName, bugNames } from '../../paxos/bugs.js';
 import type { CrashPlan, Preset } from '../../schema/preset.js';
 import { appNames } from '../../paxos/settings/app.js';
@@ -249,9 +249,8 @@ function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | nul
 const isLogCluster = (words: readonly string[]): boolean => words.some((word) => word.startsWith('replicas='));
 
 const logClusterUsage =
-  `expected replicas=N, joiners=N (replicas that join later), clients=N or app=${appNames.join('|')}. ` +
-  'The other options are window=N (slots in progress at once), batch=N (commands per slot), snapshot-every=N, ' +
-  'skip-slot=SLOT and quorums=3+2 (quorum size 3 in phase 1, and 2 in phase 2)';
+  `expected an option such as replicas=3, clients=2 or app=kv. The apps are ${formatList(appNames)}. ` +
+  'docs/scenarios.md explains all options';
 
 type LogClusterOptions = {
   replicas: number;

@@ -1,6 +1,7 @@
 /**
  * The commands of a scenario. Each one changes the world, and returns what happened or the reason why it was rejected.
  */
+import { formatList } from '../../views/words/words.js';
 import { isMemberReplaced } from './broadcast-words.js';
 import { requestRejected } from '../../schema/session.js';
 import { multicastGroupOf, logSettingsOf, type PaxosProtocol, paxosProtocolOf } from '../../paxos/configuration.js';
@@ -291,8 +292,11 @@ function timerCommand(
         ),
       )[nth - 1];
       if (timer === undefined) {
-        const set = own.map((pending) => formatTimer(pending.timer, cluster.ballotText)).join('; ');
-        const timers = own.length === 0 ? `${name} has no timer running` : `its timers: ${set}`;
+        const set = formatList(own.map((pending) => `"${formatTimer(pending.timer, cluster.ballotText)}"`));
+        const timers =
+          own.length === 0
+            ? `${name} has no timer running`
+            : `${name} has only the timer${own.length === 1 ? '' : 's'} ${set}`;
         return requestRejected(`no timer of ${name} matches "${words.join(' ')}"; ${timers}`);
       }
       expirePendingTimer(cluster.world, timer);
@@ -511,7 +515,7 @@ function appliedSlotLines(cluster: ScenarioCluster): readonly string[] {
   for (const record of trace) progress.fold(record);
   return replicasOf(logSettingsOf(preset.configuration)).map((node) => {
     const { slot, historyHash } = progress.appliedStateOf(node);
-    const told = historyHash === null ? '' : `, history ${historyHash.toString(16).padStart(8, '0')}`;
+    const told = historyHash === null ? '' : ` (hash of these commands: ${historyHash.toString(16).padStart(8, '0')})`;
     return `${label(node)} has applied the commands in all slots below ${slot}${told}`;
   });
 }

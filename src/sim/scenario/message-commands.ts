@@ -98,7 +98,7 @@ export function deliverEverything(
 type MessageParser = {
   parse(words: string, nodes: ScenarioCluster['nodesByName']): Message | null;
   /** Describes the syntax that this parser accepts. An error shows this text after the word "expected". */
-  readonly expected: string;
+  expected(name: string): string;
   /**
    * Parses the sender of a forged message, if it has a disk number: "a1#9" means a1 on its ninth disk. Naming a disk
    * that a1 does not have imitates a message left over from an earlier cluster.
@@ -112,18 +112,25 @@ type MessageParser = {
 const parseSenderWithDisk: MessageParser['parseSender'] = (sender, nodes) =>
   sender.includes('#') ? parseNodeWithDisk(sender, nodes) : null;
 
-const oneOf = (syntaxes: readonly string[]): string => `one of: ${syntaxes.map((form) => `"${form}"`).join(', ')}`;
+const firstWordOf = (text: string): string => text.split(' ', 1).join('');
+
+/** Returns the syntax of the message called `name`. If there is no such message, lists the names that exist. */
+function expectedSyntax(syntaxes: readonly string[], name: string): string {
+  const forms = syntaxes.filter((syntax) => firstWordOf(syntax) === name);
+  if (forms.length > 0) return forms.map((form) => `"${form}"`).join(' or ');
+  return `a message that starts with one of these words: ${[...new Set(syntaxes.map(firstWordOf))].join(', ')}`;
+}
 
 const messageParsers: { readonly [Name in PaxosProtocol]: MessageParser } = {
-  decrees: { parse: parseMessage, expected: oneOf(messageSyntaxes), parseSender: () => null },
+  decrees: { parse: parseMessage, expected: (name) => expectedSyntax(messageSyntaxes, name), parseSender: () => null },
   log: {
     parse: (words, nodes) => parseLogMessage(withNodeNumbers(words, nodes)),
-    expected: oneOf(logMessageSyntaxes),
+    expected: (name) => expectedSyntax(logMessageSyntaxes, name),
     parseSender: parseSenderWithDisk,
   },
   broadcast: {
     parse: parseBroadcastMessage,
-    expected:
+    expected: () =>
       'a message such as "rejected 1.p1 promised 2.p1". docs/scenarios.md lists the messages that you can inject',
     parseSender: parseSenderWithDisk,
   },
@@ -135,9 +142,10 @@ export function injectCommand(cluster: ScenarioCluster, [arrow = '', ...words]: 
   const stray = parseSender(sender, cluster.nodesByName);
   const [from, to] = [stray?.node ?? cluster.nodesByName.get(sender), cluster.nodesByName.get(receiver)];
   if (from === undefined || to === undefined) return requestRejected(`expected "FROM->TO", got "${arrow}"`);
-  const message = parse(withCurrentMessageName(words.join(' '), cluster.protocol), cluster.nodesByName);
+  const text = withCurrentMessageName(words.join(' '), cluster.protocol);
+  const message = parse(text, cluster.nodesByName);
   if (message === null) {
-    return requestRejected(`"${words.join(' ')}" is not a valid message; expected ${expected}`);
+    return requestRejected(`"${words.join(' ')}" is not a valid message; expected ${expected(firstWordOf(text))}`);
   }
   return commandSucceeded([describeDatagram(cluster, injectMessage(cluster.world, from, to, message, stray?.disk))]);
 }

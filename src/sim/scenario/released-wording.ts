@@ -109,6 +109,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [' promised it for all slots ', ' promised that ballot for all slots '],
   [/starts under (\S+) of election /, 'starts Paxos, now that $1 has won election '],
   ['starts its work, now that ', 'starts Paxos, now that '],
+  [/ has won election \d+$/, '$& and assigned the roles'],
   ['is elected in election ', 'wins election '],
   [/counts a quorum(?=:| for )/, 'counts a quorum of votes'],
   [/counts a quorum of votes: (\S+) = /, 'has votes from a quorum in ballot $1, so the value '],
@@ -120,7 +121,9 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [/moves on from (\S+) to /, 'gives up on $1 and tries '],
   [/is told that (\S+) = (.*) in slot (\d+) is decided$/, 'is told the decision for slot $3: $2 (ballot $1)'],
   [/is told the decision for slot (\d+): (.*) \(ballot (\S+)\)$/, 'is told that slot $1 was decided in ballot $3: $2'],
+  [/is told that (\S+) = (.*) is decided/, 'is told that the value $2 was decided in ballot $1'],
   [/^(\S+) applied the slots below /, '$1 has applied the commands in all slots below '],
+  [/(in all slots below \d+), history (\w+)$/, '$1 (hash of these commands: $2)'],
   [' a snapshot to slot ', ' a snapshot of the slots below '],
   [' takes a snapshot of ', ' creates a snapshot of '],
   [' installs a snapshot of ', ' loads a snapshot of '],
@@ -158,6 +161,9 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     'knows that configuration $3 starts at slot $1 and has the members $2',
   ],
   [/(knows that configuration .+) is in force$/, '$1 is active'],
+  [/(knows that configuration \d+) of (.+) is active$/, '$1 is active, with the acceptors $2'],
+  // Earlier releases had no commas between these acceptors.
+  [/(?<= is active, with the acceptors .*),/g, ''],
   [/ holds back (.+) no more$/, ' no longer delays $1'],
   [' holds back ', ' delays '],
   [/ no longer delays ([^"].*)$/, ' no longer delays "$1"'],
@@ -214,7 +220,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
 
   // Verdicts, and explanations of why nothing is decided:
   [/ \([RAC]\d(?:, [RAC]\d)?\)$/, ''],
-  [/^not everything is known: /, 'the check is incomplete: '],
+  [/^(?:not everything is known|the check is incomplete): /, 'the check is incomplete, because '],
   ['nobody leads yet: ', 'there is no leader yet: '],
   ['nobody leads yet, and START was not heard: the ring election goes on', obstacleWords.noWinner],
   ['the node that assigns the roles is not elected yet', obstacleWords.noWinner],
@@ -263,7 +269,7 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
   const judged = command.startsWith('obstacle') ? /^()(.*)$/.exec(text) : judgedSentencePattern.exec(text);
   if (judged === null) return text;
   const [, begin = '', sentence = ''] = judged;
-  const isVerdict = /(?:violated|incomplete): $/.test(begin);
+  const isVerdict = /(?:violated:|incomplete, because) $/.test(begin);
   const marked = protocol === 'decrees' && isVerdict ? withMarkedValues(sentence) : sentence;
   const plain = quotesSlotValues[protocol]?.test(begin) === true ? withPlainSlotValues(sentence) : marked;
   return `${begin}${factsOf(plain, nodesByName) ?? plain}`;
@@ -297,7 +303,7 @@ const withPlainSlotValues = (sentence: string): string =>
     .replace(/(?:".*"|no-op|an invalid batch|value \w+) for slot \d+ in ballot /, '= $&')
     .replaceAll('"', '');
 
-const judgedSentencePattern = /^(\S+ is violated: |the check is incomplete: |(?:\S+| ) refuses [^:]+: )(.*)$/u;
+const judgedSentencePattern = /^(\S+ is violated: |the check is incomplete, because |(?:\S+| ) refuses [^:]+: )(.*)$/u;
 
 /**
  * Returns a sorted list of the node names, numbers, ballots, proposed values and quotations in a sentence. Two wordings

@@ -13,7 +13,7 @@ export function verdictLines(trace: readonly TraceRecord[]): readonly string[] {
   });
   const unseen = violationCount - violations.length;
   const more = unseen > 0 ? [`and ${unseen} more violations`] : [];
-  const gaps = unknown.slice(0, 1).map((reason) => `the check is incomplete: ${reason}`);
+  const gaps = unknown.slice(0, 1).map((reason) => `the check is incomplete, because ${reason}`);
   const lines = [...sentences, ...more, ...gaps];
   return lines.length === 0 ? ['all properties hold so far'] : lines;
 }

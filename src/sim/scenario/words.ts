@@ -247,8 +247,10 @@ export function describeEffect(
       return `sets ${formatTimer(effect.timer, ballotText)} to ${effect.minMs}-${effect.maxMs} ms`;
     case 'elected':
       return `wins election ${effect.election}`;
-    case 'started':
-      return `starts Paxos, now that ${label(effect.leader)} has won election ${effect.election}`;
+    case 'started': {
+      const winner = label(effect.leader);
+      return `starts Paxos, now that ${winner} has won election ${effect.election} and assigned the roles`;
+    }
     case 'suspect':
       return `skips ${label(effect.node)}`;
     case 'preempted': {
@@ -264,7 +266,8 @@ export function describeEffect(
     case 'decide':
       return effect.counted
         ? `${hasQuorumWords(effect.proposal, ballotText)}, so the value ${effect.proposal.value} is decided${decree}`
-        : `is told that ${formatProposal(effect.proposal, ballotText)} is decided${decree}`;
+        : `is told that the value ${effect.proposal.value} was decided ` +
+            `in ballot ${ballotText(effect.proposal.ballot)}${decree}`;
     case 'submit':
       return `submits ${effect.value} to ${label(effect.proposer)}${decree}`;
     case 'failover':

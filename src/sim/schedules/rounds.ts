@@ -46,7 +46,7 @@ export function phaseOutcome(
   work: WorkReport,
   gone: readonly NodeId[] = [],
 ): ScheduleOutcome {
-  const lost = gone.length === 0 ? '' : `, with node ${gone.join(' and node ')} permanently down`;
+  const lost = gone.length === 0 ? '' : `. Node ${gone.join(' and node ')} stayed down`;
   const whenText = `${world.nowMs() - sinceMs} ms after the faults stopped${lost}`;
   return { events: world.eventCount(), whenText, ...work };
 }

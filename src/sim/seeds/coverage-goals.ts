@@ -249,11 +249,11 @@ const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGo
   ['a crash before-send', 'a crash just before sending a message'],
   ['a restart from disk', 'a node that restarted with data on its disk'],
   ['a disk wiped', 'a node that restarted after losing its disk'],
-  ['a datagram refused by a new disk', "a message that was addressed to a node's lost disk"],
+  ['a datagram refused by a new disk', 'a message that a node refused because the node had lost its disk'],
   ['a pre-emption', 'a proposer that gave up its ballot because of a higher ballot'],
   ['a restarted acceptor that answered', 'an acceptor that promised or voted after a restart'],
-  ['a dead neighbour passed over', 'an election that skipped an unresponsive node'],
-  ['a duel', 'a duel: two proposers each had to give up a ballot in the same decree'],
+  ['a dead neighbour passed over', 'an election that went on without a node that did not answer'],
+  ['a duel', 'two competing proposers that each had to give up a ballot'],
   ['a late promise', 'a promise that arrived after its proposer had started a newer ballot'],
   ['a value adopted', 'a proposer that had to propose a value reported in a promise'],
   ['a client that moved on', 'a client that gave up on one proposer and tried another'],
@@ -278,7 +278,7 @@ const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGo
   ['two changes of the members at once', 'a membership change that was decided before the previous one took effect'],
   ['a joiner that caught up', 'a new replica that caught up on the log before it became a member'],
   ['a wiped member with a new seat', 'a replica that lost its disk and rejoined as a new member'],
-  ['a pre-vote that found a leader', 'a pre-vote that was answered with "the leader is still alive"'],
+  ['a pre-vote that found a leader', 'a replica that wanted an election but was told that the leader is alive'],
   ['votes of several steps in one message', 'an acceptor that answered several accept messages with one reply'],
 ]);
 

@@ -136,8 +136,8 @@ const scheduleRunners: { readonly [Name in PaxosProtocol]: RandomScheduleRunner 
 
 function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   const { finishedWork, unfinishedWork, whenText } = outcome;
-  if (hasFailed(outcome)) return { state: 'failed', text: `${unfinishedWork}; this was checked ${whenText}` };
-  if (unfinishedWork === null) return { state: 'held', text: `${finishedWork} no later than ${whenText}` };
+  if (hasFailed(outcome)) return { state: 'failed', text: `${unfinishedWork}. The simulation gave up ${whenText}` };
+  if (unfinishedWork === null) return { state: 'held', text: `${finishedWork}. The work was complete ${whenText}` };
   const text =
     'no decision was required in this run: either too few nodes were still running, or no client had a value ' +
     'to propose';

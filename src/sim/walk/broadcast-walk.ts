@@ -67,11 +67,11 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
     }
     const cutOff = far.length === 0 ? '' : `${processNamesOf(far)} ${far.length === 1 ? 'is' : 'are'} cut off. `;
     const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
-    const reached = isToFew ? `. The list that it sends reaches ${receivers}` : '';
+    const reached = isToFew ? `. This list reaches ${receivers}` : '';
     const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
     const start = isStarted ? `${each.name} ${how}. Then ` : '';
     walk.stepDescriptions.push(
-      `${cutOff}${start}${node.name} tries to get the cluster to agree on which acceptors may vote${reached}`,
+      `${cutOff}${start}${node.name} tries to get the cluster to agree on a list of voting acceptors${reached}`,
     );
   }
 }
@@ -136,7 +136,9 @@ function continueLeadingAs(
 }
 
 const lostTypesText = (types: readonly MessageType[]): string =>
-  types.length === 0 ? '' : `; all ${formatList([...new Set(types.map(messageName))])} messages are lost`;
+  types.length === 0
+    ? ''
+    : `; all ${formatList([...new Set(types.map((type) => `"${messageName(type)}"`))])} messages are lost`;
 
 const lostTypesDuringCampaign: readonly (readonly MessageType[])[] = [[], [], ['slot-prepare'], ['heartbeat']];
 const lostTypesWhileLeading: readonly (readonly MessageType[])[] = [
@@ -402,8 +404,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
   walk.stepDescriptions.push(
-    `${processNamesOf([leader, ...late])} restart. At first, ${leader.name} can reach only one acceptor: ` +
-      `${behind.name}, which missed the change`,
+    `${processNamesOf([leader, ...late])} restart. For a while, the only acceptor that ${leader.name} can reach is ` +
+      `${behind.name}, which still has the old list of acceptors`,
   );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');

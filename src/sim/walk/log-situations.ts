@@ -104,8 +104,9 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
-    `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. An ` +
-      `answer would come from the old log, so ${behind.name} must ignore it`,
+    `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. ` +
+      `${behind.name} must ignore any answer, because it would come from the log that existed ` +
+      'before the disks were lost',
   );
   return true;
 }
@@ -149,8 +150,9 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   for (const inFlight of late) if (inFlight.to === node) walk.deliverMessage(inFlight);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${next.name} becomes the leader. The old leader ${node.name} gets a read from ${reader.name}, and then ` +
-      'late replies to an old heartbeat. It must not conclude that it still leads',
+    `${next.name} becomes the leader. The old leader ${node.name} gets a read from ${reader.name}. Then ` +
+      `${node.name} receives delayed replies to an old heartbeat. These replies do not prove ` +
+      `that ${node.name} still leads`,
   );
   return true;
 }

@@ -90,10 +90,7 @@ export function requestOperation(logWalk: LogWalk, node: ManualProcess, operatio
     isDelivered: ({ message, to }) => message.type !== 'slot-accept' || to === node || heard.includes(to),
   });
   const receivers = processNamesOf([node, ...heard]);
-  return (
-    `${client.name} sends "${operation}" to ${node.name}. For now, the network delivers accept messages only to ` +
-    `${receivers}`
-  );
+  return `${client.name} sends "${operation}" to ${node.name}. Accept messages reach only ${receivers}`;
 }
 
 /** Picks no replica, one, or all that are reachable. */
@@ -124,7 +121,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
   const isFar = walk.chanceOneIn(2);
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
   walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: (inFlight) => isFar && isOfPast(inFlight) });
-  const note = isFar ? '; as an exception, these messages get through even where a link is cut' : '';
+  const note = isFar ? '; the simulator delivers these requests and their answers even over cut links' : '';
   return `${node.name} asks for any decisions that it missed${note}`;
 };
 
@@ -242,8 +239,8 @@ function decideOnStoppingReplicas(
   for (const node of isTold ? gone : []) catchUpFromAll(logWalk, node);
   const names = processNamesOf(gone);
   const detail = isTold
-    ? `but for a while it cannot reach ${names}, which later ${gone.length > 1 ? 'ask' : 'asks'} for the missed ` +
-      'decisions'
+    ? `but cannot reach ${names} for a while. Later, ${names} ${gone.length > 1 ? 'ask' : 'asks'} ` +
+      'for the missed decisions'
     : 'but its heartbeats, which announce the decisions to the other replicas, are lost';
   walk.stepDescriptions.push(`${leader.name} leads and proposes more commands, ${detail}`);
 }
@@ -276,8 +273,8 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
       walk.chanceOneIn(2) ? requestNextOperation(logWalk, leader) : null,
       walk.chanceOneIn(3) ? sendHeartbeat(logWalk, leader) : null,
     ];
-    const actions = told.filter((words) => words !== null).join('; then ');
-    walk.stepDescriptions.push(`a partition separates ${processNamesOf(side)} from the others. Now ${actions}`);
+    const actions = told.filter((words) => words !== null).join('. Then ');
+    walk.stepDescriptions.push(`a partition separates ${processNamesOf(side)} from the others. Then ${actions}`);
   }
 }
 

@@ -136,12 +136,7 @@ export class QuickChecker {
         return this.#checkDecision(record, effect.decree, effect.proposal);
       case 'applied':
         return (
-          checkSlotHash(
-            this.#digests,
-            effect.decree,
-            effect.digest,
-            'replicas executed different commands in the same slot',
-          ) ??
+          checkSlotHash(this.#digests, effect.decree, effect.digest, 'replicas executed different commands') ??
           checkSlotHash(
             this.#histories,
             (effect.decree + 1) as Slot,

@@ -59,7 +59,7 @@ describe('the gallery', () => {
     expect(text).not.toContain('quirk=');
     // An injected message has no step that sent it, so the checker cannot verify everything.
     const hasStrays = replay.blocks.some(({ command }) => command.startsWith('inject'));
-    const holds = hasStrays ? /^the check is incomplete: / : /^all properties hold so far$/;
+    const holds = hasStrays ? /^the check is incomplete, because / : /^all properties hold so far$/;
     expect(replay.blocks.at(-1)?.actualLines).toEqual([expect.stringMatching(holds)]);
     // At least half of the commands must still be possible without the bug, or the test would prove little.
     const idle = replay.blocks.filter(({ actualLines }) => actualLines[0]?.startsWith('(passed over'));

@@ -47,7 +47,7 @@ describe('a group', () => {
 describe('lead', () => {
   test('activates a configuration and runs the election, with only the named acceptors', () => {
     const said = lastSaid('lead p1 with a1,a3');
-    expect(said[0]).toBe('a1 knows that configuration 0 of a1 a3 is active');
+    expect(said[0]).toBe('a1 knows that configuration 0 is active, with the acceptors a1, a3');
     expect(said.at(-1)).toBe('p1 leads with ballot 1.p1: a1 and a3 promised that ballot for all slots from 0 on');
     expect(said.some((line) => line.startsWith('a2'))).toBe(false);
     expect(lastSaid('lead p1 with a1,a3', 'in-flight')).toEqual(['(nothing)']);
@@ -189,7 +189,7 @@ test.each([
 describe('wait', () => {
   test('lets virtual time pass, and the running nodes make progress if they have a quorum', () => {
     const said = lastSaid('start l1', 'submit c1 value=x', 'wait 2s');
-    expect(said).toContain('p1 knows that configuration 0 of a1 a2 a3 is active');
+    expect(said).toContain('p1 knows that configuration 0 is active, with the acceptors a1, a2, a3');
     expect(said.filter((line) => line.startsWith('l1 prints'))).toEqual(['l1 prints x']);
     expect(lastSaid('crash a1', 'crash a2', 'wait 2s')).toEqual(['(nothing)']);
     expect(replayed(['cluster proposers=1', 'propose c5 value=x', 'wait 1s']).blocks.at(-1)?.actualLines).toContain(
@@ -203,8 +203,8 @@ describe('wait', () => {
 
 test('the command "found" activates a configuration without electing a leader', () => {
   expect(lastSaid('found p1 with a1,a2')).toEqual([
-    'a1 knows that configuration 0 of a1 a2 is active',
-    'a2 knows that configuration 0 of a1 a2 is active',
+    'a1 knows that configuration 0 is active, with the acceptors a1, a2',
+    'a2 knows that configuration 0 is active, with the acceptors a1, a2',
   ]);
   expect(lastSaid('found p1 with a1,a2', 'in-flight')).toEqual(['(nothing)']);
   expect(failure(cluster, 'found p1 with a1')).toBe(

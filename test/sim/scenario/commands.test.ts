@@ -119,7 +119,7 @@ describe('the verdict command', () => {
 
   test('reports missing events if a delivered message was injected', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
-      'the check is incomplete: the recording has gaps: ' +
+      'the check is incomplete, because the recording has gaps: ' +
         'it shows 2 events, but not the earlier events that caused them',
     ]);
   });
@@ -289,7 +289,10 @@ describe('an invalid command fails with its line number', () => {
     ['crash a2 softly', 'expected "crash a2" or "crash a2 written"'],
     ['propose c6 value=x at=p0', 'expected "propose CLIENT value=VALUE"'],
     ['restart a2 twice', 'expected "restart a2" or "restart a2 wiped"'],
-    ['inject p0->a2 shrug', '"shrug" is not a valid message; expected one of: "request VALUE", '],
+    [
+      'inject p0->a2 shrug',
+      '"shrug" is not a valid message; expected a message that starts with one of these words: request, ',
+    ],
     ['inject p0 prepare 1.p0', 'expected "FROM->TO", got "p0"'],
     ['propose c6', 'expected "propose CLIENT value=VALUE"'],
     ['propose c6 value=x to=p9', 'no node is called "p9"'],

@@ -129,7 +129,8 @@ test('an incomplete check of a decree is compared by the value that it mentions,
   const cluster = { protocol: 'decrees', nodesByName: new Map([['p0', nodeId(0)]]) } as const;
   const comparable = (line: string): string => comparableAnswerLine(line, 'verdict', cluster);
   const released = 'not everything is known: p0 proposes 2.p0 = x, which no phase-1 quorum of promises allows';
-  const current = 'the check is incomplete: p0 proposes x in ballot 2.p0, but has too few. This may be a false alarm';
+  const current =
+    'the check is incomplete, because p0 proposes x in ballot 2.p0, but has too few. This may be a false alarm';
   expect(comparable(current)).toBe(comparable(released));
   expect(comparable(current.replace(' x ', ' y '))).not.toBe(comparable(released));
 });

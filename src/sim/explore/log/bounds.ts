@@ -6,7 +6,7 @@ import { formatCommand } from '../../../paxos/encoding/command.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import type { BugName } from '../../../paxos/bugs.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
-import { formatQuantity } from '../../../views/words/words.js';
+import { formatList, formatQuantity } from '../../../views/words/words.js';
 
 export type LogBounds = {
   /** Number of members. Each one is an acceptor and applies the log. */
@@ -76,17 +76,19 @@ export const operationOf = (leader: number, sequence: number): string =>
 export const commandOf = (leader: number, sequence: number): string =>
   formatCommand({ session: leader + 1, sequence, acknowledgedUpTo: 0, operation: operationOf(leader, sequence) });
 
-/** Example: "5 replicas, of which 2 may lead. Ballots go up to round 1. Each run has no crashes and ...". */
+/** Example: "5 replicas, of which 2 may become leader. Each run is limited to 1 slot and 1 crash. ...". */
 export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, crashes }: LogBounds): string {
-  const atMost = (count: number, noun: string, nouns = `${noun}s`): string =>
-    count === 0 ? `no ${nouns}` : `at most ${count} ${count === 1 ? noun : nouns}`;
+  const limits = [
+    formatQuantity(slots, 'slot'),
+    ...(crashes === 0 ? [] : [crashes === 1 ? '1 crash' : `${crashes} crashes`]),
+    ...(catchUps === 0 ? [] : [`${formatQuantity(catchUps, 'request')} for missed decisions`]),
+  ];
   return [
     `${formatQuantity(replicas, 'replica')}, of which ${leaders} may become leader`,
+    `Each run is limited to ${formatList(limits)}`,
+    ...(crashes === 0 ? ['No replica crashes'] : []),
+    ...(catchUps === 0 ? ['No replica asks for missed decisions'] : []),
     `No ballot has a round number above ${rounds}`,
-    `Each run has ${atMost(crashes, 'crash', 'crashes')} and ${atMost(slots, 'slot')}`,
-    catchUps === 0
-      ? 'The search leaves out runs in which a replica asks for missed decisions'
-      : `In each run, the replicas send a total of ${atMost(catchUps, 'request')} for missed decisions`,
     'A message may be lost, or arrive any number of times',
   ].join('. ');
 }

@@ -57,7 +57,8 @@ export function logEnvelopeOf(message: { readonly type: string }): LogEnvelope |
 export function internLogEnvelope(logEnvelopes: LogEnvelopes, envelope: LogEnvelope): number {
   const key = canonicalKeyOf(envelope);
   const number = intern(logEnvelopes, key, envelope, () => hashOfText(key));
-  if (number >= logEnvelopesMax) throw new RangeError(`more than ${logEnvelopesMax} different messages`);
+  if (number >= logEnvelopesMax)
+    throw new RangeError(`the search cannot handle more than ${logEnvelopesMax} different messages`);
   return number;
 }
 

@@ -4,7 +4,7 @@
  */
 import { nodeId, type NodeId } from '../../../paxos/ballot.js';
 import type { ClusterLayout } from '../../../paxos/configuration.js';
-import { formatQuantity } from '../../../views/words/words.js';
+import { formatList, formatQuantity } from '../../../views/words/words.js';
 
 export type SingleDecreeBounds = {
   readonly proposers: number;
@@ -60,22 +60,21 @@ export function clusterLayoutFor({ proposers, acceptors, learners }: SingleDecre
   };
 }
 
-/** Example: "2 proposers, 3 acceptors, 1 learner, ballots up to round 1, no duplicates, 1 crash, ...". */
+/** Example: "2 proposers, 3 acceptors and 1 learner. No ballot has a round number above 1. ...". */
 export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
   const { proposers, acceptors, learners, rounds, duplicates, crashes, timers, loss } = bounds;
   const some = (count: number, noun: string): string => (count === 0 ? `no ${noun}s` : formatQuantity(count, noun));
   const times = timers === 1 ? 'once' : `${timers} times`;
-  const repetitions = timers === 0 ? 'no message is resent' : `each resend timer fires at most ${times}`;
   return [
-    some(proposers, 'proposer'),
-    some(acceptors, 'acceptor'),
-    some(learners, 'learner'),
-    `ballots with round numbers up to ${rounds}`,
-    duplicates === 'any' ? 'unlimited duplicates' : some(duplicates, 'duplicate'),
-    crashes === 1 ? '1 crash' : crashes === 0 ? 'no crashes' : `${crashes} crashes`,
-    repetitions,
-    `messages may be lost${loss ? ' (the search also tries dropping each message)' : ''}`,
-  ].join(', ');
+    formatList([some(proposers, 'proposer'), some(acceptors, 'acceptor'), some(learners, 'learner')]),
+    `No ballot has a round number above ${rounds}`,
+    crashes === 0 ? 'No node crashes' : `Each run has at most ${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`,
+    timers === 0 ? 'No message is resent' : `Each resend timer fires at most ${times}`,
+    duplicates === 'any'
+      ? 'The network may duplicate any number of messages'
+      : `The network duplicates ${duplicates === 0 ? '' : 'at most '}${some(duplicates, 'message')}`,
+    `Any message may be lost${loss ? ', and the search counts each loss as a step' : ''}`,
+  ].join('. ');
 }
 
 // A state of the whole cluster is a vector of small integers. Most are ids that stand for a larger value, such as one

@@ -128,7 +128,8 @@ export function createExpansion(options: ExpansionOptions) {
     }
   };
   return (states: Int32Array, at: number, visit: VisitSuccessor): void => {
-    if (envelopes.items.length > envelopesMax) throw new RangeError(`more than ${envelopesMax} different messages`);
+    if (envelopes.items.length > envelopesMax)
+      throw new RangeError(`the search cannot handle more than ${envelopesMax} different messages`);
     draft.setCurrentState(states, at, visit);
     seats.forEach(expandSeat);
     expandMiddle();

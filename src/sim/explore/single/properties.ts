@@ -144,7 +144,7 @@ function historyAfterSend(
       each === null ? 'nothing' : proposalText(each, ballotText),
     );
     const risk = 'So a proposer could overwrite a chosen value';
-    const text = `reports ${report} in its promise, although it last accepted ${held}. ${risk}`;
+    const text = `falsely claims in its promise that it accepted ${report}. In fact, it last accepted ${held}. ${risk}`;
     findings.push({ property: 'safe-at', text });
   }
   return historyAfterPromise(facts, message.ballot, findings, ballotText);
@@ -278,7 +278,7 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);
-      const risk = 'a lower ballot may have chosen another value, or may still do so';
+      const risk = 'another value may have been chosen in a lower ballot, or may still be chosen there';
       const text = `${labelOf(configuration, node)} proposes ${what}. This proposal is not safe, because ${risk}`;
       return { property: 'safe-at', text };
     }

@@ -221,12 +221,12 @@ function unfinishedWorkIn(
   const waiting = clients.find((client) => progress.unansweredOperationCount(client) > 0);
   if (waiting !== undefined)
     return `client ${waiting} never got an answer to ${progress.unansweredOperationCount(waiting)} of its requests`;
-  const told = replicas.map((node) => {
-    const { slot, historyHash } = progress.appliedStateOf(node);
-    const hash = historyHash === null ? '' : ` (hash ${historyHash.toString(16)})`;
-    return `node ${node} applied ${slot} ${slot === 1 ? 'slot' : 'slots'}${hash}`;
-  });
-  return `some replicas are behind or have applied different logs: ${told.join(', ')}`;
+  const slotOf = (node: NodeId): number => progress.appliedStateOf(node).slot;
+  const behind = replicas.filter((node) => slotOf(node) < progress.appliedSlots);
+  if (behind.length === 0) return 'the replicas applied the same number of slots, but not the same commands';
+  return behind
+    .map((node) => `node ${node} is behind: it applied only ${slotOf(node)} of ${progress.appliedSlots} slots`)
+    .join('; ');
 }
 
 /**
