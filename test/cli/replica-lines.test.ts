@@ -45,8 +45,9 @@ describe('membership and leadership', () => {
   test('a delayed membership change is printed with the replicas that do not answer', () => {
     const change = 'members add 3:0123456789abcdef remove 1';
     expect(told([{ type: 'blocked', nodes: [nodeId(2), nodeId(3)], change }])).toEqual([
-      'delays the command "members add 3:0123… remove 1" until enough of replica 2 and replica 3 answer; ' +
-        'after this change, too few members would be reachable for a quorum',
+      'delays the command "members add 3:0123… remove 1" until more nodes answer ' +
+        '(replica 2 and replica 3 are silent). ' +
+        'Otherwise the change would leave too few reachable members for a quorum',
     ]);
   });
 

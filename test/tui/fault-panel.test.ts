@@ -96,7 +96,7 @@ describe('the list of faults to add', () => {
           example,
           read: true,
         });
-        const isAboutIt = kind.needsArguments && !(kind.name === 'torn last record' && node.roles.includes('client'));
+        const isAboutIt = kind.needsArguments && !(kind.name === 'crash mid-write' && node.roles.includes('client'));
         if (isAboutIt) expect(example).toMatch(new RegExp(`\\b${node.label}\\b`));
       }
     }

@@ -120,7 +120,7 @@ describe('the three checks', () => {
     const run = new Run().submits('7', '7', '9');
     expect(run.checks).toEqual([
       'same order: OK (no value was learned yet)',
-      'only proposed: OK (no learner has printed a value yet)',
+      'only proposed: OK (no value was learned yet, so none can be wrong)',
       'all learned: open (l1 has 0 of 3 values, l2 has 0)',
     ]);
     run.prints(l1, 0, '7', '9').prints(l2, 0, '7').prints(l1, 2, '7');

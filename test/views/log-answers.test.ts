@@ -35,7 +35,7 @@ test("the log names the value that was chosen instead of a client's own, even fo
   script.acts(c6, late);
   const again = script.acts(p1, send([c6], decision('1.0', 'x')));
   script.hears(c6, again, send([p1], { type: 'decision-ack', decree }));
-  expect(lastOf(script)).toBe('c6 hello was not chosen: x was already decided in ballot 1.p0');
+  expect(lastOf(script)).toBe('c6 learns that its value hello was not chosen: x was already decided in ballot 1.p0');
   const { length } = logOf(script.records);
   script.hears(c6, again, send([p1], { type: 'decision-ack', decree }));
   expect(logOf(script.records).length).toBe(length);
@@ -81,7 +81,7 @@ test('the polling requests of a chat client are not logged at level info', () =>
   ask('history 3', 2);
   expect(logOf(script.records).slice(length)).toEqual([
     'c4 submits "history 3"',
-    expect.stringMatching(/^c4 history 3: x, after/),
+    expect.stringMatching(/^c4 gets an answer to "history 3" after .* ms: x$/),
   ]);
 });
 

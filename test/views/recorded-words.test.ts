@@ -5,7 +5,12 @@
 import { expect, test } from 'vitest';
 import { parseMembershipChange } from '../../src/paxos/log/membership/membership.js';
 import { startApp } from '../../src/paxos/log/state-machine.js';
-import { plainIgnoredReason, plainMembershipProblem, plainResult } from '../../src/views/words/recorded-words.js';
+import {
+  failureReason,
+  plainIgnoredReason,
+  plainMembershipProblem,
+  plainResult,
+} from '../../src/views/words/recorded-words.js';
 
 test.each([
   ['members', 'expected node numbers, as in "members add 3"'],
@@ -36,7 +41,6 @@ test('the number of a refused read is named as a request', () => {
 
 test.each([
   ['a saved state has no field at character 3 of 9', 'a part of it is damaged (at character 3 of 9)'],
-  ['this is no membership: x', 'its list of members is not valid (x)'],
   ['a saved bank holds 9 where 10 was expected', 'its bank accounts add up to 9, but must add up to 10'],
   ['a saved register has 2 fields where one was expected', 'it has 2 values, but the register app stores only one'],
 ])('an unreadable snapshot is explained: %s', (recorded, shown) => {
@@ -45,7 +49,21 @@ test.each([
   );
 });
 
+test('an invalid list of members is reported without its raw text', () => {
+  expect(plainIgnoredReason('a snapshot that cannot be read: this is no membership: 16 2+2 0:0')).toBe(
+    'the received snapshot has an invalid list of members',
+  );
+});
+
+test.each([
+  ['ok', null],
+  ['no: Ann is not open', 'there is no account named Ann'],
+  ['not done: nobody would be left', 'the cluster would have no members left'],
+])('the reason for a failure is taken from the result "%s"', (result, reason) => {
+  expect(failureReason(result)).toBe(reason);
+});
+
 test('other texts stay as they are', () => {
-  for (const result of ['ok', 'not done: nobody would be left']) expect(plainResult(result)).toBe(result);
+  for (const result of ['ok', 'not done: node 2 is a member already']) expect(plainResult(result)).toBe(result);
   expect(plainIgnoredReason('the operation is empty')).toBe('the operation is empty');
 });

@@ -65,6 +65,11 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     'the message is meant for another node, or for this node before it lost its disk',
     datagramRefusalWords({ reason: 'not for this disk' }),
   ],
+  [
+    "the message is addressed to another node, or to this node's old disk",
+    datagramRefusalWords({ reason: 'not for this disk' }),
+  ],
+  [/cannot be read: its list of members is not valid \(.*\)$/, 'has an invalid list of members'],
   ['this acceptor has lost the disk with its promises,', 'this acceptor lost its disk and forgot its promises,'],
   [
     'this type of message is for programs that the host command runs, but this cluster runs basic Paxos',
@@ -212,7 +217,13 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     /\. You may also say which disk the node must have, as in|, or a node number and a disk id, such as/,
     ', or that number with the id of its disk, such as',
   ],
-  [', or that number with the id of its disk, such as', '. To name its disk too, add the disk id, as in'],
+  [/(?:, or that number with the id of its disk, such as|\. To name its disk too, add the disk id, as in) \S+$/, ''],
+  ['To make it a new member, use "members', 'Replace the old member with the new one: "members'],
+  [/ until enough of (.+) answer; after this change/, ' until more nodes answer ($1 are silent); after this change'],
+  [
+    '; after this change, too few members would be reachable for a quorum',
+    '. Otherwise the change would leave too few reachable members for a quorum',
+  ],
   [
     /expected a command such as ("members add 3" .*)\. To set the quorum sizes, write /,
     'expected node numbers, as in $1, or quorum sizes, as in ',

@@ -69,7 +69,7 @@ function checkOnlyProposed(
   if (unproposedValues.count === 0) {
     const text =
       orderedLineCount === 0
-        ? 'no learner has printed a value yet'
+        ? 'no value was learned yet, so none can be wrong'
         : proposedShareText(orderedLineCount, orderedLineCount);
     return { name, state: 'OK', text };
   }

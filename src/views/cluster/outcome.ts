@@ -99,7 +99,7 @@ function leaderOutcome(run: ShownRun, isShort: boolean): Outcome {
 
 export function membershipOutcome(run: ShownRun): readonly Outcome[] {
   const [next] = pendingConfigurations(logViewOf(run));
-  return next === undefined ? [] : [{ text: `members change at slot ${next.from}`, tone: 'warn' }];
+  return next === undefined ? [] : [{ text: `membership changes at slot ${next.from}`, tone: 'warn' }];
 }
 
 /** Returns the leader, the number of decided and learned values, and the checks of the learners' output. */

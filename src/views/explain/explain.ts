@@ -49,8 +49,9 @@ export function explainClusterRoles(
     ),
   ];
   return [
-    `${voting} ${acceptors.length === 1 ? 'is the only acceptor' : 'are the acceptors'}; ` +
-      `${quorumWords(quorumSize, acceptors.length)}.`,
+    acceptors.length === 1
+      ? `${voting} is the only acceptor, so one vote is a quorum.`
+      : `${voting} are the acceptors; ${quorumWords(quorumSize, acceptors.length)}.`,
     `${voting === proposing ? 'Each of them' : proposing} may propose.`,
   ];
 }
@@ -140,7 +141,7 @@ function refusalText(record: RefusedDatagramRecord, from: string, self: string):
   if (record.reason === 'not the disk of that seat')
     return `${from}'s disk was lost, so ${from} may have forgotten promises and must not vote or propose`;
   if (record.reason !== 'not for this disk') return datagramRefusalWords(record);
-  return `the message is addressed to another node, or to ${self}'s old disk`;
+  return `the message is meant for another node, or ${from} does not know that ${self} has a new disk`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {

@@ -37,7 +37,7 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
   }
   if (tally.phase !== 'preparing') {
     if (tally.phase === 'over')
-      return [`${self} already knows which value is chosen, and ignores this promise. ${bound}`];
+      return [`${self} already knows which value is chosen, and ignores ${sender}'s promise. ${bound}`];
     const late = `${sender}'s promise comes too late: ${self} already has a quorum and has proposed a value.`;
     if (accepted === null) return [`${late} ${bound}`];
     const { value } = accepted;
@@ -69,7 +69,7 @@ function explainPromiseCount(
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
     const proof =
-      `A value cannot be chosen without a vote from this quorum. But ${nodeNames(step, promisedBy)} reported no ` +
+      'Any two quorums overlap, so a promise would report a value chosen in a lower ballot. No promise reports a ' +
       `vote, so no ballot below ${step.ballotText(ballot)} has chosen a value`;
     const why = ` ${self} started this ballot only to learn whether a value is chosen. ${proof}.`;
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
@@ -100,10 +100,10 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none = `But they report no vote, and now reject ballots below ${step.ballotText(ballot)}.`;
+      const none = `No promise reports a vote, and this quorum now rejects ballots below ${step.ballotText(ballot)}.`;
       const picks = own === null ? '' : `, and picks ${own}`;
-      const overlap = 'To choose a value, a lower ballot needs a vote from one of these acceptors.';
-      return [quorum, `${overlap} ${none} So ${self} may propose any value${picks}.`];
+      const overlap = 'Any two quorums overlap, so no lower ballot can choose a value.';
+      return [quorum, `${none} ${overlap} ${self} may therefore propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
     const wanted = own === null ? 'any value' : `the value ${own}`;
@@ -166,7 +166,7 @@ export function explainAccepted(
   const isOwn = voters.length === 1 && from === record.node;
   const what = `for ${proposal.value} in ballot ${ballot}`;
   const votes = isOwn
-    ? `${self} has one vote (${self}'s own) ${what}`
+    ? `${self}'s own vote ${what} counts`
     : `${self} has ${noun} from ${nodeNames(step, voters)} ${what}`;
   return [`${votes}: ${quorumProgressText(voters.length, statusBefore)}.${explainUnlearnedChoice(step, proposal)}`];
 }
@@ -184,7 +184,7 @@ function explainUnlearnedChoice(
   if (statusBefore.isChosen(proposal.value))
     return ` ${proposal.value} is already chosen, but ${self} has not received enough votes to know that.`;
   const never = statusBefore.isPaxosIntact
-    ? ` in a higher ballot. Ballot ${ballotText(proposal.ballot)} will never get a quorum of votes`
+    ? ` in a higher ballot. Its voters now reject ballot ${ballotText(proposal.ballot)}, which can never get a quorum`
     : '';
   return ` ${self} does not know that ${chosenValuesText(statusBefore)} already chosen${never}.`;
 }
@@ -298,8 +298,8 @@ export function explainAccept(
     const why = `${self} has promised ballot ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
-      `${rival} may rely on that promise and propose a value other than ${proposal.value}. If acceptors broke ` +
-        'their promises, both values could be chosen.',
+      `${rival} relies on ${self}'s promise, and might propose a different value. If acceptors broke their ` +
+        `promises, both ${proposal.value} and that value could be chosen.`,
     ];
   }
   const isVote = hasEvent(step.record, 'accepted');

@@ -70,7 +70,7 @@ function explainWrongProposal(step: StepToExplain, from: NodeId, message: Messag
       promises.length === 0
         ? 'without any promise'
         : promises.every((node) => node === record.node)
-          ? 'with no promise from anyone else'
+          ? `with only ${self}'s own promise`
           : `with ${promises.length === 1 ? 'a promise' : 'promises'} only from ${nodeNames(step, promises)}`;
     return [
       `${self} proposes ${proposal.value} in ballot ${ballot} ${held}: ` +

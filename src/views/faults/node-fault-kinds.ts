@@ -196,7 +196,7 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
         ({ crashArguments }) => `crash ${crashArguments}`,
       ],
       [
-        'torn last record',
+        'crash mid-write',
         'The node crashes in the middle of a disk write.',
         ({ tornWriteArguments }) => `crash ${tornWriteArguments}`,
       ],

@@ -43,7 +43,7 @@ export const faultUsage: readonly string[] = [
 
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
-  usage.startsWith('burst ') ? '5% is the chance per message that an outage starts; 25% that it ends' : '';
+  usage.startsWith('burst ') ? 'at each message, a burst of losses starts with a 5% chance, or ends with 25%' : '';
 
 /**
  * Defaults for burst loss: a burst drops every message, and has a 25% chance to end at each message. So an average
@@ -170,7 +170,7 @@ function parseCut(verb: string, words: readonly string[], names: NamedNodes): Pa
     return requestRejected(
       verb === 'cut'
         ? '"cut" stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".'
-        : '"mend" repairs a link for messages of all types: leave out "of".',
+        : '"mend" cannot repair a link for only one message type. Write "mend FROM -> TO".',
     );
   const fault = parseLinkFault({ kind: 'loss', ratio: 1 }, words, names);
   if (fault.ok && coversAllLinks(fault.value.affectedLinks))

@@ -181,7 +181,7 @@ function lateAnswerSentence(
   const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
   if (own === null || effects.some(({ type }) => type === 'decide' || type === 'ignored')) return null;
   const known = `${proposal.value} was already decided in ballot ${ballotText(proposal.ballot)}`;
-  return info(own === proposal.value ? known : `${own} was not chosen: ${known}`);
+  return info(own === proposal.value ? known : `learns that its value ${own} was not chosen: ${known}`);
 }
 
 function startMessageText({ input, effects }: StepRecord, label: NodeLabel): string {
@@ -226,7 +226,7 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
     const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
     const own = `proposes its own value, ${value}`;
     if (reporter === undefined || !report) return `${quorum}: no promise reports a value, so it ${own}`;
-    return `${quorum}: ${own}, although ${context.label(reporter)} had accepted ${report.value}`;
+    return `${quorum}, but wrongly ${own}, although ${context.label(reporter)} had accepted ${report.value}`;
   }
   const reporter = promises === undefined ? null : findProposalReporter(promises, adoptedFrom);
   const who = reporter === null ? 'an acceptor' : context.label(reporter);
@@ -263,7 +263,7 @@ function unansweredMessageSentence(
       return debug(
         `does not forward ${tokenWords(message.candidate, label)}, ` +
           (message.candidate < self
-            ? `since ${label(self)} has a higher id and the highest id wins`
+            ? `since the highest id wins the startup election and ${label(self)}'s id is higher`
             : `since ${label(self)} has seen it before`),
       );
     case 'promise':
@@ -324,7 +324,9 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'decision-ack':
       return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
     case 'start-query':
-      return debug(`has not been told to start Paxos yet, so it asks ${formatNodes(to, label)} whether it may start`);
+      return debug(
+        `has not received the result of the startup election, so it asks ${formatNodes(to, label)} for the result`,
+      );
     case 'json':
       return null; // hosted-sentences.ts describes these messages.
     case 'query':
@@ -341,7 +343,7 @@ function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: str
   if (isRepeat) return `sends ${token} to ${next} again`;
   return candidate === self
     ? `nominates itself in the startup election, and sends this nomination ("token") to ${next}`
-    : `passes ${token} on to ${next}; the nominee with the highest id wins`;
+    : `passes ${token} on to ${next}; the highest id wins the startup election`;
 }
 
 const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>

@@ -122,6 +122,9 @@ const leadsText = (
 
 // Sentences about sent messages. New messages are at level info, and repeated messages are at level debug.
 
+const partText = ({ part, parts }: { readonly part: number; readonly parts: number }): string =>
+  parts === 1 ? '' : ` (part ${part + 1} of ${parts})`;
+
 export function sendSentence({ to, group, message }: SendEffect, context: LogSentenceContext): Sentence {
   const { record, label, logTracker, ballotText } = context;
   const { node, input } = record;
@@ -132,15 +135,20 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
   switch (message.type) {
     case 'slot-promise': {
       const { pvalues, part, from } = message;
-      if (part > 0) return resent;
       const ballot = ballotText(message.ballot);
+      const votes = pvalues.length === 0 ? 'no votes' : `votes in ${formatSlots(pvalues.map(({ slot }) => slot))}`;
+      const again = debug(
+        `sends ${receivers} its promise for ballot ${ballot}${partText(message)}, reporting ${votes}`,
+      );
+      if (part > 0) return again;
       const accepted =
         pvalues.length === 0
           ? `no value in slot ${from} or later`
           : `${pvalues.length === 1 ? 'a value' : 'values'} in ${formatSlots(pvalues.map(({ slot }) => slot))}`;
       const leader = nodeOfMemberId(message.ballot.node);
       const what = leader === node ? `its own ballot ${ballot}` : `${ballot} to ${label(leader)}`;
-      return once('promises', ballot, `promises ${what}; had accepted ${accepted}`);
+      const isNew = logTracker.isFirstMention(`${node} promises`, ballot);
+      return isNew ? info(`promises ${what}, and reports that it has accepted ${accepted}`) : again;
     }
     case 'slot-rejected': {
       const [lower, higher] = [ballotText(message.ballot), ballotText(message.promised)];
@@ -179,6 +187,8 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
         String(message.slot),
         `is far behind, so it asks ${receivers} for a snapshot of the slots below ${message.slot}`,
       );
+    case 'snapshot':
+      return debug(`sends ${receivers} a snapshot of the slots below ${message.slot}${partText(message)}`);
     case 'join-reply': {
       const isBootstrap = to.every((each) => logTracker.settings.members.includes(each));
       const text = isBootstrap
@@ -242,7 +252,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     sentences.push(info(`${fills}, so that later slots can be executed${whySafe}`));
   }
   if (fillers.length > 0) {
-    const why = logTracker.lacksRule ? '' : ', because the membership change takes effect only in a later slot';
+    const why = logTracker.lacksRule ? '' : ', to reach the slot where the membership change takes effect';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
@@ -283,16 +293,16 @@ function groupByBallot(decided: readonly DecideEffect[]): readonly (readonly Dec
   return groups;
 }
 
-/** Returns a text such as "learns that slot 7 is decided in ballot 3.r1: put x 1 (from c3); votes from r0, r1". */
+/** Returns a text such as "learns that slot 7 is decided in ballot 3.r1 by the votes of r0, r1: put x 1 (from c3)". */
 function decidedSlotsText(group: readonly DecideEffect[], context: LogSentenceContext): string {
   const [first] = group;
   if (first === undefined) return '';
   const { record, label, logTracker } = context;
   const { ballot } = first.proposal;
   const voters = new Set(group.flatMap(({ decree }) => [...logTracker.votersFor(record.node, ballot, decree)]));
-  const whose = voters.size === 0 ? '' : `; votes from ${formatNodes(voters, label)}`;
+  const whose = voters.size === 0 ? '' : ` by the votes of ${formatNodes(voters, label)}`;
   const slots = `${formatSlots(group.map(({ decree }) => decree))} ${group.length === 1 ? 'is' : 'are'} decided`;
-  return `learns that ${slots} in ballot ${context.ballotText(ballot)}: ${valuesText(group, context)}${whose}`;
+  return `learns that ${slots} in ballot ${context.ballotText(ballot)}${whose}: ${valuesText(group, context)}`;
 }
 
 function valuesText(group: readonly DecideEffect[], context: LogSentenceContext): string {
@@ -319,7 +329,7 @@ function slotValueText(
     const text = operationText(operation);
     if (earlier === null) return client === null ? text : `${text} (from ${label(client)})`;
     const once = logTracker.lacksRule ? '' : ', not executed again';
-    return `${text} (a duplicate of the command in slot ${earlier}${once})`;
+    return `${text} (a duplicate of slot ${earlier}${once})`;
   });
 }
 
@@ -348,7 +358,7 @@ export function blockedSentence(
     const operation = shortOperation(change);
     return info(
       labels.length === 0
-        ? `no longer delays "${operation}", because enough of the future members are reachable`
+        ? `stops delaying "${operation}": enough nodes now answer to form a quorum after this change`
         : memberChangeBlockedText(operation, labels),
     );
   }
@@ -356,7 +366,7 @@ export function blockedSentence(
     const done = 'completes the membership change: a quorum of the new members has the whole log';
     return info(labels.length === 0 ? done : memberChangeIncompleteText(leaving.map(label), labels));
   }
-  if (labels.length === 0) return debug('no longer waits for other replicas before it starts or joins the cluster');
+  if (labels.length === 0) return debug('stops waiting for answers from the other replicas');
   const names = formatNodes(nodes, label);
   const isSeed = logTracker.settings.members[0] === record.node;
   const text = `cannot ${isSeed ? 'start' : 'join'} the cluster yet: it waits for an answer from ${names}`;
@@ -417,7 +427,7 @@ function protocolEventSentence(
     case 'booted': {
       const held = event.promised === null ? 'no promise' : `its promise for ballot ${ballotText(event.promised)}`;
       const slots = event.applied === 0 ? 'no decisions' : `the decisions up to slot ${event.applied - 1}`;
-      return info(`starts with ${held} and ${slots} on its disk`);
+      return info(`starts; its disk contains ${held} and ${slots}`);
     }
     case 'promised':
       return info(`promises ${ballotText(event.ballot)}`);

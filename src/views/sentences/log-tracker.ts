@@ -3,6 +3,7 @@
  * decided a slot. Also remembers what the event log has already said, to avoid repetition.
  */
 import { type Ballot, compareBallots, type NodeId, type Slot } from '../../paxos/ballot.js';
+import type { BugName } from '../../paxos/bugs.js';
 import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { ClientSessions } from '../trace/slots.js';
@@ -40,15 +41,19 @@ export class LogTracker {
 
   constructor(
     readonly settings: LogSettings,
-    /**
-     * Whether the cluster runs a deliberately broken Paxos that omits one rule. If so, the event log leaves out
-     * justifications such as "a quorum has confirmed ...", which might be false.
-     */
-    readonly lacksRule: boolean,
+    readonly bugs: readonly BugName[],
   ) {}
 
+  /**
+   * Whether the cluster runs a deliberately broken Paxos that omits one rule. If so, the event log leaves out
+   * justifications such as "a quorum has confirmed ...", which might be false.
+   */
+  get lacksRule(): boolean {
+    return this.bugs.length > 0;
+  }
+
   fork(): LogTracker {
-    const fork = forkInto(new LogTracker(this.settings, this.lacksRule), this);
+    const fork = forkInto(new LogTracker(this.settings, this.bugs), this);
     for (const [node, { ballot, votersBySlot, decidedSlots }] of this.votes)
       fork.votes.set(node, { ballot, votersBySlot: new Map(votersBySlot), decidedSlots: new Set(decidedSlots) });
     return fork;

@@ -128,10 +128,10 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceNa
 function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: string): string {
   const affected =
     leaveRatio === 0 ? 'all later messages' : `about ${formatQuantity(Math.round(1 / leaveRatio), 'message')} in a row`;
-  const share = lossRatio === 1 ? '' : `${formatRatio(lossRatio)} of `;
+  const effect = lossRatio === 1 ? `drops ${affected}` : `hits ${affected} and drops ${formatRatio(lossRatio)} of them`;
   return (
-    `loses ${what.replace(/^all /, '')} in bursts (${formatRatio(enterRatio)} chance per message; a burst ` +
-    `drops ${share}${affected})`
+    `loses ${what.replace(/^all /, '')} in bursts (each message has a ${formatRatio(enterRatio)} chance to start ` +
+    `a burst; a burst ${effect})`
   );
 }
 

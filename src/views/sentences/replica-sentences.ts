@@ -7,7 +7,7 @@ import type { Effect, Input } from '../../paxos/effect.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { isChatPoll } from '../words/app-usage.js';
 import { formatSlots, shortOperation, workloadWords } from '../words/log-words.js';
-import { plainResult } from '../words/recorded-words.js';
+import { failureReason, plainResult } from '../words/recorded-words.js';
 import { formatNodes, restartText } from '../words/words.js';
 import {
   appliedSlotsSentence,
@@ -113,7 +113,10 @@ function waitingReadSentence(
   const isAnswered = (['client-reply', 'redirect'] as const).some((type) => findSentMessage(record, type) !== null);
   if (isAnswered || hasEffect(record, 'ignored') || isChatPoll(operation)) return null;
   const read = `${label(from)}'s read (${shortOperation(operation)})`;
-  const text = `delays ${read} until a quorum confirms that ${label(record.node)} still leads`;
+  const leads = `that ${label(record.node)} still leads`;
+  const text = logTracker.bugs.includes('reads-unconfirmed')
+    ? `handles ${read} without waiting for a quorum to confirm ${leads}`
+    : `delays ${read} until a quorum confirms ${leads}`;
   return infoOnce(logTracker, text, `${record.node} read waits`);
 }
 
@@ -198,15 +201,19 @@ function clientReplySentence(
   const userOperation = logTracker.userOperation(record.node, sequence);
   if (userOperation === null) return debug(`gets the answer "${shortOperation(plainResult(result))}"`);
   const { operation, atMs } = userOperation;
-  return infoUnlessPoll(
-    operation,
-    `${shortOperation(operation)}: ${plainResult(result)}, after ${(record.atMs - atMs).toFixed(1)} ms`,
-  );
+  const [quoted, after] = [`"${shortOperation(operation)}"`, `after ${(record.atMs - atMs).toFixed(1)} ms`];
+  // A chat history, or an answer of the user's own app, can look like a failure without being one.
+  const { app } = logTracker.settings;
+  const isFreeText = app === 'custom' || (app === 'chat' && operation.startsWith('history'));
+  const reason = isFreeText ? null : failureReason(result);
+  if (reason !== null) return infoUnlessPoll(operation, `learns ${after} that ${quoted} failed: ${reason}`);
+  const answer = plainResult(result).replace(/^members ([\d, ]+) (from slot \d+ on)$/, '$2, the members are $1');
+  return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: ${answer}`);
 }
 
 /** Describes the answer to a read. For a leader's first read, the sentence also says why answering is safe. */
 function readServedSentence(index: Slot, { record, label, logTracker }: LogSentenceContext): Sentence {
-  const state = index === 0 ? 'before any slot is executed' : `with the data as of slot ${index - 1}`;
+  const state = index === 0 ? 'with the initial data' : `with the data as of slot ${index - 1}`;
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
   const why = logTracker.lacksRule
     ? ''

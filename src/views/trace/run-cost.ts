@@ -192,9 +192,9 @@ export function runCostLines(
   ];
 }
 
-/** Describes the cost in one sentence, with the median and longest times. */
+/** Describes the cost in one line, with the median and longest times. */
 export function runCostSentence({ messagesPerRequest, answers, shownByAll }: RunCost): string {
   const time = ({ medianMs, maxMs }: TimeDistribution): string => `${medianMs} ms (median), ${maxMs} ms at most`;
-  const spread = shownByAll === null ? '' : `; writes reached all nodes in another ${time(shownByAll)}`;
-  return `answering took ${time(answers)}${spread}; nodes exchanged ${messagesPerRequest} messages per request`;
+  const spread = shownByAll === null ? '' : `. After its answer, a write reached all nodes in ${time(shownByAll)}`;
+  return `answering took ${time(answers)}${spread}. Nodes exchanged ${messagesPerRequest} messages per request`;
 }

@@ -33,15 +33,15 @@ export function timerActionText(words: string): string {
   const [ballot = '', repeating = ''] = rest;
   switch (type) {
     case 'phase-resend':
-      return repeating === 'decision' ? 'send the decision again' : `send ${repeating} ${ballot} again`;
+      return repeating === 'decision' ? 'will send the decision again' : `will send ${repeating} ${ballot} again`;
     case 'back-off':
-      return `try a ballot above ${ballot}`;
+      return `will try a ballot above ${ballot}`;
     case 'learn-query':
-      return 'ask everyone for the decision';
+      return 'will ask everyone for the decision';
     case 'request-retry':
-      return 'submit the value again';
+      return 'will submit the value again';
     case 'decision-resend':
-      return 'resend the decision to those who have not confirmed it';
+      return 'will resend the decision to those who have not replied';
     default:
       return words;
   }

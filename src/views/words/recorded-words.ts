@@ -25,8 +25,9 @@ const membershipProblems: readonly Rewording[] = [
   [
     /^node (\d+) is a member with another disk; remove it in the same command$/,
     'node $1 has a new disk and may have forgotten its promises. ' +
-      'To make it a new member, use "members remove $1 add $1"',
+      'Replace the old member with the new one: "members remove $1 add $1"',
   ],
+  [/^nobody would be left$/, 'the cluster would have no members left'],
   [
     /^quorums (\d+)\+(\d+) are more than (\d+) members can form$/,
     'the cluster would have only $3 members, too few for the quorum sizes $1 (phase 1) and $2 (phase 2)',
@@ -42,8 +43,8 @@ const membershipProblems: readonly Rewording[] = [
       'or quorum sizes, as in "members quorums 3+2" (3 for phase 1, 2 for phase 2)',
   ],
   [
-    /^(".*") is no node to add: expected a number below (\d+), or with its disk, as (\S+)$/,
-    'cannot add $1: expected a node number below $2, such as 3. To name its disk too, add the disk id, as in $3',
+    /^(".*") is no node to add: expected a number below (\d+), or with its disk, as \S+$/,
+    'cannot add $1: expected a node number below $2, such as 3',
   ],
   [
     /^(".*") is no node to remove: expected a number below (\d+)$/,
@@ -72,6 +73,10 @@ const appResults: readonly Rewording[] = [
   [/^no: a value has at most (\d+) characters$/, 'no: the value would be too long; the limit is $1 characters'],
   [/^no: an account's name has at most (\d+) characters$/, 'no: the account name is longer than $1 characters'],
   [/^no: it has no value$/, 'no: this key does not exist'],
+  [/^no: (\S+|".*") is not open$/, 'no: there is no account named $1'],
+  [/^no: (\S+|".*") is open already$/, 'no: an account named $1 already exists'],
+  [/^no: the value is (\S+|".*")$/, 'no: the stored value is $1, not the expected value'],
+  [/^no: nothing was said$/, 'no: the chat message is empty'],
 ];
 
 const notDone = 'not done: ';
@@ -81,6 +86,13 @@ export const plainResult = (result: string): string =>
   result.startsWith(notDone)
     ? notDone + plainMembershipProblem(result.slice(notDone.length))
     : reword(result, appResults);
+
+/** Returns why an operation of a built-in app failed, or null if the result does not report a failure. */
+export function failureReason(result: string): string | null {
+  const plain = plainResult(result);
+  if (plain.startsWith('not understood; the ')) return plain.slice('not understood; '.length);
+  return /^(?:no: |not done: |(?=not understood))(.*)$/s.exec(plain)?.[1] ?? null;
+}
 
 // Reasons for ignoring a message.
 
@@ -150,6 +162,7 @@ const ignoredReasons: readonly Rewording[] = [
     'the message type $1 belongs to a replicated log or an atomic broadcast, but this cluster runs basic Paxos',
   ],
   [/^(\S+): this cluster replicates a log$/, 'a replicated log does not use messages of the type "$1"'],
+  [/^(\S+) from a node that is not a replica$/, 'only replicas may send $1 messages'],
   [/^(\S+): clients have no log$/, '$1 messages are not meant for clients'],
   [/^(\S+): not a valid batch of (\w+)$/, 'the list of $2 in this $1 message is not valid'],
   [
@@ -181,8 +194,8 @@ const ignoredReasons: readonly Rewording[] = [
     'the received snapshot cannot be read: a part of it is damaged (at character $1 of $2)',
   ],
   [
-    /^a snapshot that cannot be read: this is no membership: (.*)$/s,
-    'the received snapshot cannot be read: its list of members is not valid ($1)',
+    /^a snapshot that cannot be read: this is no membership: .*$/s,
+    'the received snapshot has an invalid list of members',
   ],
   [
     /^a snapshot that cannot be read: a saved bank holds (\S+) where (\d+) was expected$/,
@@ -196,8 +209,8 @@ const ignoredReasons: readonly Rewording[] = [
   [/^a snapshot that cannot be read: (.*)$/, 'the received snapshot cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'replica $1 is not a member, so it cannot let this replica join. Make sure that a member is running. If ' +
-      'all members have lost their disks, stop every replica and start again with a new log',
+    'a new replica can join only through a member, but replica $1 is not a member. Make sure that a member is ' +
+      'running. If all members have lost their disks, stop every replica and start again with a new log',
   ],
   [
     /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,

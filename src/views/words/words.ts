@@ -43,9 +43,9 @@ export const formatCount = (count: number, noun: string): string =>
  */
 export function memberChangeBlockedText(operation: string, silent: readonly string[]): string {
   const isOne = silent.length === 1;
-  const until = isOne ? `${silent[0]} answers` : `enough of ${formatList(silent)} answer`;
-  const why = 'after this change, too few members would be reachable for a quorum';
-  return `delays the command "${operation}" until ${until}; ${why}`;
+  const until = isOne ? `${silent[0]} answers` : `more nodes answer (${formatList(silent)} are silent)`;
+  const why = 'Otherwise the change would leave too few reachable members for a quorum';
+  return `delays the command "${operation}" until ${until}. ${why}`;
 }
 
 /**

@@ -112,8 +112,8 @@ describe('why a log makes no progress', () => {
     script.invokes(2, change);
     script.acts(r0, { type: 'blocked', nodes: [r2], change });
     const sentence =
-      'the leader delays the command "members add 4 add 5" until r2 answers; ' +
-      'after this change, too few members would be reachable for a quorum';
+      'the leader delays the command "members add 4 add 5" until r2 answers. ' +
+      'Otherwise the change would leave too few reachable members for a quorum';
     const obstacles = obstaclesIn(script.records);
     expect(obstacles.reasonText()).toBe(sentence);
     expect(obstacles.fork().reasonText()).toBe(sentence);

@@ -101,15 +101,15 @@ describe('the election', () => {
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
       'l5 nominates itself in the startup election, and sends this nomination ("token") to p0',
       'p0 sends token-ack 5 of election 1 to l5',
-      'p0 passes the nomination of l5 on to p1; the nominee with the highest id wins',
+      'p0 passes the nomination of l5 on to p1; the highest id wins the startup election',
       'p0 nominates itself in the startup election, and sends this nomination ("token") to p1',
-      'p1 does not forward the nomination of p0, since p1 has a higher id and the highest id wins',
+      "p1 does not forward the nomination of p0, since the highest id wins the startup election and p1's id is higher",
       'p1 sends token-ack 0 of election 1 to p0',
       'p1 wins election 1: it has the highest id of all reachable nodes',
       'p1 gives p0 their roles',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
-      'p0 passes the nomination of l5 on to p1; the nominee with the highest id wins',
+      'p0 passes the nomination of l5 on to p1; the highest id wins the startup election',
       'p1 wins election 1: it has the highest id of all reachable nodes',
       'p1 gives p0 their roles',
     ]);
@@ -144,7 +144,7 @@ describe('resends and routine messages are logged only at level debug', () => {
     ['repeats accept 1.p0 = x to a2', accept('1.0', 'x')],
     ['tells a2 that x is decided', decision('1.0', 'x')],
     ['asks a2 what was decided', { type: 'query', decree }],
-    ['has not been told to start Paxos yet, so it asks a2 whether it may start', { type: 'start-query' }],
+    ['has not received the result of the startup election, so it asks a2 for the result', { type: 'start-query' }],
   ] as const)('%s', (text, message) => {
     const script = new TraceScript();
     script.acts(p0, send([a2], message));
@@ -249,8 +249,9 @@ describe('users, faults and refusals', () => {
       ],
     ],
     [
-      'the network delivers 10 % of all messages out of order; loses accept messages in bursts (5 % chance per ' +
-        'message; a burst drops about 4 messages in a row); holds back all prepare messages to a3 until you ' +
+      'the network delivers 10 % of all messages out of order; loses accept messages in bursts (each message ' +
+        'has a 5 % chance to start a burst; a burst drops about 4 messages in a row); ' +
+        'holds back all prepare messages to a3 until you ' +
         'release them',
       [
         { ...noFault, reorderRatio: 0.1 },

@@ -70,7 +70,7 @@ test('slots that are decided in one step share a line, with the voters of all', 
     script.hears(r0, sent, ...decides);
   });
   expect(lines).toContain(
-    'r0 learns that slots 0-2 are decided in ballot 1.r0: put k0 v | put k1 v | ...; votes from r2',
+    'r0 learns that slots 0-2 are decided in ballot 1.r0 by the votes of r2: put k0 v | put k1 v | ...',
   );
   expect(lines.at(-1)).toMatch(/^r0 cannot execute slots 0-2 yet/);
 });
@@ -89,6 +89,17 @@ describe('a read', () => {
       'r0 answers a read with the data as of slot 2; a quorum has confirmed that r0 still leads, ' +
         'so no other leader has newer data',
     ]);
+  });
+
+  test('is not logged as waiting if the leader has the bug reads-unconfirmed', () => {
+    const script = new LogScript();
+    script.hears(r0, script.acts(c4, send([r0], read)));
+    const records = script.records.map((record) =>
+      'preset' in record ? { ...record, preset: { ...record.preset, quirks: ['reads-unconfirmed'] } } : record,
+    );
+    expect(linesOf(records as TraceRecord[]).at(-1)).toBe(
+      "r0 handles c4's read (get x) without waiting for a quorum to confirm that r0 still leads",
+    );
   });
 
   test('that is redirected is not logged as waiting', () => {
@@ -170,7 +181,7 @@ test('an operation of a user is logged at level info, and one of a load is not',
     script.acts(c4, { type: 'invoke', session: 77, sequence: 2, operation: 'get x' });
     script.acts(c4, { type: 'respond', session: 77, sequence: 2, result: '1' });
   });
-  expect(lines).toEqual(['c4 submits "put x 1"', 'c4 put x 1: ok, after 1.0 ms']);
+  expect(lines).toEqual(['c4 submits "put x 1"', 'c4 gets an answer to "put x 1" after 1.0 ms: ok']);
 });
 
 test('a promise that is persisted without a message is not logged', () => {
