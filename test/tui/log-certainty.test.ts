@@ -34,7 +34,7 @@ describe('why a slot was decided', () => {
     const { asked, page } = pageAfter(state, selectedSlot, ...keys);
     expect(asked.overlay).toMatchObject({ type: 'certificate', decree: slot });
     expect(page?.title).toMatch(new RegExp(`^Why .* was chosen in slot ${slot}$`));
-    expect(page?.lines?.join('\n')).toMatch(/(?:was|were) chosen in slot/);
+    expect(page?.lines?.join('\n')).toMatch(/(?:was|were) chosen (?:together )?in slot/);
   });
 
   test.each([

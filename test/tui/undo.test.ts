@@ -89,7 +89,7 @@ describe('a concurrent change by another user', () => {
       rules: run.rules.filter(({ reorderRatio }) => reorderRatio === 0),
       groups: [],
     });
-    expect(run.press('U').notice).toMatch(/^Cannot undo "30 % of messages.*": the faults have changed/);
+    expect(run.press('U').notice).toMatch(/^Cannot undo "30 % of messages.*": the faults were changed/);
     expect(inForce(run)).toEqual(['cut p0 -> a3']);
     run.press('U');
     expect(inForce(run)).toEqual([]);
