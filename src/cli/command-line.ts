@@ -192,7 +192,8 @@ function createProgram(version: string): Command {
     .addOption(
       new Option(
         '--netem <where>',
-        'let the firewall of the kernel drop the lost messages; needs root and a preset that uses multicast',
+        '"--netem kernel" makes the firewall drop messages. Normally the nodes simulate the loss themselves. ' +
+          'Needs root and a preset that uses multicast',
       ).choices(['kernel']),
     )
     .addOption(

@@ -321,8 +321,8 @@ class CourseSession {
     const more =
       leftoverCommandLines.length === 1 ? '' : ` and ${formatQuantity(leftoverCommandLines.length - 1, 'other')}`;
     const why =
-      "Pass the config file's path as an argument to every process that you start. " +
-      "The course's own tests stop only the processes that have this argument";
+      "To find your processes and stop them, the course's tests look for the config file's path in their arguments. " +
+      'Pass that path to every process that you start';
     this.#run.note(
       'warning',
       `${name} was stopped, but left processes running: "${truncateText(first, 80)}"${more}. ${why}`,

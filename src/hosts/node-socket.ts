@@ -45,11 +45,13 @@ export async function openHostSocket(options: HostSocketOptions): Promise<HostSo
   const socket = await opened.catch((error: unknown) => {
     if (!isStray || !(error instanceof WorkerFailure)) throw error;
     const own = ownIndex ?? 0;
+    const idHint = replicaIdHint(own, hosts, places);
     const hint =
-      replicaIdHint(own, hosts, places) ??
-      `the config file expects replica ${own} on another host, ${hosts[own]}. ` +
-        'Start the replica on that host, or free the port on this one';
-    throw new WorkerFailure(error.code, `${error.message}. Also, ${hint}`, { cause: error });
+      idHint === null
+        ? `You may be on the wrong host: the config file expects replica ${own} on ${hosts[own]}. ` +
+          'Start the replica there, or free the port here'
+        : `Also, ${idHint}`;
+    throw new WorkerFailure(error.code, `${error.message}. ${hint}`, { cause: error });
   });
   if (ownIndex === null) return { socket, remoteDashboards, listenAddress: `port ${socket.port}` };
   if (isStray && (await duplicateIdCheck?.isDuplicateRunning(ownIndex, socket)) === true) {

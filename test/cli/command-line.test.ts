@@ -112,7 +112,7 @@ test.each<readonly [words: string, sentence: string]>([
       'accept-respects-promise, one-value-per-ballot, learned-means-chosen',
   ],
   ['explore --log --learners 1', 'leave out --learners: in a replicated log, every replica is a learner'],
-  ['explore --log --loss', 'leave out --loss: in a replicated log, lost and duplicated messages are always explored'],
+  ['explore --log --loss', 'leave out --loss. With --log, the search already includes lost and duplicated messages'],
   ['explore --log --timers 1', 'leave out --timers: this option does not apply to a replicated log (--log)'],
   [
     'explore --quirk unites-runs',

@@ -110,9 +110,9 @@ describe('membership and leadership', () => {
     };
     expect(linesWith('a'.repeat(16))).toEqual(['all members are running: replica 0 keeps the log']);
     expect(linesWith('b'.repeat(16)).at(-1)).toBe(
-      'this replica cannot vote, because its disk is new, so it may have forgotten earlier promises. ' +
-        'It only learns decisions. To let the replica vote again, type "members remove 0 add 0" in a client. ' +
-        'That command removes the replica from the cluster, and adds it back with its new disk',
+      'this replica cannot vote, because it has a new disk and may have forgotten earlier promises. ' +
+        'It only learns decisions. To let the replica vote again, remove it from the cluster and add it back. ' +
+        'You can do both by typing "members remove 0 add 0" in a client',
     );
   });
 

@@ -98,7 +98,7 @@ describe('one seed', () => {
     const file = path.join(folder, 'config.txt');
     writeFileSync(file, 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');
     const { code, stdout, stderr } = await runHere('sim', file);
-    expect(stderr).toContain("adapt this option: --set 'clients.0.lanes=[[hello]]'");
+    expect(stderr).toContain("add an option such as --set 'clients.0.lanes=[[hello]]'");
     expect(stdout).toMatch(/^the expectation held: 1 operation answered, and all 3 running replicas applied 1 slot$/m);
     expect(code).toBe(0);
     const nobody = await runHere('sim', file, '--set', 'clients=0');

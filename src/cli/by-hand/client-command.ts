@@ -27,10 +27,10 @@ Examples:
   paxos-tui client --config hosts.txt --key cluster.key --app kv
 
 Exit codes:
-  0 you quit with ctrl-d, or all operations were answered
-  1 no answer within --timeout
-  2 bad usage or input
-  130 you quit with ctrl-c
+  0    you quit with ctrl-d, or all operations were answered
+  1    no answer within --timeout
+  2    bad usage or input
+  130  you quit with ctrl-c
 `;
 
 /**

@@ -22,9 +22,9 @@ Choosing an app:
 Files that replica 0 writes:
   logs/learner0.txt  the chat messages
   disks/replica0/    its "disk": a folder with its promises and votes
-  Use --log-dir to choose another folder for the chat messages. The folder
-  disks/ is created next to that folder, unless you place the disk elsewhere
-  with --storage.
+  To choose other folders:
+  --log-dir out/logs  writes to out/logs/ and out/disks/
+  --storage my-disk   uses my-disk/ as the disk
 
 Restarting a replica:
   Run the same command again. The replica reads its promises from its disk.
@@ -39,9 +39,9 @@ Examples:
   paxos-tui replica --id 0 --config hosts.txt --key cluster.key
 
 Exit codes:
-  0 stopped by ctrl-c or a signal
-  2 bad usage or input, or the port or the disk cannot be opened
-  70 the disk failed, or an internal error occurred
+  0   stopped by ctrl-c or a signal
+  2   bad usage or input, or the port or the disk cannot be opened
+  70  the disk failed, or an internal error occurred
 `;
 
 /** Adds the command. `setExitCode` is called when the command has ended. */

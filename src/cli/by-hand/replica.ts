@@ -171,8 +171,8 @@ function createDelayedPrinter() {
 
 /** Explains how a member with a new disk becomes a voter again. */
 const rejoinAdvice = (id: number): string =>
-  `To let the replica vote again, type "members remove ${id} add ${id}" in a client. ` +
-  'That command removes the replica from the cluster, and adds it back with its new disk';
+  'To let the replica vote again, remove it from the cluster and add it back. ' +
+  `You can do both by typing "members remove ${id} add ${id}" in a client`;
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
@@ -359,7 +359,7 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
   const isKnown = last.configuration.members.some(({ node }) => node === self);
   const advice = isKnown ? rejoinAdvice(self) : `To let the replica vote, type "members add ${self}" in a client`;
   const why = isKnown
-    ? 'its disk is new, so it may have forgotten earlier promises'
+    ? 'it has a new disk and may have forgotten earlier promises'
     : 'it is not a member of the cluster';
   return [`this replica cannot vote, because ${why}. It only learns decisions. ${advice}`];
 }

@@ -51,10 +51,10 @@ Examples:
   paxos-tui grade ./submissions/* -w broadcast --bin node.py
 
 Exit codes:
-  0 all submissions passed all tests
-  1 a test ended as FAILED or WRONG
-  2 bad usage or input
-  4 no test failed, but some have no verdict because the machine was too busy
+  0  all submissions passed all tests
+  1  a test ended as FAILED or WRONG
+  2  bad usage or input
+  4  no test failed, but some have no verdict because the machine was too busy
 `;
 
 type GradeCommandOptions = GradeOptions & {
@@ -81,7 +81,7 @@ export function addGradeCommand(
     .addOption(
       new Option(
         '-w, --workload <name>',
-        'grade programs written for "paxos-tui host"; the workload is the kind of requests that clients send to them',
+        'the kind of requests that clients send. Use this option to grade single programs (see below)',
       ).choices(hostedWorkloads),
     )
     .option('--bin <file>', 'the name of the program in each folder')

@@ -270,8 +270,8 @@ export async function runWithRetries({
 
 function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attempt {
   const reason =
-    `${attempt.reason}. The test gets no verdict, because other software was slowing this machine down ` +
-    `for ${Math.round((100 * busyMs) / passedMs)}% of the time`;
+    'no verdict, because other software was slowing this machine down ' +
+    `for ${Math.round((100 * busyMs) / passedMs)}% of the time. Result of the last attempt: ${attempt.reason}`;
   return { ...attempt, state: 'too busy', reason };
 }
 

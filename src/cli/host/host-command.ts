@@ -66,11 +66,11 @@ Examples:
   paxos-tui host --bin node -w broadcast --latency 100 -- my-node.js
 
 Exit codes:
-  0 all properties hold, and the nodes answer
-  1 a property is violated
-  2 bad usage, or the program does not exist
-  3 a node did not start, exited by itself or stopped answering
-  4 the verdict is unknown
+  0  all properties hold, and the nodes answer
+  1  a property is violated
+  2  bad usage, or the program does not exist
+  3  a node did not start, exited by itself or stopped answering
+  4  the verdict is unknown
 `;
 
 type HostCommandOptions = Omit<HostOptions, 'bin' | 'programArguments'> &
@@ -214,7 +214,8 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--acceptors <n>',
-        'with --course: how many of the three acceptors to start; for a cluster of five acceptors, write 2/5 to start two',
+        'with --course: how many acceptors to start. ' +
+          'If your cluster does not have three acceptors, add the total after a slash, as in 4/5',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),

@@ -20,9 +20,9 @@ three kinds of faults.
   paxos-tui host --bin ./paxos-node -w lin-kv --nemesis partition,kill,pause
 
 Exit codes:
-  0 the input ended
-  2 bad usage or input, or the disk cannot be opened
-  70 the disk failed, or an internal error occurred
+  0   the input ended
+  2   bad usage or input, or the disk cannot be opened
+  70  the disk failed, or an internal error occurred
 `;
 
 export function addNodeCommand(program: Command, setExitCode: (code: number) => void): void {

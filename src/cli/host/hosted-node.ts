@@ -253,7 +253,7 @@ function writeStartScript(file: string, disk: string | undefined): number {
     printNotice(
       `--disk ${disk} is an absolute path, so all tests use the same folder. ` +
         'A test may fail on data that an earlier test left there. ' +
-        'Use a relative path, so that each test under "paxos-tui host" starts with empty disks',
+        'Use a relative path instead. Then "paxos-tui host" gives each node a new, empty folder in every test',
     );
   }
   return exitCodes.success;

@@ -22,18 +22,18 @@ to a file. Replay that file after each change to your program:
   paxos-tui hunt --bin ./node -w consensus
   paxos-tui hunt --bin ./node --replay hunt-1.txt
 
-The search stops after --time-limit seconds. Shortening a failing schedule takes
-extra time: up to --time-limit or 60 seconds, whichever is longer.
+Use --time-limit to set how long the search may take. If the search finds a
+failing schedule, paxos-tui takes extra time to shorten that schedule.
 
 Each node runs in its own folder, and its files survive a kill. If your program
 keeps its state only in memory, a kill erases that state. For such a program,
 use "--faults loss": then messages are lost, but no node is killed.
 
 Exit codes:
-  0 no schedule violated a property
-  1 a property is violated
-  2 bad usage, or no such program
-  3 the nodes do not start or answer
+  0  no schedule violated a property
+  1  a property is violated
+  2  bad usage, or no such program
+  3  the nodes do not start or answer
 `;
 
 export function addHuntCommand(

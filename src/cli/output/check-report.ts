@@ -147,12 +147,15 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   const cause = isSame ? coreMismatchText : 'Perhaps another version of paxos-tui wrote the recording';
   return [
     `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}.`,
-    `  The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s:`,
-    ...recorded.map((line) => `    in the recording: ${line}`),
-    ...(now ?? [`${node} fails with an error`]).map((line) => `    in the replay:    ${line}`),
+    `  The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s. This is what ${node} does:`,
+    ...recorded.map((line) => `    in the recording: ${withNamedTimer(line)}`),
+    ...(now ?? ['fails with an error']).map((line) => `    in the replay:    ${withNamedTimer(line)}`),
     `  To find the step, search the recording for a line with "incarnation":${incarnation} and "sequence":${sequence}`,
   ];
 }
+
+/** Turns "sets back-off 1.p0 to 10-20 ms" into 'sets the timer "back-off 1.p0" to 10-20 ms'. */
+const withNamedTimer = (effect: string): string => effect.replace(/^sets (.+)(?= to \S+ ms$)/, 'sets the timer "$1"');
 
 const coreMismatchText = 'Either the recording was edited, or the run is not reproducible';
 

@@ -35,10 +35,13 @@ The first line is the title. After "run", name what to simulate: a preset (here
 "duel"), a scenario or a broken version of Paxos. To change a setting of the
 preset, add a line such as "seed: 3" directly below the "run" line.
 
-Each step begins with "until" and the moment at which the run stops. For
-example, "until 1.p1" stops the run at ballot 1.p1. The next lines are the text
-for the class. A moment can also be a time (2.0s), a slot (slot 7), an event
-(event 92), or any text from the event log.
+A line that starts with "until" pauses the run. Below that line, write the text
+that your students should read during the pause. You can pause at:
+  a time                     until 2.0s
+  a ballot                   until 1.p1
+  a slot                     until slot 7
+  an event                   until event 92
+  any text in the event log  until r0 leads
 `;
 
 type LectureOptions = { readonly figures?: string; readonly handout?: string };

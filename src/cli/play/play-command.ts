@@ -51,7 +51,7 @@ export function addPlayCommand(
     .option('--out <file>', 'with --as html: write the web page to this file')
     .option('--acceptors <n>', 'number of acceptors, if you give no scenario (default: 5)', parseCount)
     .option('--proposers <n>', 'number of nodes that may propose, if you give no scenario (default: all)', parseCount)
-    .option('--names <names>', 'names of the nodes, such as Ann,Bob,Cleo, if you give no scenario', parseNames)
+    .option('--names <names>', 'names of the nodes, such as Ann,Bob,Cleo (only without a scenario)', parseNames)
     .addHelpText('after', helpText)
     .action(async (scenario: string | undefined, own: PlayOptions) => {
       const { playByHand } = await import('./play.js');

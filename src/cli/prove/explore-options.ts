@@ -76,7 +76,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   if (options.learners !== undefined) return 'leave out --learners: in a replicated log, every replica is a learner';
   if (options.duplicate !== undefined || options.loss !== undefined) {
     const name = options.loss === true ? '--loss' : '--duplicate';
-    return `leave out ${name}: in a replicated log, lost and duplicated messages are always explored`;
+    return `leave out ${name}. With --log, the search already includes lost and duplicated messages`;
   }
   // The model of a replicated log has no retransmission timers: it assumes that any message can be resent at any time.
   if (options.timers !== undefined) return 'leave out --timers: this option does not apply to a replicated log (--log)';

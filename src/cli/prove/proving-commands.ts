@@ -33,8 +33,8 @@ Examples:
   paxos-tui sim run2 --seeds 1..99 --quirk skips-prepare
                                        find a seed that exposes this bug
   paxos-tui sim run2 --seed 1 --swarm --quirk skips-prepare --shrink
-                                       shorten a run that fails because of this
-                                       bug to as few steps as possible
+                                       run with this bug, then remove all steps
+                                       that the failure does not need
   paxos-tui sim replicas --set nodes.replicas=5 --seeds 1..1000 --strokes
                                        test five replicas with random steps;
                                        often several replicas lead at once
@@ -45,8 +45,8 @@ Examples:
                                        print the events as JSON
 
 Random faults (--seeds, --swarm):
-  These options ignore the faults that the preset lists, and inject random
-  ones. --swarm simulates one run, and --seeds many. In the first part of a run:
+  Both options replace the preset's faults with random ones. Use --seeds for
+  many runs, and --swarm for a single run. Each run begins with these faults:
   - Messages are lost (up to 30 %), duplicated (up to 50 %), delayed and
     reordered. Links are cut, and the network is partitioned.
   - Nodes are killed, crash in the middle of a step, restart, pause and lose
@@ -56,12 +56,11 @@ Random faults (--seeds, --swarm):
   decide on a value within a minute of simulated time.
 
 Testing with random steps (--strokes):
-  A stroke is one step, such as "elect r1 with the promises of r0 and r2",
-  "propose" or "restart". With --strokes, paxos-tui picks one random step after
-  another (a random walk), and simulates neither time nor a network. It does not
-  wait for timeouts, so it often elects a new leader while the old one still
-  leads. At the end all messages are delivered, and every node is expected to
-  finish its pending work.
+  In this mode there is no clock and no simulated network. Instead, paxos-tui
+  picks each step at random, such as "elect r1", "propose" or "restart".
+  - An election can happen at any time, even while the old leader still leads.
+  - At the end, all messages are delivered. Every node must then finish its
+    pending work.
 
 Exit codes:
   0    every property held, and the run ended as expected
@@ -116,8 +115,8 @@ Commands for a replicated log (replicas agree on a sequence of operations):
   propose c4 value=put a x
                            Client c4 sends the operation "put a x".
   deliver everything       Delivers messages of all types, until none is left.
-  campaign r2 with r1      Makes r2 start an election, with r1 as a voter. The
-                           prepare messages wait until you deliver them.
+  campaign r2 with r1      Makes r1 and r2 give up on the old leader. Then r2
+                           sends prepare messages, which you can deliver.
   applied                  Shows how far each replica has executed the log.
 
 Commands for an atomic broadcast (learners print values in the same order):
@@ -167,7 +166,7 @@ export function addSimCommand(program: Command, installation: Installation, setE
       parseRange,
     )
     .option('--swarm', `replace the preset's faults with random ones (see "Random faults" below)`)
-    .option('--strokes', 'test a replicated log or an atomic broadcast with random steps, called strokes (see below)')
+    .option('--strokes', 'test a replicated log or an atomic broadcast with random steps (see below)')
     .option('--small', 'for a replicated log: use fewer replicas, commands and slots, so that rare cases happen sooner')
     .option('--shrink', 'if a property is violated, shorten the run and print its steps as a scenario')
     .option('--out <file>', 'with --shrink: save the shortened run in this file')
@@ -179,8 +178,8 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
-      'with --seeds: check that a seed gives the same run twice; ' +
-        '10 checks every tenth seed, 0 checks none (default: check every seed)',
+      'with --seeds: by default, each seed is simulated twice, to check that both runs are the same. ' +
+        'Use 10 to repeat only every tenth seed, or 0 to turn the check off',
       wholeNumberParser(0, 999_999),
     )
     .option('--cores <n>', 'with --seeds: number of cores to use (default: all)', wholeNumberParser(1, 999_999))
@@ -371,8 +370,8 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--loss',
-      'make the loss of a message a separate step, which slows the search. ' +
-        'You rarely need this: the search already tries runs in which a message never arrives',
+      'rarely needed, because the search covers lost messages anyway. ' +
+        'This option adds steps that drop a message. The search gets slower, and the verdict stays the same',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(

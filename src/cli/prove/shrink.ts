@@ -64,7 +64,7 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   if (verdict.state === 'unknown') {
     process.stdout.write(
       `seed ${seed}: no violation was found, so --shrink has no failing run to shorten.\n` +
-        `The run may still contain a violation: ${verdict.unknown[0]}\n`,
+        `But the check was incomplete, and may have missed a violation. Reason: ${verdict.unknown[0]}\n`,
     );
     return exitCodes.verdictUnknown;
   }
@@ -94,7 +94,7 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
     notes.push(
-      'the scenario may include several decrees (instances of Paxos), because one alone did not show the violation',
+      '--shrink could not reproduce the violation with a single decree (instance of Paxos), so it used all decrees',
     );
   if (keptPart === 'election')
     notes.push('the scenario includes the leader election, because the violation depends on it');

@@ -92,7 +92,7 @@ async function loadSimulatedPreset(
   if (suggestedOverride === null) return loaded;
   printNotice(
     `"${nameOrPath}" gives the clients nothing to send, so this run uses sample input. ` +
-      `To send your own input, adapt this option: --set ${shellQuoted([suggestedOverride])}`,
+      `To choose the input yourself, add an option such as --set ${shellQuoted([suggestedOverride])}`,
   );
   return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
 }

@@ -48,7 +48,7 @@ Checking the output of your own Paxos (--course):
 
   Without a quorum of acceptors, Paxos must not decide anything. So if too few
   acceptors ran (see --acceptors), paxos-tui expects the learners' files to be
-  empty.
+  empty. Check 3 then fails, which is correct.
 
 Exit codes:
   0  every property holds
@@ -125,8 +125,8 @@ export function addRecordingCommands(
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many of the three acceptors were running (default: all). ' +
-        'For a cluster of another size, write 2/5 to mean two of five',
+      'with --course: how many acceptors were running (default: all). ' +
+        'If your cluster does not have three acceptors, add the total after a slash, as in 4/5',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

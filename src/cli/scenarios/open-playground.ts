@@ -125,8 +125,8 @@ export async function openQuestion(
     return {
       ok: false,
       reason:
-        `--without-rule ${withoutRule}: the number is too high. ` +
-        `This answer relies on only ${formatQuantity(rules.length, 'rule')} of Paxos`,
+        `the answer to question ${number} relies on only ${formatQuantity(rules.length, 'rule')} of Paxos, ` +
+        `so there is no rule ${withoutRule} to break. Use a lower number after --without-rule`,
     };
   const galleryText = await readFile(path.join(installation.galleryFolder, `${rule.bug}.txt`), 'utf8');
   const scenario =

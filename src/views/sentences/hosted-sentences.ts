@@ -16,13 +16,17 @@ export function hostedSentences(record: StepRecord, label: NodeLabel): readonly 
   return [received, ...record.effects.map((effect) => effectSentence(effect, label))].filter((each) => each !== null);
 }
 
+/** Returns "PROBLEM. The line was: LINE". Recordings of older versions have "PROBLEM: LINE" instead. */
+const problemAndLine = (text: string): string =>
+  text.includes('. The line was: ') ? text : text.replace(': ', '. The line was: ');
+
 function effectSentence(effect: Effect, label: NodeLabel): Sentence | null {
   switch (effect.type) {
     case 'print':
       if (effect.text.startsWith(brokenInvariantPrefix))
         return warning(`breaks a rule: ${effect.text.slice(brokenInvariantPrefix.length)}`);
       return effect.isStray
-        ? warning(`prints a line on standard output that is not a valid message: "${effect.text}"`)
+        ? warning(`prints a line on standard output that is not a valid message: ${problemAndLine(effect.text)}`)
         : info(`| ${effect.text}`);
     case 'send':
       return sentMessageSentence(effect, label);
