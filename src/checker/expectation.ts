@@ -167,7 +167,7 @@ export function learnedExpectationState(view: ClusterView, elapsedMs: number, wi
 function unproposedValueText({ learnedValues }: ClusterView): string | null {
   const count = learnedValues?.unproposedValues.count ?? 0;
   if (count === 0) return null;
-  return `the learners have ${formatQuantity(count, 'value')} that no client is known to have submitted`;
+  return `the checker has found no submission for ${count} of the learned values`;
 }
 
 function allLearnedText(view: ClusterView): string {

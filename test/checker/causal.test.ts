@@ -242,11 +242,7 @@ describe('gaps', () => {
     const cut = script.records.filter((record) => record.node !== a2);
     const { state, unknown, pending, violations } = verdictOf(cut);
     expect({ state, pending, violations }).toEqual({ state: 'unknown', pending: 0, violations: [] });
-    expect(unknown).toEqual([
-      expect.stringMatching(
-        /^the recording has gaps: it shows \d+ events, but not the earlier events that caused them$/,
-      ),
-    ]);
+    expect(unknown).toEqual([expect.stringMatching(/^the recording is missing the causes of \d+ events$/)]);
   });
 
   test('the number of waiting records is bounded', () => {

@@ -64,7 +64,9 @@ test('if files differ only in their line endings, the report names that as the l
 test('with one acceptor empty files pass, and full ones do not', async () => {
   const rest = ['--proposed', prop1, prop2, '--acceptors', '1'];
   const nothing = await check('--course', ...empty, ...rest);
-  expect(nothing.stdout).toMatch(/^check 3 {2}all-learned +Failed +as it should: with only 1 of 3 /m);
+  expect(nothing.stdout).toMatch(
+    /^check 3 {2}all-learned +Failed +nothing was learned\. That is not a bug: with only 1 of 3 /m,
+  );
   expect(nothing.code).toBe(0);
   const something = await check('--course', learn1, learn2, ...rest);
   expect(something.stdout).toMatch(

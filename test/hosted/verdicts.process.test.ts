@@ -134,7 +134,7 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'transactions.mjs',
       '-w txn-rw-register --node-count 2 -- aborts',
-      /read-committed: transaction T1 wrote .* aborted, but transaction T2 still read .* an aborted read\)/,
+      /read-committed: transaction T1 wrote .* aborted, but transaction T2 still read .* an aborted read, or G1a\)/,
     ],
     [
       'transactions.mjs',

@@ -152,6 +152,10 @@ export class ConfigurationChecker {
     this.#activatedByQuorum.set(text, configuration);
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
+    if (other.number === configuration.number) {
+      charge(`two versions of it are in use, and only one of them includes ${this.#names(left)}`);
+      return;
+    }
     const newer = Math.max(other.number, configuration.number);
     const older = Math.min(other.number, configuration.number);
     const removal = `it removes ${this.#names(left)} from configuration ${older}`;
@@ -173,7 +177,8 @@ export class ConfigurationChecker {
       const rule = `Each quorum must contain more than half of the ${this.#acceptorsMax} acceptors`;
       return `${sizes}. ${rule}, so that any two quorums overlap`;
     }
-    if (from !== 0) return `it applies only from slot ${from} on. In an atomic broadcast, it must apply to all slots`;
+    if (from !== 0)
+      return `it does not cover the slots below ${from}. In an atomic broadcast, a configuration must cover all slots`;
     return null;
   }
 
@@ -187,8 +192,8 @@ export class ConfigurationChecker {
     if (members.length - missing.length >= quorums.phase1) return;
     const names = this.#names(missing);
     const who = `${names} had not saved configuration ${number} to disk`;
-    const early = `configuration ${number} (a list of acceptors) was used before a quorum had saved it to disk`;
-    const text = `${early}. ${names} had not saved it yet`;
+    const rule = 'A quorum must first save this list of acceptors to disk';
+    const text = `configuration ${number} took effect too early. ${rule}, but ${names} had not done so`;
     this.violations.addMissingEvent(
       'membership',
       text,

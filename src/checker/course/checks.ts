@@ -344,7 +344,7 @@ function checkAllLearned({ learned, proposed, fileNames, tooFewAcceptorsText }: 
   const isNothing = learned.every(({ file }) => file.values.length === 0);
   const bad =
     tooFewAcceptorsText !== null && isNothing
-      ? `as it should: with only ${tooFewAcceptorsText}, no value can be learned`
+      ? `nothing was learned. That is not a bug: with only ${tooFewAcceptorsText}, there is no quorum`
       : `${formatList(each)} ${of}`;
   // Without a quorum, every value is expected to be missing, so we do not list them.
   const kept = tooFewAcceptorsText !== null && isNothing ? [] : findings.firstFindings;
@@ -364,8 +364,9 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
   // This check also fails if a value was never proposed or never learned. Checks 2 and 3 already list those values.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
-  const others = 'the learned values are not the same as the proposed values; checks 2 and 3 list the differences';
-  const bad = `the learners printed ${formatQuantity(findings.count, 'value')} too often or not often enough`;
+  const rule = 'each value must be learned as often as it was proposed';
+  const others = `${rule}, but some values are extra or missing (see check 2 and check 3)`;
+  const bad = `${rule}, but the count is wrong in ${formatQuantity(findings.count, 'case')}`;
   const found = createCheck('as-often', null, findings, good, findings.count === 0 ? others : bad);
   return hasOthers && findings.count === 0 ? { ...found, state: 'Failed', text: others } : found;
 }

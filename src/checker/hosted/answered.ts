@@ -102,7 +102,7 @@ export class HostedAnswerTracker {
       return `${formatList(silentNodes.map(label))} no longer ${answer}, although all faults have ended`;
     }
     if (finals.length === 0 || finals.some(([, outcome]) => outcome === 'fulfilled')) return null;
-    return 'every node still answers with an error, although all faults have ended';
+    return 'the last request to each node got an error, although all faults had ended';
   }
 }
 

@@ -169,7 +169,7 @@ export class KafkaChecker implements WorkloadChecker {
       const offset = offsets.get(key) ?? -1;
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
-        const highest = `the highest position that a client had committed was ${highestCommit}`;
+        const highest = `no client had committed a position above ${highestCommit}`;
         const known = highestCommit < 0 ? 'no client had committed any position in that log' : highest;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }

@@ -214,24 +214,20 @@ export class TransactionChecker implements WorkloadChecker {
       own.set(key, { values, isWhole: true });
       this.#recordRead(transaction, key, values);
       const step = { isWrite: false, key, value: values.at(-1) ?? null };
-      const hasUnexpectedOwnWrite = values.some(
-        (each) => key.writers.get(each) === transaction && !expected.includes(each),
-      );
-      if (hasUnexpectedOwnWrite && (this.hasLists || expected.length === 0)) {
-        const contradiction = this.hasLists
-          ? 'but T1 itself appended one of the values in that list only after this read'
-          : 'but T1 itself wrote that value only after this read';
-        return { ...step, contradiction };
+      const ownLaterWrite = values.find((each) => key.writers.get(each) === transaction && !expected.includes(each));
+      if (ownLaterWrite !== undefined && (this.hasLists || expected.length === 0)) {
+        const early = `T1 saw ${shortenedText(ownLaterWrite)} at key ${key.name}`;
+        const write = `before it ${this.hasLists ? 'appended' : 'wrote'} that value`;
+        return { ...step, contradiction: `transaction T1 read its own future write: ${early} ${write}` };
       }
       if (isExpected) return step;
       const list = before.isWhole
         ? `the list ${listText(expected)}`
         : `a list ending in ${shortenedText(expected.join(', '))}`;
       const known = this.hasLists ? list : (expected[0] ?? 'nothing');
-      return {
-        ...step,
-        contradiction: `which contradicts T1's own earlier reads or writes. T1 should have got ${known}`,
-      };
+      const got = `transaction T1 read key ${key.name} and got ${this.#readResultText(step.value)}`;
+      const flaw = "which contradicts T1's own earlier reads or writes";
+      return { ...step, contradiction: `${got}, ${flaw}. T1 should have got ${known}` };
     });
   }
 
@@ -486,10 +482,7 @@ export class TransactionChecker implements WorkloadChecker {
       for (const { isWrite, key, value, contradiction } of reader.steps) {
         if (isWrite || key.isAmbiguous) continue;
         const shown = value === null ? 'nothing' : shortenedText(value);
-        if (contradiction !== undefined) {
-          const what = `transaction T1 read key ${key.name} and got ${this.#readResultText(value)}, ${contradiction}`;
-          report('snapshot-isolation', key, what, reader);
-        }
+        if (contradiction !== undefined) report('snapshot-isolation', key, contradiction, reader);
         const writer = value === null ? undefined : key.writers.get(value);
         if (writer === undefined || writer === reader) continue;
         if (writer.outcome === 'failed') report('read-committed', key, abortedReadText(shown, key), writer, reader);
@@ -497,7 +490,7 @@ export class TransactionChecker implements WorkloadChecker {
         const what =
           `transaction T1 wrote ${shown} and then ${last?.value} to key ${key.name}, ` +
           `but transaction T2 saw only the first of these writes ` +
-          anomalyReference('an intermediate read');
+          anomalyReference('an intermediate read', 'G1b');
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
       }
     }
@@ -588,17 +581,17 @@ type ReportAnomaly = (
 
 type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Dependency['kind'], key: KeyHistory) => void;
 
-/** Names an anomaly. docs/hosting.md gives its code in Adya's classification. */
-const anomalyReference = (name: string): string => `(this error is called ${name})`;
+/** Names an anomaly, also by its code in Adya's classification, which Jepsen prints. */
+const anomalyReference = (name: string, code: string): string => `(this error is called ${name}, or ${code})`;
 
-/** Names the cycle's anomaly in parentheses, such as "(this error is called write skew)". */
+/** Names the cycle's anomaly in parentheses, such as "(this error is called write skew, or G2)". */
 function anomalyName(cycle: readonly Dependency[]): string {
   const overwrites = cycle.filter(({ kind }) => kind >= overwrite).length;
-  if (overwrites > 1) return anomalyReference('write skew');
-  if (overwrites === 1) return anomalyReference('read skew');
+  if (overwrites > 1) return anomalyReference('write skew', 'G2');
+  if (overwrites === 1) return anomalyReference('read skew', 'G-single');
   return cycle.some(({ kind }) => kind === read)
-    ? anomalyReference('circular reads')
-    : anomalyReference('a dirty write');
+    ? anomalyReference('circular reads', 'G1c')
+    : anomalyReference('a dirty write', 'G0');
 }
 
 type MicroOperation = readonly [kind: string, key: unknown, value: unknown];
@@ -608,6 +601,6 @@ const versionId = ({ number }: KeyHistory, value: string | null): string => `${n
 
 const abortedReadText = (value: string, { name }: KeyHistory): string =>
   `transaction T1 wrote ${value} to key ${name} and was aborted, but transaction T2 still read that value ` +
-  anomalyReference('an aborted read');
+  anomalyReference('an aborted read', 'G1a');
 
 const listText = (values: readonly string[]): string => shortenedText(`[${values.join(', ')}]`);

@@ -284,7 +284,7 @@ export class LogProperties {
     const text =
       `${label} accepts ${words}, but is not a member of the cluster. ` +
       `Only members may vote, and a node that loses its disk is no longer a member`;
-    const first = evidence(origin, `${label} had not become a member since it got its current disk`, {
+    const first = evidence(origin, `${label} had never joined the cluster, or had lost its disk and not joined again`, {
       slot,
       nodes: [acceptor.node],
     });

@@ -156,7 +156,7 @@ function judgeDurableState(
   if (held.configurations.has(JSON.stringify(configurations))) return;
   const text = `${label} restarts, and the latest member list is missing from its disk`;
   const first = evidence(origin, `${label} had stored a member list (configuration ${configurations.at(-1)?.number})`);
-  const second = evidence(origin, `${label} restarted without that member list on its disk`);
+  const second = evidence(origin, `${label} restarted, and the latest member list was no longer on its disk`);
   violations.addViolation('membership', text, first, second);
 }
 

@@ -175,8 +175,14 @@ export function missingReportsText(
 ): string {
   const what = from === to ? `step ${from}` : `steps ${from} to ${to}`;
   if (node === null) return `the recording is missing ${what} of the supervisor, the process that starts the nodes`;
-  const when = incarnation > 1 ? `, after its restart number ${incarnation - 1}` : '';
-  return `the recording is missing ${what} of ${violations.label(node)}${when}`;
+  const label = violations.label(node);
+  return `the recording is missing ${what} of ${label}${earlierRestartsText(label, incarnation)}`;
+}
+
+/** Returns an added sentence that says how often the node had restarted. It is empty for the first incarnation. */
+export function earlierRestartsText(label: string, incarnation: number): string {
+  if (incarnation <= 1) return '';
+  return `. By then, ${label} had restarted ${incarnation === 2 ? 'once' : `${incarnation - 1} times`}`;
 }
 
 /** Returns a sentence telling the user that the node's first steps were not recorded and had to be inferred. */
@@ -189,9 +195,7 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
  * those events.
  */
 export const missingCauseText = (waiting: number): string =>
-  waiting === 1
-    ? 'the recording has a gap: it shows an event, but not the earlier event that caused it'
-    : `the recording has gaps: it shows ${waiting} events, but not the earlier events that caused them`;
+  `the recording is missing ${waiting === 1 ? 'the cause of one event' : `the causes of ${waiting} events`}`;
 
 /** Operations and results are cut to this many characters when a sentence for the user quotes them. */
 const shownLengthMax = 60;

@@ -7,7 +7,7 @@
  * same property, nodes, ballots and numbers.
  */
 import { obstacleWords } from '../../checker/blocked/obstacles.js';
-import { missingCauseText } from '../../checker/verdict/violations.js';
+import { earlierRestartsText, missingCauseText } from '../../checker/verdict/violations.js';
 import type { PaxosProtocol } from '../../paxos/configuration.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { startApp } from '../../paxos/log/state-machine.js';
@@ -249,6 +249,9 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['a report is missing that another one depends on', missingCauseText(1)],
   ['a recorded event was caused by an event that is missing from the recording', missingCauseText(1)],
   ['the recording has a gap: one event is recorded, but the step that led to it is missing', missingCauseText(1)],
+  ['the recording has a gap: it shows an event, but not the earlier event that caused it', missingCauseText(1)],
+  // Earlier releases also said up to which slot a learner had learned, if it printed too few or too many lines.
+  [/(?<= printed .*) the slots below \d+/, ''],
   [
     /the order of (?:operations of some clients is not known|some operations is unknown): .* cannot be compared/,
     'the clients use different clocks, so the checker cannot tell which of their operations came first',
@@ -275,6 +278,8 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
   const reworded = replacedTexts.reduce((before, [released, current]) => before.replace(released, current), named);
   const text = newQuotePatterns
     .reduce((before, pattern) => before.replace(pattern, '$1$2 $3'), reworded)
+    .replace(/(\S+) \(incarnation (\d+)\)/, (_, node, number) => node + earlierRestartsText(node, Number(number)))
+    .replace(' had restarted once', ' had restarted 1 time')
     .replace(/(?<= refuses [^:]+: ).*$/, plainIgnoredReason)
     .replace(/(?<= gets )not done: .*$/, plainResult);
   const judged = command.startsWith('obstacle') ? /^()(.*)$/.exec(text) : judgedSentencePattern.exec(text);

@@ -24,7 +24,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'executed-once',
     rule: 'a value was decided twice, and a learner prints it twice',
     levels: steps,
-    text: 'l1 printed too many lines. It has learned the slots below 3, which contain 2 values. But it printed 3 lines',
+    text: 'l1 printed 3 values, but had learned only 2',
     breaks: (script) => script.decides(2, seven, [l1]),
   },
   {
@@ -83,9 +83,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'all-learned',
     rule: 'a learner skips a value of a slot',
     levels: steps,
-    text:
-      'l2 skipped "x" from slot 2. It has learned the slots below 3, which contain 3 values. ' +
-      'But it printed 2 lines',
+    text: 'l2 learned "x" in slot 2, but did not print it. In all, l2 printed 2 of 3 values',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, [l1]);

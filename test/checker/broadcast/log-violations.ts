@@ -114,8 +114,8 @@ export const logViolations: readonly Case[] = [
     rule: 'a configuration is used before a quorum of its members has persisted it',
     levels: steps,
     text:
-      'configuration 1 (a list of acceptors) was used before a quorum had saved it to disk. a1, ' +
-      'a2 and a3 had not saved it yet',
+      'configuration 1 took effect too early. A quorum must first save this list of acceptors to disk, ' +
+      'but a1, a2 and a3 had not done so',
     breaks: (script) => script.acts(p1, { type: 'configured', configuration: { ...founded, number: 1 } }),
   },
   {

@@ -76,7 +76,7 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
       [last, refusal],
     ],
     [],
-    /^every node still answers with an error, although all faults have ended\. In the whole run, 1 of/,
+    /^the last request to each node got an error, although all faults had ended\. In the whole run, 1 of/,
   ],
   [
     'all nodes have lost the key of their final reads',
@@ -86,7 +86,7 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
       [lastRead, missingKey],
     ],
     [],
-    /^every node still answers with an error, /,
+    /^the last request to each node got an error, /,
   ],
 ])('the expectation fails if %s', (_name, exchanges, events, text) => {
   expect(expectationOf(exchanges, events)).toEqual({ state: 'failed', text: expect.stringMatching(text) });

@@ -116,7 +116,7 @@ describe('wrong answers', () => {
     [
       [commit(4), commit(2), committed(6)],
       'committed-offsets: n1 says that log "k" is committed (marked as read) up to position 6. ' +
-        'But the highest position that a client had committed was 4',
+        'But no client had committed a position above 4',
     ],
     [
       [committed(1)],

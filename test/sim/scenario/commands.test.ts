@@ -119,8 +119,7 @@ describe('the verdict command', () => {
 
   test('reports missing events if a delivered message was injected', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
-      'the check is incomplete, because the recording has gaps: ' +
-        'it shows 2 events, but not the earlier events that caused them',
+      'the check is incomplete, because the recording is missing the causes of 2 events',
     ]);
   });
 

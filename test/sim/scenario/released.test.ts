@@ -5,6 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { earlierRestartsText } from '../../../src/checker/verdict/violations.js';
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import { comparableAnswerLine } from '../../../src/sim/scenario/released-wording.js';
@@ -133,6 +134,20 @@ test('an incomplete check of a decree is compared by the value that it mentions,
     'the check is incomplete, because p0 proposes x in ballot 2.p0, but has too few. This may be a false alarm';
   expect(comparable(current)).toBe(comparable(released));
   expect(comparable(current.replace(' x ', ' y '))).not.toBe(comparable(released));
+});
+
+test.each([
+  ['not everything is known: report 14 of r1 (incarnation 1) is missing', 1],
+  ['not everything is known: report 14 of r1 (incarnation 2) is missing', 2],
+  ['the check is incomplete: the recording lacks report 14 from r1 (incarnation 2)', 2],
+  ['the check is incomplete: the recording lacks report 14 from r1 (incarnation 4)', 4],
+])('a gap in the recording matches only in the same incarnation: %s', (released, incarnation) => {
+  const cluster = { protocol: 'log', nodesByName: new Map([['r1', nodeId(1)]]) } as const;
+  const comparable = (line: string): string => comparableAnswerLine(line, 'verdict', cluster);
+  const current = (number: number): string =>
+    `the check is incomplete, because the recording is missing step 14 of r1${earlierRestartsText('r1', number)}`;
+  expect(comparable(current(incarnation))).toBe(comparable(released));
+  expect(comparable(current(incarnation + 1))).not.toBe(comparable(released));
 });
 
 test('the output of the obstacle command is compared by its facts', () => {
