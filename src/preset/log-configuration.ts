@@ -113,12 +113,8 @@ export function problemOfClients(shape: LogShape): Problem | null {
         text: `this client would send ${operations} operations, but the limit is ${operationsMax}`,
       };
     }
-    if (!hasValidSessionEnd(client)) {
-      const text =
-        `a client may send "${endSessionCommand}" only once, as the last operation of a list. ` +
-        'If the setting "times" or "keys" repeats that list, remove the setting';
-      return { path: [...path, 'lanes'], text };
-    }
+    const text = sessionEndMistake(client);
+    if (text !== null) return { path: [...path, 'lanes'], text };
   }
   return null;
 }
@@ -126,11 +122,16 @@ export function problemOfClients(shape: LogShape): Problem | null {
 const operationCountOf = ({ lanes = [], keys, times = 1 }: ClientShape): number =>
   lanes.reduce((sum, lane) => sum + lane.length, 0) * (keys?.length ?? 1) * times;
 
-/** Whether the client sends `end-session` at most once in total, and only as the last operation of a lane. */
-function hasValidSessionEnd({ lanes = [], keys, times = 1 }: ClientShape): boolean {
+/** Checks that the client sends `end-session` at most once in total, and only as the last operation of a lane. */
+function sessionEndMistake({ lanes = [], keys, times = 1 }: ClientShape): string | null {
   const ending = lanes.filter((lane) => lane.includes(endSessionCommand));
-  const isLast = ending.every((lane) => lane.indexOf(endSessionCommand) === lane.length - 1);
-  return isLast && ending.length * (keys?.length ?? 1) * times <= 1;
+  if (ending.some((lane) => lane.indexOf(endSessionCommand) < lane.length - 1)) {
+    return `"${endSessionCommand}" must be the last operation in its list. Remove the operations after it`;
+  }
+  const count = ending.length * (keys?.length ?? 1) * times;
+  if (count <= 1) return null;
+  const why = count > ending.length ? '. The settings "times" and "keys" repeat every operation' : '';
+  return `this client would send "${endSessionCommand}" ${count} times, but may send it only once${why}`;
 }
 
 /** Returns what each client will send, and when. `nodes` holds the clients' node ids. */

@@ -155,13 +155,13 @@ describe('a mistake is reported in one sentence with its line number', () => {
     expect(await withKey(text)).toEqual({
       ok: false,
       reason:
-        'config.txt:2: other computers cannot reach the local address localhost (line 1). ' +
+        'config.txt:2: the replica in line 1 has the address localhost, which other computers cannot reach. ' +
         'Give every replica the network address of its computer',
     });
     for (const [host, reason] of [
       [
         '127.0.1.1',
-        'other computers cannot reach the local address 127.0.1.1. ' +
+        'this replica has the address 127.0.1.1, which other computers cannot reach. ' +
           'Give every replica the network address of its computer',
       ],
       [

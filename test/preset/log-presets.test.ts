@@ -181,14 +181,13 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'operations after the end of the session',
     { f: 1, clients: [{ lanes: [['end-session', 'get A']] }] },
-    'clients[0].lanes: a client may send "end-session" only once, as the last operation of a list. ' +
-      'If the setting "times" or "keys" repeats that list, remove the setting',
+    'clients[0].lanes: "end-session" must be the last operation in its list. Remove the operations after it',
   ],
   [
     'a session that ends for each key',
     { f: 1, clients: [{ lanes: [['end-session']], keys: ['A', 'B'] }] },
-    'clients[0].lanes: a client may send "end-session" only once, as the last operation of a list. ' +
-      'If the setting "times" or "keys" repeats that list, remove the setting',
+    'clients[0].lanes: this client would send "end-session" 2 times, but may send it only once. ' +
+      'The settings "times" and "keys" repeat every operation',
   ],
   [
     'too many operations',

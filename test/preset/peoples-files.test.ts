@@ -230,7 +230,8 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     'counts that do not add up',
     'ACCEPTORS 1',
     'ACCEPTORS 3',
-    ':10: the file has 3 lines marked "con", but needs 5: one for each proposer, acceptor and learner',
+    ':10: the numbers of proposers, acceptors and learners add up to 5, ' +
+      'but the file lists 3 nodes (lines that end in "con")',
   ],
   [
     'a hosts.txt that is overwritten halfway',
@@ -306,13 +307,15 @@ const hostsRefusals: readonly [what: string, from: string, to: string, reason: s
     'one node too few',
     'localhost 10002 con\n',
     '',
-    ':5: the file has 2 lines marked "con", but needs 3: one for each proposer, acceptor and learner',
+    ':5: the numbers of proposers, acceptors and learners add up to 3, ' +
+      'but the file lists 2 nodes (lines that end in "con")',
   ],
   [
     'one node too many',
     'localhost 10003 cli',
     'localhost 10003 con',
-    ':7: the file has 4 lines marked "con", but needs 3: one for each proposer, acceptor and learner',
+    ':7: the numbers of proposers, acceptors and learners add up to 3, ' +
+      'but the file lists 4 nodes (lines that end in "con")',
   ],
   ['no acceptors', 'ACCEPTORS 1', 'ACCEPTORS 0', ':2: the number of ACCEPTORS must be at least 1, found 0'],
   [

@@ -105,9 +105,11 @@ function replicaLineMistake(
   if (host === '0.0.0.0')
     return "other computers cannot reach a replica at 0.0.0.0. Write the real address of the replica's computer";
   if (first !== undefined && isLoopback(first) !== isLoopback(replica)) {
-    const local = isLoopback(replica) ? host : `${first.host} (line ${first.lineNumber})`;
+    const [who, local] = isLoopback(replica)
+      ? ['this replica', host]
+      : [`the replica in line ${first.lineNumber}`, first.host];
     return (
-      `other computers cannot reach the local address ${local}. ` +
+      `${who} has the address ${local}, which other computers cannot reach. ` +
       'Give every replica the network address of its computer'
     );
   }

@@ -79,8 +79,8 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   return {
     lineNumber,
     reason:
-      `the file has ${formatQuantity(nodes, 'line')} marked "con", but needs ${seats}: ` +
-      'one for each proposer, acceptor and learner',
+      `the numbers of proposers, acceptors and learners add up to ${seats}, ` +
+      `but the file lists ${formatQuantity(nodes, 'node')} (lines that end in "con")`,
   };
 }
 

@@ -90,7 +90,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   headless: v.optional(
     describe(
       oneOfShape(paceNames),
-      'The speed at which the cluster runs when you start it with --headless. The choices are the same as for "pace".',
+      'When you start a run with --headless, this setting gives the speed of the run, in place of the setting "pace".',
     ),
     'full',
   ),
@@ -152,6 +152,6 @@ export const traceLevelFieldShape = {
 };
 
 export const runTimeLimitShape = v.optional(
-  durationShape(`Time limit of a run without the dashboard (--headless). ${slowedDownNote}`),
+  durationShape(`Time limit of a run that you start with --headless. ${slowedDownNote}`),
   '10s',
 );

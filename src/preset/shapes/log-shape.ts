@@ -156,8 +156,8 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. Slots in progress must keep their members, ' +
-        'so a membership change takes effect only this many slots later.',
+      'How many slots the leader may work on at the same time. The window also delays membership changes: ' +
+        'with a window of 10, a new member starts to vote 10 slots after the change is decided.',
     ),
     defaultLogSettings.window,
   ),

@@ -151,8 +151,8 @@ export const crashShape = (naming: NodeNaming) =>
   textOrSectionShape(
     crashSectionShape(naming),
     `${naming.linkExample[1]} before-persist accept`,
-    'Crashes a node while it handles a message. Name the node, the moment of the crash, and the type of the ' +
-      'message. The moment "before-persist" is just before the node writes to its disk.',
+    'Plans a crash. Write the node, the moment, and a message type. In the following example, the node receives an ' +
+      'accept message, and crashes just before it writes to its disk.',
     (text) => {
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
@@ -173,8 +173,8 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     ),
     on: messageTypeShape(
       protocol,
-      'Type of the message that triggers the crash. This is an incoming message, unless the crash point is ' +
-        '"before-send".',
+      'Type of the message that triggers the crash. For "before-send", name a message that the node sends. ' +
+        'For all other crash points, name a message that the node receives.',
     ),
     nth: v.optional(
       describe(
@@ -304,7 +304,7 @@ const faultFieldShapes = (naming: NodeNaming) => ({
       'The disk of this node starts to lie: it reports writes as saved, but loses them when the node stops or crashes.',
     ),
   ),
-  honest: v.optional(naming.nodeShape('The disk of this node stops lying: from then on, it really saves every write.')),
+  honest: v.optional(naming.nodeShape('Undoes the fault "lie": the disk of this node really saves every write again.')),
 });
 
 type FaultFieldShapes = ReturnType<typeof faultFieldShapes>;

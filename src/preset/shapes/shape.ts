@@ -32,8 +32,8 @@ const clientShape = sectionShape({
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
-      'The proposer that this client asks first. Proposers are counted from 0. After the last proposer, ' +
-        'the count starts again at the first.',
+      'The proposer that this client asks first. Proposers are counted from 0. If the number is too large, ' +
+        'it wraps around to the start of the list of proposers.',
     ),
     0,
   ),
