@@ -168,7 +168,9 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'wait 6s', text: 'the node waits for a timer that fires within 6 s, for example to start an election' },
   {
     keys: 'sent token 10',
-    text: 'at startup, the nodes elect one node to hand out the roles. This node has nominated node 10',
+    text:
+      'a token is a message that nominates a node, here node 10. At startup, the nodes pass tokens around to elect ' +
+      'the node that hands out the roles',
   },
   { keys: 'asks 55', text: 'the client asks the cluster to choose the value 55' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
@@ -260,11 +262,13 @@ const broadcastWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'known',
-    text: 'the acceptor knows the decisions of all slots below this number. The number is updated only now and then',
+    text:
+      'this column shows the first slot whose decision the acceptor does not know yet. The column is updated only ' +
+      'now and then',
   },
   {
     keys: 'top',
-    text: 'the slot just after the highest slot for which the acceptor has stored a value',
+    text: 'this column shows where the empty slots begin: the acceptor has no value for that slot or any later slot',
   },
   {
     keys: '1 check pending',
@@ -299,11 +303,10 @@ const commandWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'burst',
-    text:
-      'a burst is a short outage of a link. With "burst 5%", each message has a 5% chance to start an outage. ' +
-      'Add "leave 25%" to set the chance that a message ends the outage. An outage loses all messages; add ' +
-      '"lose 80%" to lose fewer',
+    text: 'a period in which a link loses messages. With "burst 5%", each message has a 5% chance to start a burst',
   },
+  { keys: 'leave 25%', text: 'an option of "burst": during a burst, each message has a 25% chance to end the burst' },
+  { keys: 'lose 80%', text: 'an option of "burst": a burst loses only 80% of the messages, instead of all messages' },
   {
     keys: 'load 100 64b 20%',
     text:

@@ -130,11 +130,13 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
   test('appears if only two of three acceptors started, and a wipe asks first', async () => {
     const two = await feedAt('multicast-2-acceptors', 60_000, [kill]);
     expect(textOf(stateAt(80, 24), two)).toContain("don't erase acceptor disks");
-    expect(pageText(a1, two)).toMatch(/warning +do not wipe any more disks/);
+    expect(pageText(a1, two)).toMatch(/warning +if you wipe one more disk/);
     const now = factsOf(two);
     expect(asked('r', now)).toBe('1 commands');
-    expect(asked('R', now)).toMatch(/^Restart a2 with its disk wiped\? .* could decide a different value/);
-    expect(asked('r', inMemory(now))).toMatch(/^Restart a2 without its memory\? .* could decide a different value/);
+    expect(asked('R', now)).toMatch(/^Restart a2 with its disk wiped\? .* could form a quorum and decide a slot again/);
+    expect(asked('r', inMemory(now))).toMatch(
+      /^Restart a2 without its memory\? .* could form a quorum and decide a slot again/,
+    );
   });
 
   test('does not appear if all three are members, until one of them is wiped', async () => {

@@ -41,7 +41,7 @@ function inHunt(line: string): string {
 }
 
 const notAtPrompt = (line: string): string =>
-  `"${line}" does not work here: it is a command for scenarios. To crash a node, use "kill".`;
+  `"${line}" does not work here: only scenarios understand the word "written". Leave that word out.`;
 const notInHunt = (line: string): string =>
   `"${line}" does not work here: "paxos-tui hunt" can only kill and restart nodes`;
 const invalidStep = expect.stringContaining('is not a valid step; the steps are');

@@ -354,7 +354,7 @@ function parseSlotCommand(text: string, facts: RunFacts): ParsedCommand {
 }
 
 function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedCommand | null {
-  const limit = 'it is a command for scenarios. To crash a node, use "kill"';
+  const limit = 'only scenarios understand the word "written". Leave that word out';
   const command = parseProcessCommand(words, ['kill', 'stop', 'pause', 'resume', 'restart', 'wipe'], limit);
   if (command === null) return null;
   // A mistyped "crash" is left to the parser of planned crashes, whose errors list the crash points.

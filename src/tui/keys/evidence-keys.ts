@@ -18,7 +18,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'enter esc',
         hint: 'go to this event',
-        label: 'return to the run, at the selected event',
+        label: 'close the violation, and show the run at the selected event',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {

@@ -102,7 +102,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' Next time, press 2 instead of d.'),
+        effect: releaseChosenMessage('duplicate', ' The key to duplicate has changed from d to 2.'),
         whyUnavailable: mayReleaseMessages,
       },
       {

@@ -131,8 +131,8 @@ export const timeKeys: KeySection = {
       hint: 'compare',
       currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other branch' : null),
       label:
-        'compare your branch with the original run (the key A starts a branch). Press V again to switch ' +
-        'between the two',
+        'compare your branch with the original run. Press V again to switch between the two. To start a branch, ' +
+        'press A',
       effect: compareBranches,
       whyUnavailable: mayCompareBranches,
     },

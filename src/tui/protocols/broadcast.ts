@@ -179,7 +179,7 @@ function learnerRows(node: NodeView, replica: ReplicaView, facts: RunFacts): rea
       'lag',
       lag === 0
         ? 'none'
-        : `${formatThousands(lag)} of the ${formatThousands(submitted)} submitted values, not printed yet`,
+        : `this node still has to print ${formatThousands(lag)} of the ${formatThousands(submitted)} submitted values`,
     ),
     pageRow('slots', replica.lastAppliedSlot === null ? 'none yet' : `printed up to slot ${replica.lastAppliedSlot}`),
     ...(replica.isCatchingUp ? [pageRow('', 'this learner is asking the acceptors for the slots that it missed')] : []),
@@ -204,7 +204,7 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    'do not wipe any more disks. The acceptors without data could then form a quorum and decide a slot again.',
+    'if you wipe one more disk, the acceptors without data can form a quorum and overwrite a decision.',
   ),
 ];
 

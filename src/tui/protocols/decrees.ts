@@ -146,8 +146,8 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       pageRow(
         'election',
         node.isLeader
-          ? 'won. At startup, the nodes elected this node to hand out the roles. It is not a Paxos leader'
-          : 'not won. At startup, the nodes elect one node to hand out the roles',
+          ? 'this node was elected at startup to hand out the roles. It is not a Paxos leader'
+          : 'at startup, one node is elected to hand out the roles. This node has not been elected',
       ),
       pageRow('disk', disk),
     ],

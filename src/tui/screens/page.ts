@@ -110,9 +110,7 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
   return [
     pageRow(
       'checked',
-      checked.length === 0
-        ? `nothing, because a run with the setting trace=${level} records too little`
-        : checked.join(', '),
+      checked.length === 0 ? `nothing. This run records too few details (trace=${level})` : checked.join(', '),
     ),
     pageRow('not checked', `${names.join(', ')}${why}`),
   ];

@@ -143,16 +143,16 @@ export const tourSteps: readonly TourStep[] = [
       'and select Cal with Down. Press p, then Enter, to let him propose. Deliver messages until he has the ' +
       'promises of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, the film from the higher ballot: it may already be chosen. Alien cannot be ' +
-      'chosen, or Ben would have heard of it in phase 1 and proposed it too.',
+      'Cal must propose Barbie, the film from the higher ballot: for all he knows, it is already chosen. He can ' +
+      "ignore Alien, because a majority has promised to reject Alien's ballot.",
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
     offTrackReason: (seen) =>
       proposedValue(seen, 'Cal') === ''
         ? noMessagesHintForCal(seen)
-        : 'In this step, Cal needs promises that report both films, but he got only one film. Press u to go back. ' +
-          "Then deliver only Amy's and Ben's promises, not Cal's own.",
+        : 'Cal began phase 2 before he had heard of both films. Press u to go back. Then deliver the promises of ' +
+          'Amy and Ben first.',
   },
   {
     name: 'without-phase-1',
@@ -404,8 +404,8 @@ export const challenges: readonly TourStep[] = [
       if (playState.chosenValues.length > 0)
         return 'A film is chosen, but your goal is a duel in which nothing is chosen. Press u to go back.';
       return hasManualBallot(playState)
-        ? 'The n key is not allowed in this step: a proposer must wait for a rejection before it tries again. ' +
-            'Press u until you are back before that move.'
+        ? 'You pressed n to force a new ballot, which this challenge does not allow. Press u until that ballot is ' +
+            'undone. Then let a timer expire instead.'
         : null;
     },
     fewestCommands: 40,

@@ -70,7 +70,7 @@ const played: { readonly [name: string]: Played } = {
     right: ['deliver Cal->Ben prepare', 'deliver Ben->Cal promise'],
     astray: [
       ['propose Cal value=Jaws', 'deliver all prepare', 'deliver Cal->Cal promise', 'deliver Ben->Cal promise'],
-      /both films, but he got only one film\. Press u to go back/,
+      /before he had heard of both films\. Press u to go back/,
     ],
   },
   'without-phase-1': {
@@ -106,7 +106,7 @@ const played: { readonly [name: string]: Played } = {
     right: duel(10).slice(duel(3).length),
     astray: [
       Array.from({ length: 18 }, (_, at) => `ballot ${at < 9 ? 'Amy' : 'Cal'}`),
-      /The n key is not allowed in this step: a proposer must wait for a rejection/,
+      /You pressed n to force a new ballot, which this challenge does not allow/,
     ],
   },
 };
