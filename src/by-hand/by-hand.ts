@@ -1,11 +1,13 @@
 /**
- * Nodes that users start by hand, each in a terminal of its own and without a supervisor, and the dashboard that finds
- * these nodes. The commands `replica`, `client`, `attach --config`, `hosts`, `course` and `node` use this feature, and
- * so does the library.
+ * Nodes that users start by hand, each in its own terminal and without a supervisor, and the dashboard that finds these
+ * nodes. The library and the commands `replica`, `client`, `attach --config`, `hosts`, `course` and `node` use this
+ * feature.
  *
- * Read cluster-file.ts (the configuration) first, then standalone-node.ts (a node), standalone-worker.ts and
- * dashboard-reporting.ts (its reports). multicast-file.ts and standalone-broadcast-node.ts are the first two for an
- * atomic broadcast. The dashboard's side is in open-session.ts, standalone-session.ts and standalone-control.ts.
+ * Read the files in this order:
+ * - The configuration: cluster-file.ts for a replicated log, multicast-file.ts for an atomic broadcast.
+ * - A node: standalone-node.ts for a replicated log, standalone-broadcast-node.ts for an atomic broadcast.
+ * - How a node reports to the dashboard: standalone-worker.ts and dashboard-reporting.ts.
+ * - The dashboard's side: open-session.ts, standalone-session.ts and standalone-control.ts.
  */
 import type { AttachStandaloneOptions, DashboardContext } from './open-session.js';
 

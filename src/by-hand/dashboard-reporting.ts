@@ -95,8 +95,8 @@ export class DashboardReporting {
    */
   report(record: NodeRecord): boolean {
     const isHoldings = record.kind === 'step' && this.#stateDumps.has(record.input);
-    // A dashboard that has just connected needs the node's current state first (`#pendingStateDump`). We start
-    // reporting with that record.
+    // A dashboard that has just connected must first receive a dump of the node's current state. So reporting starts
+    // when `record` is the dump that we made for this dashboard.
     if (isHoldings && record.input === this.#pendingStateDump) this.#isReporting = true;
     if (this.#isReporting) this.#link.report(record);
     return isHoldings;

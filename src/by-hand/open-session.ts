@@ -62,8 +62,8 @@ export async function openSession(
     note(`another dashboard (process ${pid}) already watches this cluster; yours will show the same data`);
     return { ...attachment, standaloneSession: null };
   }
-  // If the other dashboard no longer listens, it has exited or is exiting, and we take its place below. Any other
-  // failure to connect is an error.
+  // "no cluster listens" means that the other dashboard has exited or is exiting, so we can start our own session. Any
+  // other failure to connect is an error.
   if (!/^no cluster listens/.test(attachment.reason)) {
     return {
       ok: false,

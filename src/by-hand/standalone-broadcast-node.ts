@@ -30,8 +30,10 @@ export type StandaloneBroadcastNode = {
 };
 
 /**
- * Returns a cluster id of 16 hexadecimal digits, derived from the multicast addresses and ports. If the run has a name,
- * the id is derived from the name. A relay (course/relay-main.ts) needs this, since it gives each node other addresses.
+ * Returns a cluster id of 16 hexadecimal digits. All nodes of a cluster must compute the same id.
+ *
+ * The id is normally a hash of the multicast addresses and ports. Behind a relay (course/relay-main.ts), the addresses
+ * differ from node to node. Pass `runName` in that case, and the id is a hash of the name.
  */
 export function broadcastClusterId({ groups }: MulticastSettings, runName: string | null = null): string {
   const addresses = groupNames.map((name) => `${name} ${groups[name].address} ${groups[name].port}`);

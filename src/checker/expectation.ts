@@ -89,13 +89,14 @@ export function undecidedReason(
 }
 
 /**
- * Returns the outcome of a recording that was cut short. `last` is the result at its end. `inTime` is the result that
- * we would get if the deadline had not passed yet.
+ * Returns the outcome of the expectation for a recording that was cut short.
  *
- * If the expectation was simply not met yet, the missing part of the run might have met it. The outcome is then
- * 'unknown'. In all other cases we return `last`.
+ * `last` is the normal result at the end of the recording. We return it if the expectation held, or failed for a reason
+ * other than the deadline. Otherwise we return 'unknown', since the missing part of the run might have met the
+ * expectation.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
+  // `inTime` is evaluated as if the deadline had not passed, so its 'failed' is never a timeout.
   if (last.state === 'held' || inTime.state === 'failed') return last;
   return { state: 'unknown', text: `the recording ends too early. At its end, ${inTime.text}` };
 }
@@ -181,9 +182,8 @@ function allLearnedText(view: ClusterView): string {
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 
-// For a replicated log, the expectation `answered` holds when:
-// - every running client has an answer to each operation of its workload
-// - every running replica has applied all decided slots
+// For a replicated log, the expectation `answered` has two conditions. Every running client must have an answer to each
+// operation of its workload. Every running replica must have applied all decided slots.
 //
 // We compare counts of operations, since the trace levels `decisions` and `counters` report only a client's totals.
 
@@ -195,9 +195,8 @@ class LogAnswerTracker {
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
   /**
-   * For each replica, the step in which the replica last answered a client, according to the client's record. `#isLate`
-   * uses this step to detect that the replica's own records are still on their way to us. In that case, the replica's
-   * entry in `#applied` may be out of date.
+   * For each replica, the step that sent its latest answer to a client. We learn of this step from the client's trace.
+   * If the replica's own trace has not reached that step yet, our view of the replica is out of date (see `#isLate`).
    */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;

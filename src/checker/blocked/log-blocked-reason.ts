@@ -407,10 +407,12 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Returns advice to append to the "no quorum" sentence, or '' if none of the `silent` members has lost its disk.
+ * Returns advice to append to the "no quorum" sentence when a member has lost its disk, and so cannot vote again.
+ * `silent` lists the unavailable members, and the quorum needs `missing` of them.
  *
- * A member that has lost its disk cannot vote again. So the advice names only members that still have their disks, as
- * in "To continue, bring back r1". If too few disks are left for a quorum, the advice is to start a new cluster.
+ * - If no disk is lost, returns ''.
+ * - If enough members still have their disks, the advice names them: "To continue, bring back r1".
+ * - Otherwise the advice is to start a new cluster.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

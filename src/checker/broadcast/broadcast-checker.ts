@@ -100,8 +100,8 @@ class BroadcastChecker {
       this.#readClientEffects(record, senderLost);
       return;
     }
-    // If a client's own trace record is lost, we infer the submission from the receiver's record of the `submit`
-    // message. Proposers also forward `submit` messages, but we need only the original from the client.
+    // If a client's trace record of a submission is lost, we infer the submission from the `submit` message that this
+    // node received. We ignore `submit` messages that a proposer has only forwarded.
     const isHeard = senderLost && input.type === 'message' && isClient(input.from);
     if (isHeard && input.message.type === 'submit') {
       const { session, commands } = input.message;

@@ -52,10 +52,8 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Checks that an acceptor may replace its previous configuration with the one that it has just persisted.
-   *
-   * The rules depend on whether the new configuration C is already active. The disk record has no flag for this.
-   * Instead, its `configurations` field is [C] if C is only proposed, and [C, C] if C is active.
+   * Called when an acceptor has persisted a configuration. Checks that this configuration is a valid successor of the
+   * one that the acceptor persisted before.
    */
   recordPersistedConfigurations(
     node: NodeId,
@@ -71,6 +69,8 @@ export class ConfigurationChecker {
     const before = this.#lastPersisted.get(acceptor);
     this.#lastPersisted.set(acceptor, { configuration, origin });
     if (before === undefined || configurationKey(before.configuration) === text) return;
+    // The rules differ for a proposed and an active configuration. The disk record has no flag for "active". Instead,
+    // the record lists an active configuration twice and a proposed one once.
     this.#judgeNext(acceptor, before, configuration, configurations.length > 1, origin);
   }
 
@@ -132,8 +132,8 @@ export class ConfigurationChecker {
       );
     };
     if (!this.#inForce.has(configuration.number)) {
-      // Only the first configuration with each number is checked here. log/acceptors.ts reports a second, different
-      // one.
+      // We see this configuration number for the first time, so we check the configuration. If a different
+      // configuration with the same number appears later, log/acceptors.ts reports the conflict.
       this.#inForce.set(configuration.number, configuration);
       const flaw = this.#flawOf(configuration);
       if (flaw !== null) charge(flaw);
@@ -207,12 +207,10 @@ export class ConfigurationChecker {
   }
 }
 
-/**
- * Returns the `members` that are missing in `other`, or have a different disk there. In `other`, `noDisk` matches any
- * disk, because release 0.1.0 wrote `noDisk` in place of some disk ids.
- */
+/** Returns the members of the first configuration that `other` lacks. A member is a node together with its disk. */
 const membersMissingIn = ({ members }: MemberConfiguration, other: MemberConfiguration): readonly Member[] =>
   members.filter(({ node, disk }) => {
+    // Release 0.1.0 wrote `noDisk` in place of some disk ids, so that value matches any disk.
     const keeps = (each: Member): boolean => each.node === node && (each.disk === disk || each.disk === noDisk);
     return !other.members.some(keeps);
   });

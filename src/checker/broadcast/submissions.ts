@@ -117,8 +117,8 @@ export class SubmittedValues {
   }
 
   /**
-   * Called for a value that no client has reported submitting. A killed client may have submitted the value without
-   * reporting it. So if any client was killed, this makes the verdict 'unknown' and returns true.
+   * Call this for a value whose submission is missing from the trace. Returns true if a client was killed, since that
+   * client may have submitted the value just before it died. In that case it also makes the verdict 'unknown'.
    *
    * `found` describes the value for the user, such as 'slot 7 contains "42"'.
    */

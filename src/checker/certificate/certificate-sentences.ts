@@ -100,8 +100,8 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
     const needed = `A quorum needs ${formatQuantity(quorum.phase2, 'vote')}`;
     return `A node treated ${value} as decided in ${place}, but ${some} ${where}. ${needed}.`;
   }
-  // If we know of the quorum's last vote only from the acceptor's disk after a restart, the vote was cast at some time
-  // before `atMs`.
+  // `isRecovered` means that we first saw the vote on the acceptor's disk, at a restart. The vote itself is older than
+  // `atMs`, so we say "before".
   const time = last.isRecovered === true ? `before ${secondsText(last.atMs)}` : `at ${secondsText(last.atMs)}`;
   const voters = `a quorum (${quorum.phase2} of ${formatQuantity(acceptors.length, 'acceptor')})`;
   const [chosen, them] =

@@ -127,8 +127,8 @@ export class DecreeEvents {
   }
 
   /**
-   * Records a vote, at most once for each acceptor. If the acceptor's own trace record is lost, the vote is dated to
-   * the first time that another node received it.
+   * Records a vote, at most once for each acceptor. If the acceptor's own trace record is lost, we know of the vote
+   * only from the nodes that received it. The earliest time of receipt then counts as the time of the vote.
    */
   recordVote(proposal: Proposal, vote: Vote): void {
     const { votes } = this.proposal(proposal);

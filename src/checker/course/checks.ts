@@ -115,8 +115,9 @@ function findWrongCounts(learned: ValueFile, counts: TallyByValue, proposed: Tal
     const times = (seen.get(value) ?? 0) + 1;
     seen.set(value, times);
     const count = counts.get(value)?.count ?? 0;
-    // We report each value only once. If a value was proposed twice but learned five times, we point to its third line.
-    // If it was learned fewer times than proposed, we point to its last line.
+    // A value gets only one finding, which points to one line of the learner's file:
+    // - If the value appears too often, we point to the first surplus copy.
+    // - If the value appears too rarely, we point to the last copy.
     if (times !== Math.min(wanted + 1, count)) continue;
     const line = index + 1;
     const than = count > wanted ? 'too often' : 'too rarely';
@@ -362,7 +363,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
-  // This check also fails if a value was never proposed or never learned. Checks 2 and 3 already list those values.
+  // `hasOthers` is true if a learned value was never proposed, or a proposed value was never learned. This check then
+  // fails, but leaves the list of those values to checks 2 and 3.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const rule = 'each value must be learned as often as it was proposed';
   const others = `${rule}, but some values are extra or missing (see check 2 and check 3)`;

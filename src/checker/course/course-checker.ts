@@ -18,8 +18,8 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * A learner may print the value at most this many times. The count normally equals `submittedCount`. While the
-   * acceptors have no quorum, new submissions cannot be decided, so we count them only when the quorum is back.
+   * Like `submittedCount`, but without the submissions made during the current loss of quorum. Acceptors cannot decide
+   * those submissions until the quorum is back. So a learner may print the value at most `countWithQuorum` times.
    */
   countWithQuorum: number;
 };

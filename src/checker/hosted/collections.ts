@@ -196,8 +196,8 @@ export class CounterChecker extends FinalReadChecker {
   #last: HostedOperation | null = null;
   readonly #open = new Map<HostedOperation, number>();
   /**
-   * The lowest and the highest value that the counter can have. Requests to add 5, -2 and 3 give the bounds -2 and 8,
-   * whether or not they were acknowledged.
+   * `#lowest` is the sum of all negative deltas that clients requested, and `#highest` is the sum of all positive ones.
+   * Unacknowledged requests count, too. The counter must always lie between these two bounds.
    */
   #lowest = 0;
   #highest = 0;

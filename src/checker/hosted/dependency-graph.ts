@@ -10,8 +10,8 @@
  * - `openWrite`: like `write`, but T1 or T2 got no answer, and so may have been aborted.
  * - `read`: T2 read what T1 had written.
  * - `overwrite`: T2 replaced what T1 had read (anti-dependency).
- * - `staleRead`: T1 read an older value than the one that T2 wrote. We know this only from real time: the writer of the
- *   older value got its answer before T2 began.
+ * - `staleRead`: like `overwrite`, but known only from real time. For example, T0 writes x = 1 and gets its answer.
+ *   Then T2 begins and writes x = 2. If T1 read x = 1, T1 comes before T2.
  */
 export const dependencyKinds = { write: 0, openWrite: 1, read: 2, overwrite: 3, staleRead: 4 } as const;
 export type DependencyKind = (typeof dependencyKinds)[keyof typeof dependencyKinds];
@@ -24,11 +24,11 @@ export type Dependency = {
 };
 
 /**
- * Restricts which edges a search may follow. A rule can remember one bit about the path so far, called `memory`. For
- * example, the rule for snapshot isolation remembers whether the previous edge was an anti-dependency. Returns the new
- * bit, or null if the path must not continue with an edge of this kind.
+ * Decides whether a search may extend its path with an edge of this `kind`. Returns null to forbid the edge. Otherwise
+ * returns the `memory` for the next call.
  *
- * A search `state` packs a transaction's index and that bit into one number: 2 * index + memory.
+ * `memory` is one bit that the rule keeps about the path so far. For example, the rule for snapshot isolation remembers
+ * whether the previous edge was an anti-dependency.
  */
 export type PathRule = (memory: 0 | 1, kind: DependencyKind) => 0 | 1 | null;
 
@@ -68,19 +68,19 @@ export class DependencyGraph {
    * Finds a path of dependencies that contradicts real time: the path leads from T1 to T2, but T2 was answered before
    * T1 began. Returns the edges of the path, or null.
    *
-   * Such a path is a cycle with one real-time edge, from T2 to T1. We need not look for cycles with two real-time
-   * edges, A -> B and C -> D. Suppose that A was answered no later than C. Then A was also answered before D began, so
-   * the edge A -> D gives a shorter cycle.
+   * In effect, this finds a cycle with exactly one real-time edge ("was answered before the other began"). Cycles with
+   * more such edges need no search, since they can always be shortened. Of two real-time edges, take the one with the
+   * earlier answer. That answer precedes the targets of both edges, so the cycle can skip ahead to the second target.
    *
    * If the dependencies alone form a cycle, this search may miss a path, but `findCycle` then reports that cycle.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
-    // A path from transaction T contradicts real time if it reaches a transaction that was answered before T began. So
-    // `earliest` stores, for each T, the earliest answer among all transactions that are reachable from T. One pass is
-    // enough, because the list `finished` has T after the transactions that T's edges point to.
+    // For each transaction T, `earliest` is the time of the earliest answer among the transactions reachable from T. If
+    // that time is before T began, a path from T contradicts real time.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
+    // `finished` lists successors first, so one pass is enough.
     for (const state of finished) {
       this.#forEachNext(state, rule, (next) => {
         const reached = Math.min(earliest[next] ?? 0, answeredAt[next >> 1] ?? 0);
@@ -95,7 +95,7 @@ export class DependencyGraph {
     });
   }
 
-  /** Calls `visit` for each edge that `rule` allows from `state`. `PathRule` explains how states are numbered. */
+  /** Calls `visit` for each edge that `rule` allows from `state`. A state is 2 * transaction index + `memory`. */
   #forEachNext(state: number, rule: PathRule, visit: (next: number, edge: Dependency) => void): void {
     const node = state >> 1;
     const end = this.#firstEdge[node + 1] ?? 0;
@@ -140,8 +140,8 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Starts a depth-first search at each transaction that we have not visited yet. Transaction i has two search
-    // states, 2i and 2i + 1 (see `PathRule`). A path always begins in state 2i, so the loop counts in steps of two.
+    // Starts a depth-first search at each transaction that we have not visited yet. A search state is the number 2 *
+    // transaction index + `memory` bit. Every path begins with `memory` 0, so only even states are roots.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

@@ -154,12 +154,6 @@ export class KafkaChecker implements WorkloadChecker {
   /**
    * Checks the committed offsets that a program returned. An offset that is too high is a violation, since a client
    * that resumed there would skip messages.
-   *
-   * After a client commits offset 5, some programs return 5 and others return 6, the next offset to read. We allow
-   * both. Before any commit, a program may return at most 0.
-   *
-   * An offset that is too low only gets a remark in the verdict, since this workload allows clients to read messages
-   * again.
    */
   #compareCommitted(operation: HostedOperation, found: readonly (readonly [string, number])[]): void {
     const offsets = new Map(found);
@@ -167,12 +161,15 @@ export class KafkaChecker implements WorkloadChecker {
       const key = String(name);
       const { highestCommit, committed } = this.#log(key);
       const offset = offsets.get(key) ?? -1;
+      // After a client commits offset 5, some programs return 5 and others return 6, the next offset to read. We allow
+      // both. Before any commit, `highestCommit` is -1, so we allow 0.
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
         const highest = `no client had committed a position above ${highestCommit}`;
         const known = highestCommit < 0 ? 'no client had committed any position in that log' : highest;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
+      // An offset that is too low only gets a remark in the verdict, since clients may read messages again.
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
       committed.set(operation.client, offset);
     }

@@ -144,8 +144,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // The faulty operation (`culprit`) saw the value `seen`. To prove that `seen` was stale, we look for an operation
-  // that read or wrote a different value. We need one that ran after the write of `seen` and before `culprit` began.
+  // We try to show that the faulty operation (`culprit`) saw a stale value. Suppose that it saw 5. We look for an
+  // operation that read or wrote another value, after 5 was written and before `culprit` began.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -282,27 +282,22 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
 }
 
 /**
- * Drops old operations that can no longer affect the linearizability check.
+ * Drops old operations that can no longer affect the linearizability check. We cut the history at a moment when no
+ * operation is running and the register's value is known.
  *
- * We cut the history at a moment when no operation is running and the register's value is certain. For example, suppose
- * that 5 is written only once, before that moment, and is read after it. Then the register held 5 at that moment.
- *
- * `pendingFrom` is the index of the earliest call that may still be answered. We never cut later than that.
+ * The cut is never later than `pendingFrom`, the index of the earliest call that may still be answered.
  */
 export function relevantAccesses(accesses: readonly Access[], pendingFrom: number): readonly Access[] {
   const spans = [...accesses].sort((a, b) => a.from - b.from);
   const writerOf = new Map(spans.flatMap((span, at) => (span.writtenValue === null ? [] : [[span.writtenValue, at]])));
-  // We must know which write each read saw. If some value was written twice, we cannot know, so we drop nothing.
+  // To shorten the history, we must know which write each read saw. If a value was written twice, we cannot know, so we
+  // keep the whole history.
   if (writerOf.size < spans.filter(({ writtenValue }) => writtenValue !== null).length) return accesses;
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // We walk backwards and try to cut the history just before operation `at`. A cut has two conditions:
-  // - No operation is running at the cut (`isCalm`).
-  // - We know the register's value at the cut. That is so if an operation after the cut read a value that was written
-  //   before the cut.
-  //
-  // `earliest` is the oldest write whose value was read by operation `at` or a later one.
+  // We walk backwards and look for the latest place to cut. `earliest` is the oldest write that the operations from
+  // index `at` onward have read.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -312,6 +307,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
     if (isKnown && (earliest === null || wroteAt < earliest.wroteAt))
       earliest = { wroteAt, value: span.observedValue ?? '' };
     const isCalm = span.from <= pendingFrom && (lastEnds[at - 1] ?? 0) < span.from;
+    // We can cut just before `at` if no operation is running there (`isCalm`) and `earliest` lies before the cut. Its
+    // value was written before the cut and read after the cut, so the register held that value in between.
     if (!isCalm || earliest === null || earliest.wroteAt >= at) continue;
     const relevant = concurrentAccesses(spans, at, earliest.wroteAt);
     if (relevant !== null) return relevant;
@@ -320,13 +317,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
 }
 
 /**
- * Drops the operations before index `at`, except for:
- * - the write at `wroteAt`, which set the register's current value
- * - unanswered operations that may still take effect
- *
- * Returns null if we would keep an unanswered write but drop a failed `cas`. For example, the register holds 1, a write
- * of 2 gets no answer, and then a `cas` that expects 1 fails. The failure proves that 2 has already been written.
- * Without the `cas`, the check would wrongly allow the write of 2 to take effect later.
+ * Drops the operations before index `at`, but keeps the write at `wroteAt`, which set the register's current value.
+ * Also keeps unanswered operations that may still take effect. Returns null if dropping the others is unsafe.
  */
 function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: number): readonly Access[] | null {
   const [past, rest] = [spans.slice(0, at), spans.slice(at)];
@@ -342,6 +334,11 @@ function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: numbe
     ({ until, writtenValue, observedValue }) =>
       until === Number.POSITIVE_INFINITY && !wasSeen.has(writtenValue) && !isGone(observedValue),
   );
+  // A failed `cas` may be our only proof that an unanswered write has taken effect. For example:
+  // 1. The register holds 1.
+  // 2. A write of 2 gets no answer.
+  // 3. A `cas` that expects 1 fails, so 2 has been written.
+  // If we dropped the `cas` but kept the write, the check would wrongly allow the write to take effect later.
   if (open.length > 0 && certain.some(({ failedCasExpected }) => failedCasExpected !== null)) return null;
   return [{ ...writer, observedValue: null }, ...open, ...rest];
 }
@@ -395,8 +392,8 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 /**
  * Whether the result of operation `one` may depend on the given write.
  *
- * A failed `cas` does not show which value it saw. So it may depend on any write of a value that it did not expect. The
- * exception is a write that was certainly overwritten before the `cas` began.
+ * A failed `cas` does not show which value it saw. If it expected 1, a write of any other value may have made it fail.
+ * We rule out a write only if its value was certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;

@@ -167,9 +167,8 @@ function orderChains(
 }
 
 /**
- * Looks at all operations on the values of a `ValueChain`, and returns their latest start time and their earliest end
- * time. `orderChains` compares chains by these two times. Returns null if the order within the chain contradicts real
- * time.
+ * Returns two times for a chain: when the last of its writes and reads began, and when the first of them ended.
+ * `orderChains` compares chains by these times. Returns null if the order within the chain contradicts real time.
  */
 function boundsOf(
   valueChain: ValueChain,
@@ -190,14 +189,11 @@ function boundsOf(
 }
 
 /**
- * Checks whether `order` explains every failed `cas` in `refused`. A failure is explained if, at some point during the
- * `cas`, the register did not hold the expected value. Returns null if all failures are explained.
+ * Checks whether `order` explains every failed `cas` in `refused`. To explain a failure, we need a position in `order`,
+ * during the `cas`, at which the register did not hold the expected value.
  *
- * Otherwise returns the first unexplained `cas`. The caller then adds an assumption about why that `cas` failed, and
- * tries again. `decided` holds the `cas` operations that already have such an assumption.
- *
- * A `cas` in `decided` can still be unexplained, because the point that we chose for an earlier `cas` is too late. In
- * that case we return an earlier `cas` that has no assumption yet, if there is one.
+ * Returns null if all failures are explained. Otherwise returns a `cas` for which the caller should assume a cause of
+ * failure before it tries again. `decided` holds the `cas` operations that already have an assumed cause.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -216,6 +212,8 @@ function firstUnplacedAccess(
     const after = steps.findIndex(({ span }) => span.from > access.until);
     const end = after < 0 ? steps.length : after;
     const position = steps.findIndex(({ value }, at) => at >= first && at < end && value !== access.failedCasExpected);
+    // If this `cas` has an assumed cause and still finds no position, we may have placed an earlier `cas` too late. So
+    // we return an earlier `cas` that has no assumed cause yet, if there is one.
     if (position < 0)
       return decided.has(access) ? (earlier.find(([other]) => !decided.has(other))?.[0] ?? access) : access;
     positions.set(access, position);
@@ -268,10 +266,9 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // The `cas` may have failed because an unanswered write changed the register. We must guess which write did so.
-    // Suppose that a write stores 5, and another failed `cas` expected 5. That write also affects the other `cas`, so
-    // we try each such write separately (`told`). All remaining writes are interchangeable, so we try only the earliest
-    // of them (`first`).
+    // An unanswered write may have changed the register and so made the `cas` fail. The candidates form two groups:
+    // - Writes of a value that no failed `cas` expected. They are interchangeable, so we try only the `first`.
+    // - Writes of a value that some failed `cas` expected (`told`). They are not interchangeable, so we try each one.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -47,7 +47,7 @@ type Transaction = {
 /** The writes and reads of one key. */
 class KeyHistory {
   readonly writers = new Map<string, Transaction>();
-  /** The elements of the longest list that was read at this key, each with a transaction that saw it (`reader`). */
+  /** The longest list that was read at this key. For each element, `reader` is a transaction that saw the element. */
   readonly order: { readonly element: string; readonly reader: Transaction }[] = [];
   readonly places = new Map<string, number>();
   /** Reads that contradict `order`. */
@@ -83,8 +83,8 @@ const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
 /**
- * If T1 read a value and T2 overwrote it, the dependency graph gets an edge from T1 to T2. Sometimes we cannot tell
- * which of several writers came next. T1 then gets edges to at most this many of them.
+ * Limits the edges that one read adds to the dependency graph. A reader gets an edge to the transaction that overwrote
+ * the value. If we cannot tell which writer did so, the reader gets edges to several writers, up to this limit.
  */
 const unorderedWritesMax = 8;
 
@@ -325,9 +325,9 @@ export class TransactionChecker implements WorkloadChecker {
     const models = consistencyModels.slice(0, consistencyModels.indexOf(this.#model) + 1);
     const graph = this.#createGraph();
     const found = this.#findWrongReads().filter(({ model }) => models.includes(model));
-    // We first search for a cycle that the requested model forbids. Usually there is none. Weaker models forbid only
-    // some of the same cycles, so they need no search in that case. If we do find a cycle, we search with each weaker
-    // model too, so that the report can name the weakest model that is violated.
+    // A cycle that a weaker model forbids is also forbidden by the requested model. So one search is enough to show
+    // that there is no forbidden cycle, which is the usual result. Only if we find a cycle do we search once per model,
+    // so that the report can name the weakest model that is violated.
     if (graph.findCycle(cycleRules[this.#model]) !== null) {
       for (const model of models) {
         const cycle = graph.findCycle(cycleRules[model]);
@@ -347,8 +347,8 @@ export class TransactionChecker implements WorkloadChecker {
       if (from !== undefined) graph.add(from.place, to.place, kind, key.number);
     };
     /**
-     * For each key, the committed transactions whose writes we cannot put in order, sorted by call time. If the key
-     * holds a list, these are the transactions that appended an element that was never read.
+     * For each key, the committed transactions whose writes we cannot put in order, sorted by call time. For a list,
+     * reads reveal the order of the elements. So an append is unordered only if no read has shown its element.
      */
     const unordered = new Map<KeyHistory, Transaction[]>();
     for (const transaction of this.#transactions) {
@@ -406,10 +406,9 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // Adds an edge from the previous writer to the next one in the dependency graph. If either writer got no answer,
-      // that writer may have been aborted, so the edge has the kind `openWrite`. The check for `read-uncommitted`
-      // ignores such edges, because that model lets clients read aborted writes. Under the stronger models, a write
-      // that was read must have been committed, so the edge counts.
+      // A writer that got no answer may have been aborted. So an edge from or to that writer gets the kind `openWrite`.
+      // - `read-uncommitted` ignores these edges. Under that model, a client may have read an aborted write.
+      // - Stronger models follow these edges. Under those models, a write that a client read must have been committed.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -522,10 +521,8 @@ export class TransactionChecker implements WorkloadChecker {
   }
 
   /**
-   * Reports two reads of one key that returned lists in different orders, such as [a, b] and [b, a].
-   *
-   * The report names the weakest model that forbids the difference. If committed transactions appended a and b, that
-   * model is `read-uncommitted`. If the lists differ only in uncommitted appends, it is `read-committed`.
+   * Reports two reads of one key that returned lists in different orders, such as [a, b] and [b, a]. The report names
+   * the weakest model that forbids the difference.
    */
   #judgeConflict(key: KeyHistory, reader: Transaction, elements: readonly string[], report: ReportAnomaly): void {
     const longest = key.order.map(({ element }) => element);
@@ -537,14 +534,16 @@ export class TransactionChecker implements WorkloadChecker {
     const what =
       `transactions T1 and T2 disagree about item ${place + 1} of the list at key ${key.name}. ` +
       `T1 read ${first?.element} there, but T2 read ${elements[place]}`;
+    // Even `read-uncommitted` requires all readers to see committed appends in the same order. But that model lets
+    // readers see uncommitted appends, so a difference in those only violates `read-committed` and stronger models.
     report(isCommitted ? 'read-uncommitted' : 'read-committed', key, what, first?.reader ?? reader, reader);
   }
 
   /**
    * Explains why no order of these transactions is possible, with one sentence for each dependency.
    *
-   * If `isBackInTime` is true, `cycle` is only a path, which contradicts real time. For example, A must come before B
-   * and B before C, but C was answered before A began.
+   * If `isBackInTime` is true, `cycle` holds an open path, and real time closes the cycle. For example, the path says
+   * that A comes before B and B before C, but C was answered before A began.
    */
   #tellCycle(model: ConsistencyModel, cycle: readonly Dependency[], isBackInTime = false): Anomaly {
     const places = [...new Set(cycle.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b);

@@ -117,8 +117,8 @@ export class ClientChecker {
   /**
    * Checks for commands that were executed in this client's name, but that the client never reported sending.
    *
-   * `origin` is the client's latest trace record. We check only commands that were executed before the time of that
-   * record, since the client may still report the later ones.
+   * `origin` is the client's latest trace record. We skip commands that were executed after `origin`, since the
+   * client's report of sending them may still arrive.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -486,8 +486,9 @@ class CommandsWithoutCall {
   }
 }
 
-// A replica may be killed before it reports the slot at which it served a read. We then check only that the answer
-// matches some state that the app had after the client sent the read.
+// `ReadsOfKilledReplicas` checks reads whose replica was killed before it reported the slot at which it served the
+// read. Without the slot, only a weaker check is possible: the answer must have been correct at some moment after the
+// client sent the read.
 
 const noOperations: readonly ClientOperation[] = [];
 
@@ -506,13 +507,7 @@ export class ReadsOfKilledReplicas {
     return this.#waiting.size === 0 ? noOperations : [...this.#waiting];
   }
 
-  /**
-   * Checks that a read's answer matches some state that the read could have seen.
-   *
-   * If no state matches, the checker may not have computed the right state yet. So we wait until the log contains an
-   * operation that began after the read was answered. The read cannot have seen that operation or anything after it, so
-   * a mismatch is then a violation.
-   */
+  /** Checks that a read's answer matches some state that the read could have seen. */
   judgeRead(asked: ClientOperation, answer: ReceivedAnswer, isOver: boolean): 'settled' | 'waits' | 'unknown' {
     const { operation, origin, client } = asked;
     this.#waiting.delete(asked);
@@ -520,6 +515,8 @@ export class ReadsOfKilledReplicas {
     const from = before === null ? 0 : Math.ceil(before / 2);
     const wasReadable = this.replay.couldReadReturn(from, operation, answer.result);
     if (wasReadable === true) return 'settled';
+    // No state matches so far, but our replay of the log may be behind. We wait until the log contains an operation
+    // that began after the read was answered. By then, we have replayed every state that the read could have seen.
     const isTold = this.realTime.hasOperationAfter(client, answer.origin) && !this.replay.lacksValues();
     if (!isTold && !isOver) {
       this.#waiting.add(asked);

@@ -227,8 +227,8 @@ export type SequentialModel = {
 
 export type HistoryEvent =
   /**
-   * A client's call. A client may get an answer and make its next call at the same timestamp, so timestamps do not show
-   * the order. `after` then lists the answered operation, which must take effect before this one.
+   * A client's call. The field `after` holds the ids of operations that must take effect before this call. Timestamps
+   * alone are not enough, since a client may get an answer and make its next call at the same timestamp.
    */
   | { readonly type: 'call'; readonly id: number; readonly operation: string; readonly after?: readonly number[] }
   | { readonly type: 'answer'; readonly id: number; readonly result: string };

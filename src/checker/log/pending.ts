@@ -45,16 +45,18 @@ export class ReportTimes {
   }
 
   /**
-   * Remembers the supervisor's latest record. A node that has exited sends no more records. For such a node,
-   * `hasReportedSince` uses the supervisor's records to tell how much time has passed.
+   * Remembers the supervisor's latest record. Its timestamp serves as the clock for nodes that have exited, since those
+   * nodes send no more records of their own.
    */
   recordSupervisorReport(origin: EvidenceRecord): void {
     this.#lastSupervisorReport = origin;
   }
 
   /**
-   * Whether we have all of the node's records up to the time of `before`. We assume so if the node's latest record is
-   * newer than `before` by more than `eventReportDelayMaxMs`. False if the clocks are not comparable.
+   * Whether all records that the node made up to a given moment have reached us. The record `before` gives the moment.
+   *
+   * We assume so once the node's latest record is more than `eventReportDelayMaxMs` past that moment. Returns false if
+   * the clocks are not comparable.
    */
   hasReportedSince(node: NodeId, before: EvidenceRecord): boolean {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;
@@ -220,7 +222,7 @@ export class PendingQuorums {
     if (isCausal) this.#judgeQuorum(claim, true);
   }
 
-  /** Ends the slot's pending quorum check if the value that is now chosen is the one that was applied. */
+  /** Called when a quorum has chosen a value. Ends the slot's pending check if the check was waiting for that value. */
   recordChosenValue({ slot, chosen }: SlotHistory): void {
     if (this.#pending.size === 0) return;
     if (this.#pending.get(slot)?.digest === chosen?.digest) this.#close(slot);
@@ -252,10 +254,9 @@ export class PendingQuorums {
     const seated = configuration.members.map(({ node, disk }) => this.acceptors.acceptorOf(node, disk));
     // We have seen too few votes for the applied value. Before we report a violation, we wait for the members whose
     // votes may still arrive (`silent`).
-    //
-    // The value may have been proposed in several ballots, say 1 and 2. A member that voted in ballot 1 could still
-    // complete a quorum in ballot 2. So we wait for a member unless we have its vote in every one of these ballots.
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
+    // The value may have been proposed in several ballots, and a late vote in any of them could complete a quorum. So a
+    // member is silent if at least one of these ballots lacks its vote.
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));
     const silent = seated.filter(isSilent);

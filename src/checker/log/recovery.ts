@@ -101,9 +101,9 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // A node that was started by hand sets `byHand` in all its boot records. Such a node also sends a boot record without
-  // restarting, when a dashboard attaches. That boot record is built from memory, and may omit records that are on
-  // disk. So we skip the next check for all nodes that were started by hand.
+  // We skip `judgeDurableState` for nodes that were started by hand. These nodes also send a boot record when a
+  // dashboard attaches, and we cannot tell it from a real restart. That boot record is built from memory, so it may
+  // omit records that are on disk.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -138,9 +138,9 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // An acceptor persists a promise as a `log-promised` record, which must survive a restart. Suppose that the record
-  // for ballot 5 is lost, but the disk still has a vote in ballot 5. `recordBoot` counts a vote as a promise, so it
-  // notices nothing. We report that case here.
+  // A disk must not lose a `log-promised` record. `recordBoot` reports most such losses, but it counts a vote as a
+  // promise. So it misses a lost promise for ballot 5 if the disk still has a vote in ballot 5 or higher. `isImplied`
+  // is true when `recordBoot` has seen nothing wrong, so only then do we check the record itself.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost its promise for ballot ${violations.ballotText(before)}`;
@@ -213,13 +213,9 @@ function judgeVotesOnDisk(
     if (vote === null) continue;
     const order = kept === undefined ? -1 : compareBallots(kept.ballot, vote.ballot);
     const isOther = order === 0 && kept !== undefined && !hasDigest(kept.value, vote.digest, history);
-    // The acceptor voted in this slot. Its disk must therefore hold one of these:
-    //
-    // - the same vote, or a vote at a higher ballot
-    // - the decided value
-    // - a snapshot that covers the slot
-    //
-    // A stored vote with the same ballot but a different value (`isOther`) is always a violation.
+    // The acceptor voted in this slot, so its disk must still hold that vote. A vote at a higher ballot, the decided
+    // value, or a snapshot that covers the slot may take its place. But a stored vote with the same ballot and a
+    // different value (`isOther`) is always a violation.
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);

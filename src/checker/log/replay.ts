@@ -23,8 +23,8 @@ export type ReplayedCommand = {
   readonly command: Command;
   readonly result: string;
   /**
-   * Whether a replica reported that it applied this slot or a later one. False only at the end of a run, for slots that
-   * are chosen but not applied yet.
+   * Whether a replica reported applying this slot or a later one. During a run, the checker replays only slots for
+   * which this is true. When the run ends, it also replays slots that are chosen but that no replica has applied yet.
    */
   readonly isReported: boolean;
   /** The replica that first applied the slot. `origin` is the trace record of that step. */
@@ -63,7 +63,7 @@ type ReplayedSession = {
 /** How many recent operations each session remembers, to detect a sequence number reused for a different operation. */
 const operationsPerSessionMax = 1_024;
 
-/** We can recompute the app's state as of any recent slot. At least this many slots count as recent. */
+/** We can recompute the app's past state for at least this many of the latest slots. */
 const replayableSlotsMin = 256;
 const endSessionOperation = 'end-session';
 const sessionEndedResult = 'session ended';
@@ -151,9 +151,9 @@ export class LogReplay {
   }
 
   /**
-   * Whether this is an "end-session" request for a session that had already ended, with the expected answer. Such a
-   * request is answered without entering the log. It occurs in recordings of version 0.1.0, which let a user end a
-   * session twice.
+   * Whether this request ended a session for the second time and got the answer "session ended". A repeated
+   * "end-session" is answered without entering the log. It occurs in recordings of version 0.1.0, which let a user end
+   * a session twice.
    */
   isRepeatedEnd(session: number, operation: string, result: string): boolean {
     return operation === endSessionOperation && result === sessionEndedResult && this.#ended.has(session);
@@ -204,9 +204,9 @@ export class LogReplay {
     const history = this.slots.findHistory(this.nextSlot);
     if (history === null) return null;
     const { slot, firstAppliedBy, chosen } = history;
-    // The checker runs its own copy of the state machine. It normally executes a slot once a replica reports applying
-    // the slot, but a killed replica may never send that report. So the checker also executes a chosen slot if the
-    // trace has ended or a later slot has been applied.
+    // We normally replay a slot once a replica reports that it applied the slot. A killed replica may never send that
+    // report. So we stop waiting for the report when the trace has ended, or when a later slot has been applied. We
+    // then replay the slot's chosen value.
     const mayPass = this.#isOver || slot < this.highestAppliedSlot();
     const isPassed = firstAppliedBy === null && chosen !== null && mayPass;
     const decided = isPassed ? { ...chosen, node: nodeOfMemberId(chosen.ballot.node) } : firstAppliedBy;

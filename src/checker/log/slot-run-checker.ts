@@ -55,8 +55,8 @@ type SlotRunCheckerOptions = {
   readonly chosen?: (history: SlotHistory) => void;
   readonly protocolChecker: ProtocolChecker;
   /**
-   * Selects the verdict of a dashboard that attached in the middle of a run, and so missed the earlier events. With
-   * `true`, the verdict can still be "no violation seen". With `false`, the verdict is "unknown".
+   * Whether the verdict may be "no violation seen" even though the dashboard attached in the middle of the run and
+   * missed the earlier events. If false, the missed events make the verdict "unknown".
    */
   readonly ignoresEventsBeforeTrace: boolean;
 };
@@ -78,8 +78,8 @@ export class SlotRunChecker {
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
   /**
-   * For each node, the incarnations that were killed before we processed any of their records. We delay the call to
-   * `observeKill` for such an incarnation until we reach its first record.
+   * Kills that we still have to pass to `observeKill`, as a set of incarnations for each node. The news of a kill can
+   * overtake all records of the killed process. We then hold the kill back until we process the first of those records.
    */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */
@@ -200,7 +200,7 @@ export class SlotRunChecker {
       );
   }
 
-  /** Whether the node is hand-started, and we saw no other incarnation of it before `incarnation`. */
+  /** Whether the node was started by hand, and this incarnation is the first one that we have seen. */
   #isFirstLife(node: NodeId, incarnation: number): boolean {
     return this.isByHand && (this.#firstIncarnations.get(node) ?? incarnation) === incarnation;
   }
@@ -348,7 +348,10 @@ export class FaultFreeTime {
   }
 }
 
-/** Mild faults do not count, since a correct cluster answers its clients in time despite them. */
+/**
+ * Whether the network has at most mild faults: loss below 20% and delays below one second. A correct cluster still
+ * answers its clients in time under these conditions.
+ */
 const hasNoNetworkFaults = ({ rules, groups }: FaultSettings): boolean =>
   groups.length === 0 &&
   rules.every(

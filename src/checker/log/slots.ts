@@ -27,7 +27,7 @@ export type Candidate = {
   /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
   lastVote: EvidenceRecord | null;
   /**
-   * The number of votes up to and including `lastVote`. `voters` can grow after the quorum is complete, but a violation
+   * The length of `voters` when `lastVote` was cast. More voters can join after the quorum is complete, but a violation
    * message names only the voters that formed the quorum.
    */
   votesAtLastVote: number;
@@ -59,8 +59,8 @@ type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 /** The `SlotHistory`, with all proposals and votes, is kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * A slot may be applied before we have seen a quorum of its votes, since votes can be reported late. We keep the
- * history of such a slot until this many more slots are applied. That takes a few seconds even at top throughput.
+ * Like `liveSlotsMax`, but for applied slots for which we have not seen a quorum of votes yet. Votes can be reported
+ * late, so we keep these slots longer. Even at top throughput, this limit gives the votes a few seconds to arrive.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
@@ -187,8 +187,8 @@ export function valueTextOf(history: SlotHistory, digest: number): string | null
 
 export class ChosenValues {
   /**
-   * The first slot whose configuration is not known yet: the first unapplied slot plus `window`. A membership change
-   * takes effect only after `window` slots.
+   * We know the configuration of every slot below this one. A membership change takes effect only after `window` slots,
+   * so this bound is `window` slots ahead of the first unapplied slot.
    */
   #configurationsKnownBelow = 0;
 

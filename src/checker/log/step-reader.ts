@@ -272,8 +272,8 @@ function judgeHiddenVotes(
 }
 
 /**
- * Whether a promise may leave out this vote. In an atomic broadcast, a promise for ballot b may omit votes cast in b
- * itself, since b's leader knows its own proposals.
+ * Whether a promise may leave out this vote. In an atomic broadcast, a promise for ballot 5 need not list votes in
+ * ballot 5. The leader that gets the promise made those proposals itself, so it already knows them.
  */
 const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate, promised: Ballot): boolean =>
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
@@ -368,11 +368,11 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Exempts `receiver` from one check for all slots lower than `below`. The check requires that the trace shows the votes
- * for a slot before a node applies the slot.
+ * Allows `receiver` to apply slots even if the trace does not show their votes yet. `below` is the first slot that this
+ * permission does not cover.
  *
- * The exemption is needed if `receiver` learned the decisions from a node whose trace records are lost. The votes may
- * then reach the checker late.
+ * Causal order normally ensures that we see the votes first: each receiver's record waits for the sender's record. But
+ * if the sender's record is lost, the receiver's record cannot wait for it, and may overtake the votes.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

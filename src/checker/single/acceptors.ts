@@ -32,8 +32,8 @@ export type AcceptorHistory = {
     readonly origin: EvidenceRecord;
   } | null;
   /**
-   * The latest step in which the acceptor replaced its promise on disk with a lower one. We report that write as a
-   * violation. If the same step also sends the lower promise, we do not report it again.
+   * The latest step in which the acceptor replaced its promise on disk with a lower one, which is a violation. The same
+   * step may also send the lower promise. We remember the step so that we report only one violation for it.
    */
   lastViolatingStep: EvidenceRecord | null;
 };

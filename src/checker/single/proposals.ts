@@ -241,10 +241,10 @@ export function judgeReceivedDecision(
   violations.addMissingEvent('learned-means-chosen', text, evidence(firstDecision?.origin ?? origin, known), second);
 }
 
-// Safe-at (Paxos Made Simple, P2c): a proposer may propose a value only if the promises that it received allow the
-// value. There must be a phase-1 quorum of promises for which one of these holds:
-// - No promise lists an accepted proposal.
-// - The listed proposal with the highest ballot has this value.
+// Safe-at (Paxos Made Simple, P2c): to propose a value v, a proposer needs promises from a phase-1 quorum. If these
+// promises list accepted proposals, v must be the value of the proposal with the highest ballot. If they list none, any
+// v is allowed.
+//
 // The rule relies on truthful promises, so a promise that hides an accepted proposal is a violation, too.
 
 type PromiseMessage = Extract<Message, { type: 'promise' }>;

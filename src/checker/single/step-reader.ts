@@ -250,8 +250,9 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // The acceptor has restarted since it sent this message, and it found no record for this decree on its disk. We
-      // note that it restarted without a promise, so that the check below can compare that state with the message.
+      // The acceptor sent this message and later restarted with nothing on its disk for this decree. We record
+      // "restarted without a promise", so that `judgeUnreportedBallot` can tell whether the acceptor forgot the
+      // message's ballot.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });

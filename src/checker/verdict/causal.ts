@@ -2,14 +2,16 @@
  * Puts the nodes' trace records into causal order. Records arrive out of order: a learner's record of counting a vote
  * may come 50 ms before the acceptor's record of sending that vote.
  *
+ * The ordering rules:
  * - The records of one process are ordered by sequence number.
  * - The record of receiving a message waits for the record of sending it.
  * - The records of a restarted node wait for all records of its previous process, unless the two processes ran at the
  *   same time.
- * - A node that was started by hand may not report to us. We wait for its records only while it is reporting.
  *
- * A process may send a message and be killed before it reports doing so. The record of sending will then never arrive.
- * Once we know of the exit, we stop waiting, and pass on the receiver's record with the flag `senderLost`.
+ * Some records never arrive:
+ * - A node that was started by hand may not report to us. We wait for its records only while it is reporting.
+ * - A process may be killed after it sends a message, but before it reports the sending. Once we know of the exit, we
+ *   pass on the receiver's record with the flag `senderLost`.
  *
  * We also track which later records depend on a lost record, so that the checker does not mistake the loss for a bug.
  */
@@ -65,8 +67,8 @@ type IncarnationRecords = {
   /** The incarnations that are waiting for a record from this one. */
   blockedIncarnations: IncarnationRecords[];
   /**
-   * Set if this incarnation may have been affected by a step that `node` never reported. `sequence` is the number of
-   * the first affected record.
+   * Set if a step that is missing from the trace may have affected this incarnation. `node` is the node that took the
+   * missing step. `sequence` is the number of this incarnation's first affected record.
    */
   lostCause: { readonly sequence: number; readonly node: NodeId } | null;
 };
@@ -239,9 +241,10 @@ export class CausalOrder {
   }
 
   /**
-   * The disk of a restarted node may depend on a step that is missing from the trace. Returns the node that took the
-   * missing step, or null. Either the restarted node took the step itself, or another node's step influenced it through
-   * messages before the restart.
+   * Checks whether the disk of a restarted node may depend on a step that is missing from the trace. Returns:
+   * - the restarted node, if it may have written to its disk without reporting the write
+   * - the node that took a missing step, if that step affected the restarted node before the restart
+   * - null otherwise
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -304,18 +307,15 @@ export class CausalOrder {
     return isLost ? null : sender;
   }
 
-  /**
-   * Yields the node's earlier incarnations (process lifetimes), newest first.
-   *
-   * We stop after an incarnation from which we have already passed a record to the listener. That record had to wait
-   * until all older incarnations were finished, so the older ones have no records left.
-   */
+  /** Yields the node's earlier incarnations (process lifetimes), newest first. Skips old ones that are finished. */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;
     for (let incarnation = stream.incarnation - 1; incarnation >= first; incarnation--) {
       const before = this.#stream(stream.node, incarnation);
       if (stream.concurrentIncarnations.includes(before)) continue;
       yield before;
+      // An incarnation's first record is delivered only after all records of older incarnations. So if `before` has
+      // delivered a record, the older incarnations have no records left.
       if (before.nextDeliverySequence > 0) return;
     }
   }

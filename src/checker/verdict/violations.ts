@@ -82,8 +82,8 @@ export class Violations {
   }
 
   /**
-   * Sets the function that `followsLostStep` uses. If a record follows a step that a killed node never reported,
-   * `lostBefore` must return that node. Otherwise it must return null.
+   * Sets the lookup behind `followsLostStep`. Given a record, the lookup returns the killed node whose unreported step
+   * causally precedes the record, or null if there is no such node.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;

@@ -11,12 +11,11 @@ export function exitOnFatalError(): void {
   terminalDescriptors = [0, 1, 2].filter(isatty);
   process.on('uncaughtException', exitWithError);
   process.on('unhandledRejection', exitWithError);
-  // We remember the first failed write to standard output, since the stream does not keep the error.
-  //
-  // While a cluster is running, it has its own error listener, which stops the nodes before exiting. So we exit here
-  // only if ours is the only listener.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    // The stream does not keep its errors, so we remember the first one.
     stdoutError ??= error;
+    // A running cluster adds a second error listener, which stops the nodes and then exits. We leave the exit to that
+    // listener if it exists.
     if (process.stdout.listenerCount('error') === 1) exitOnOutputError(error, signalExitCodes.SIGPIPE);
   });
   // Ignore errors on stderr, such as a closed pipe. The output that the user asked for goes to stdout and can still be

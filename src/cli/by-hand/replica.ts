@@ -213,8 +213,8 @@ export type ReplicaOutput = {
 };
 
 /**
- * A replica prints a hash of its executed commands after slots 1, 3, 5, ..., unless the slot holds a no-op. The user
- * can compare these hashes to see that the replicas agree.
+ * A replica prints a hash of its executed commands after every second slot (1, 3, 5, ...), so that the user can see
+ * that the replicas agree. It prints no hash after a slot that holds a no-op.
  */
 const slotsPerHistoryHash = 2;
 
@@ -247,7 +247,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
         'Start all replicas with the same version',
     ];
   };
-  /** The ballot that this replica has promised in the current election. Null once that ballot has won. */
+  /** The ballot of the candidate that this replica supports with a promise. Null once the election is won. */
   let candidate: Ballot | null = null;
   /** This replica's disk id; null until it has started. */
   let disk: string | null = null;
@@ -305,8 +305,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     }
   };
   /**
-   * Returns a line that announces the winner of an election. This replica has promised the ballot `candidate`. A
-   * heartbeat or an accept message with that ballot shows that the ballot has won.
+   * Returns a line that announces the new leader when the candidate that this replica supports has won. Only a leader
+   * sends heartbeats and accept messages, so either message with the candidate's ballot proves the win.
    */
   const newLeaderLines = (input: Input): string[] => {
     if (candidate === null || input.type !== 'message') return [];
@@ -342,9 +342,10 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 }
 
 /**
- * Returns the line that lists the members. For the first configuration, the line normally begins with "all members are
- * running". Pass `isTold` to omit those words if this replica cannot know who is running. That is the case if the
- * replica read the list from its disk, or is not a voting member.
+ * Returns the line that lists the members.
+ *
+ * `isTold` means that this replica knows the list only second-hand: it read the list from its disk, or it is not a
+ * voting member. The replica then cannot know who is running, so the line does not claim "all members are running".
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;

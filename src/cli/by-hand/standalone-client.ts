@@ -157,8 +157,8 @@ export type AnsweredRequest = {
 export type ClientListener = {
   onAnswered(answer: AnsweredRequest): void;
   /**
-   * Called when a replica does not answer and the client tries another one. Called at most once per silent replica,
-   * until the client gets an answer.
+   * Called when a replica does not answer and the client tries another one. Further timeouts of the same replica cause
+   * no call until the client has received an answer again.
    */
   onFailover(from: NodeId, to: NodeId): void;
   /** Called if the operation cannot be sent. */

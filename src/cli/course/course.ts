@@ -50,7 +50,7 @@ export type ValueFeed = {
   handleEffects(effects: readonly Effect[]): void;
 };
 
-/** We stop reading standard input while the undecided values are at this count or this total size. */
+/** Limits on the number and total size of undecided values. At either limit, we pause reading standard input. */
 const undecidedValuesMax = 16_384;
 const undecidedBytesMax = 4 * 1024 * 1024;
 

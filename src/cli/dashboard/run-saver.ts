@@ -173,7 +173,10 @@ type PlayedRun = {
   readonly openedTarget: HomeTarget | null;
 };
 
-/** Creates the preset. `changes` contains the settings that were changed only for this run. */
+/**
+ * Returns the text of a new preset: the preset that the run was opened from, plus the faults that the user caused by
+ * hand. `changes` lists the settings that were overridden for this run; the new preset includes them.
+ */
 async function presetWithManualFaults(
   { records, userRequests, openedTarget }: PlayedRun,
   { presetsFolder }: Installation,
@@ -227,8 +230,8 @@ function writeOverrides(document: Document, changes: readonly string[]): void {
 
 type PresetClock = {
   /**
-   * Converts a record's timestamp to the `at` time of a fault in a preset. That time counts from the moment when all
-   * nodes are ready, and leaves out the stretching by slow motion.
+   * Converts a record's timestamp to the `at` time of a fault in a preset. In a preset, time starts when all nodes are
+   * ready, and runs at normal speed. So 10 seconds in tenfold slow motion count as 1 second.
    */
   toPresetMs(atMs: number): number;
   paceAt(atMs: number): PaceName;

@@ -169,7 +169,8 @@ async function runTest(
     async runAttempt(count) {
       const opening = shouldStop() ? null : prepared.startTest(test.name, count);
       if (opening === null) return null;
-      removeRecording(); // The recording of the previous attempt is deleted, since only the last attempt counts.
+      // Deletes the recording of the previous attempt, since only the last attempt counts.
+      removeRecording();
       const cluster = await opening;
       const result = await runAttempt(cluster, { recording: recordingPath, whenInterrupted, isConclusiveCause });
       kept = result.recording;
@@ -246,7 +247,7 @@ type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime 
 
 /**
  * We blame a failure on the machine only if other software kept the machine busy for longer than this. A shorter delay
- * is too brief to make one node give up on another, so it cannot explain a failure.
+ * does not trigger the nodes' timeouts, so it cannot explain a failure.
  */
 const toleratedBusyMs = 1_500;
 const busyRetriesMax = 3;

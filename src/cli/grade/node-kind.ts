@@ -27,7 +27,7 @@ const nodeTests = {
 
 const timeLimitMs = 15_000;
 /**
- * Reasons for failing a test that may mean only that the program was slow. `late` is a timeout. `nothing-lost` and
+ * Causes of failure that a correct but slow program can also produce. `late` is a timeout. `nothing-lost` and
  * `right-sum` check each node's state at the end of the run, when a slow node may not have caught up yet.
  */
 const slownessViolations: readonly Attempt['cause'][] = ['late', 'nothing-lost', 'right-sum'];
@@ -79,15 +79,12 @@ export function createNodeSubmissionKind(
   };
 }
 
-/**
- * Returns the path of each submission's program. There are two cases with --bin:
- * - The submissions are folders. Then `bin` is the name of the program in each folder.
- * - The shell expanded a glob, so `--bin *.py` became `--bin a.py b.py c.py`. Then `bin` is a.py, and the other
- *   programs arrive as `submissions`.
- */
+/** Returns the path of each submission's program. `bin` is the value of --bin. */
 export function programPaths(bin: string | undefined, submissions: readonly string[]): readonly string[] {
   if (bin === undefined) return submissions;
   const areFolders = submissions.length > 0 && submissions.every(isFolder);
+  // With folders, `bin` names the program in each folder. Otherwise we assume that the shell expanded `--bin *.py` to
+  // `--bin a.py b.py c.py`. Only a.py arrives as `bin`, so we put it back in front of the others.
   return areFolders ? submissions.map((folder) => join(folder, bin)) : [bin, ...submissions];
 }
 

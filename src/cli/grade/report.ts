@@ -30,8 +30,8 @@ export const countPassed = ({ results }: Grade): number =>
   [...results.values()].filter(({ state }) => state === 'passed').length;
 
 /**
- * Whether every test either passed or got no result because the machine was too busy. This is also true if all tests
- * passed, so call it only for a submission that did not pass them all.
+ * For a submission that did not pass all tests: whether a busy machine is the only reason. The caller must rule out a
+ * submission that passed all tests, for which this function also returns true.
  */
 export const isInconclusive = ({ problem, results }: Grade): boolean =>
   problem === null && [...results.values()].every(({ state }) => state === 'passed' || state === 'too busy');

@@ -14,12 +14,7 @@ const faultsWanted = 4;
 
 /**
  * Returns lines that suggest a harder test: the user's own command line (`words`) plus options that inject faults.
- *
- * Returns no lines if the run was already hard enough:
- * - A partition, pause or restart occurred.
- * - The user asked only for latency or loss, without `--nemesis`, and the run had latency or loss.
- *
- * If the user passed `--nemesis` but none of its faults occurred, we always make a suggestion.
+ * Returns no lines if the run was already hard enough.
  */
 export function harderTestLines(
   words: readonly string[],
@@ -27,6 +22,8 @@ export function harderTestLines(
   { hasNemesisFired, hasUsedNetwork }: SeenFaults,
 ): readonly string[] {
   const hadDelays = rules.length > 0 && (nodes > 1 || hasUsedNetwork);
+  // The run was hard enough if a partition, pause or restart occurred. Latency or loss is enough, too, but only if the
+  // user did not ask for more with `--nemesis`.
   if (hasNemesisFired || (hadDelays && nemesis.length === 0)) return [];
   const possible = nemesis.filter((name) => nodes > 1 || name !== 'partition');
   const faults = possible.length > 0 ? possible : [nodes > 1 ? 'partition' : 'kill'];

@@ -80,8 +80,8 @@ export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFin
 
 export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
   const { checked, notChecked } = verdict;
-  // A property that is missing from `verdict.violations` was not violated. The list may be truncated, but it always
-  // keeps the first violation of each property.
+  // The state of a property that has no entry in `verdict.violations`. Even a truncated list keeps the first violation
+  // of each property, so no entry means that the checker found no violation.
   const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
   const words = propertySentencesOf([...checked, ...notChecked]);
   const judged = checked.map((property): PropertyFinding => {

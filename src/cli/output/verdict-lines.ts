@@ -36,7 +36,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     ...evidence.map(({ atMs, text: shown }) => `  ${(atMs / 1000).toFixed(3)} s: ${shown}`),
   ]);
   const unchecked = notChecked.length === 0 ? [] : [`not checked: ${notChecked.join(', ')} (${notCheckedReason})`];
-  // Leaves out `noReasonFoundText` if we print a violation, which may well be the reason.
+  // A violation may well explain why the run is stuck. So if we print one, we omit `noReasonFoundText`.
   const hasNoReason = result.stuck === null || (verdict.state === 'violated' && result.stuck === noReasonFoundText);
   const reason = hasNoReason ? [] : [`why: ${result.stuck}`];
   printLines(
@@ -66,8 +66,8 @@ export const nothingCheckedText = 'safety was not checked: only statistics were 
 export const notCheckedReason = 'the recording has too little detail, or the property does not apply to this run';
 
 /**
- * Formats a check the way the course's own script does, as either OK or Failed. So a check without a clear result is
- * shown as Failed.
+ * Formats the result of a check like the course's own script, which knows only "OK" and "Failed!". We therefore print
+ * "Failed!" for an unclear result, too.
  */
 function courseCheckText({ name, state, text }: LearnerOutputCheck): string {
   return `${name}: ${state === 'OK' ? 'OK' : 'Failed!'} (${text})`;
