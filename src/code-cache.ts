@@ -20,8 +20,8 @@ const cacheFilesMax = 12;
  */
 const cacheSaveDelayMs = 10_000;
 /**
- * Several paxos-tui commands share a cache file, and some run more code than others. We overwrite the file only if our
- * cache is larger by this factor, so the file ends up with the most complete cache.
+ * We overwrite the cache file only if our cache is at least 10% larger. Several paxos-tui commands share the file, and
+ * a command that runs little code should not replace a more complete cache.
  */
 const worthwhileGrowth = 1.1;
 

@@ -1,11 +1,11 @@
 /**
- * Runs the Paxos programs that students write for the multicast course (docs/multicast.md), so that they can be tested
- * and graded. The commands `host --course` and `grade` use this feature. The command `course` does not: it runs our own
- * nodes in the course's roles (src/cli/course).
+ * Tests and grades the Paxos programs that students write for the multicast course (docs/multicast.md). This folder
+ * implements `paxos-tui host --course` and `paxos-tui grade`. For `paxos-tui course`, which runs our own nodes instead
+ * of a student's, see src/cli/course.
  *
- * Read plan.ts (the settings of a run) first, then folder.ts and conf.ts (a submission), then session.ts (the run).
- * All datagrams pass through a relay process: relay.ts starts it, relay-main.ts is its program, and frames.ts is the
- * format between the two.
+ * Read plan.ts (the settings of a run) first, then folder.ts and conf.ts (a submission), then session.ts (the run). All
+ * datagrams pass through a relay process: relay.ts starts it, relay-main.ts is its program, and frames.ts is the format
+ * between the two.
  */
 export { readCourseFolder } from './folder.js';
 export { type CoursePlan, harnessClusterPlan, randomValues } from './plan.js';

@@ -19,8 +19,9 @@ export type ProgramAddress = {
 };
 
 /**
- * Returns the address on which a program listens. The relay must listen there too, because it has to receive everything
- * that the program sends. For example, a proposer sends to its own address to reach the other proposers.
+ * Returns the multicast address of a program's own role. The program both listens and sends there: for example, a
+ * proposer sends to this address to reach the other proposers. The relay has to forward those messages, so the relay
+ * listens on this address, too.
  */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
@@ -37,9 +38,8 @@ export type RelayEvent =
   /** The node's process now listens on its multicast address. */
   | { readonly type: 'listens'; readonly node: NodeId }
   /**
-   * The relay (the process that forwards all datagrams) could not bind the port on which this node listens. A node uses
-   * that same port to send to the other nodes of its role, for example from proposer to proposer. The relay cannot
-   * receive these messages, so they are lost.
+   * The node's messages to its own role (say, from proposer to proposers) will be lost. The node sends them to the same
+   * multicast port that it listens on. The relay must share that port to pick them up, but failed to bind it.
    */
   | { readonly type: 'deaf'; readonly node: NodeId }
   /** Datagrams for this node were dropped, since its program did not read them in time. */

@@ -29,10 +29,10 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Receives the program's multicasts to its own role, such as a proposer's messages to all proposers.
+   * Receives the messages that the program sends to its own role, for example from a proposer to all proposers.
    *
-   * This socket needs the same port as the program. If we bound the port first, a program that does not enable port
-   * sharing could not bind. So the field is null until the program is listening.
+   * This socket shares the program's port, and is null until the program is listening. The program must bind first:
+   * unless it enables port sharing, it cannot bind a port that we already hold.
    */
   ownRoleSocket: Socket | null;
   /** The source address of the program's latest datagram. Unicast replies to the program go there. */
@@ -50,12 +50,11 @@ const pollIntervalMs = 40;
 /** If the system does not list open sockets, we assume that a program needs this long to start listening. */
 const assumedStartDurationMs = 1_500;
 /**
- * Flow control. A program's receive buffer holds only about 200 small datagrams, so we queue the rest of a burst. A
- * program then loses datagrams only if it stops reading.
- * - `socketCapacityMax`: how many datagrams we may send before we check again how full the buffer is.
- * - `socketBufferBytesMax`: how full we let the buffer get.
+ * The most datagrams that we send to a program before we check again how full its receive buffer is. The buffer holds
+ * only about 200 small datagrams, so we queue the rest of a burst. A program that keeps reading loses no datagrams.
  */
 const socketCapacityMax = 60;
+/** We fill a program's receive buffer up to this many bytes. */
 const socketBufferBytesMax = 100_000;
 /** Even a tiny datagram takes up this many bytes of a socket's receive buffer. */
 const datagramBytesMin = 768;
@@ -112,12 +111,10 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   socket.addMembership(program.group);
   const roleIndex = groupNames.indexOf(name);
   socket.on('message', (bytes, { address, port }) => {
-    // The relay also receives the datagrams that it forwards itself. They come from `proxyPorts`, and we ignore them.
-    //
-    // Any other datagram normally comes from `program`, because each program has its own relay sockets. But another
-    // program may have seen this socket's address in a message, and may reply to it. So we first try to identify the
-    // sender by its source port.
+    // Ignore datagrams that the relay itself has forwarded.
     if (proxyPorts.has(port)) return;
+    // We opened this socket for `program`, so `program` is normally the sender. But another program may have learned
+    // the address from a message and replied to it. We recognize that case by the source port.
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
     const sender = programs.get(from);
@@ -254,7 +251,7 @@ function bindSocket(
     });
     socket.bind({ ...at, exclusive: true }, () => {
       socket.removeAllListeners('error');
-      socket.on('error', () => {}); // An error means that a datagram could not be sent, and thus is lost.
+      socket.on('error', () => {}); // A send error only means that one datagram is lost, so we ignore it.
       raiseSocketBuffers(socket);
       resolve(socket);
     });
@@ -306,9 +303,11 @@ type UdpListener = {
 
 /**
  * Options for a socket that shares its port with a program's socket. Sharing works only if both sockets set the same
- * option. A program may choose SO_REUSEADDR or SO_REUSEPORT, so we set both. On macOS, Node.js refuses `reusePort`.
+ * option. A program may choose SO_REUSEADDR or SO_REUSEPORT, so we set both where we can.
  *
- * Node.js before 22.12 lacks `reusePort`. For those versions, a Perl script opens the sockets (`inheritedSockets`).
+ * `reusePort` is not always available:
+ * - On macOS, Node.js refuses the option, so we leave it off.
+ * - Node.js before 22.12 lacks the option, so a Perl script opens the sockets instead (`inheritedSockets`).
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 

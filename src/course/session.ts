@@ -274,14 +274,14 @@ class CourseSession {
       commandArguments,
       folder: this.#folderOf(name),
       encoding: 'latin1',
-      // The program under test may be our own Paxos implementation from the course kit. Its nodes normally derive their
-      // cluster id from their multicast addresses. But we give each node different addresses, so they take the id from
-      // PAXOS_RUN instead.
+      // PAXOS_RUN is for the case that the tested program is our own Paxos implementation. That program normally
+      // derives its cluster id from the multicast addresses. Here each node gets different addresses, so the nodes need
+      // PAXOS_RUN to agree on one id.
       environment: { PAXOS_RUN: this.#run.runId },
       onOutput: (lines) => this.#handleOutput(node, lines),
     });
     if (role === 'clients') {
-      this.#recordUp(node); // A client counts as up at once, since it might never listen on a port.
+      this.#recordUp(node); // Do not wait for a client to listen on a port: it might never do so.
       await this.#writeValues(node, program, values);
       return null;
     }

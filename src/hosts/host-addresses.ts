@@ -58,11 +58,10 @@ const ethernetMtu = 1_500;
 const udpHeaderBytes = 28;
 
 /**
- * Returns a function that gives the maximum datagram size for an address.
+ * Returns a function that gives the maximum datagram size for a destination address.
  *
- * Some networks drop IP fragments, so a datagram to another host must fit the MTU. `ways` lists the local addresses
- * from which we send to other hosts. Each address belongs to a network interface, and we use the smallest of their
- * MTUs.
+ * Some networks drop IP fragments, so a datagram to another host must fit the MTU. We use one MTU for all other hosts:
+ * the smallest among our outgoing network interfaces. `ways` holds the local IP addresses of those interfaces.
  */
 export function createPathMtuLookup(ways: readonly string[]): HostAddresses['pathMtuTo'] {
   const frameBytes = Math.min(ethernetMtu, ...ways.map(interfaceMtu)) - udpHeaderBytes;

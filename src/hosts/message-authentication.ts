@@ -2,20 +2,30 @@
  * Authenticates datagrams between hosts with the Poly1305 tag of ChaCha20-Poly1305 (RFC 8439). The content is not
  * encrypted.
  *
- * Each process picks 16 random bytes when it starts: its incarnation id. An authenticated datagram has these fields:
- * 'PS' (2 bytes), the version (1), the tag (16), the sender's incarnation id (16), the datagram's number (6), the
- * receiver's incarnation id (16), the index of this part (1), the number of parts (1), and the content. The tag covers
- * everything after it. Content that is too long for one datagram is split into parts.
+ * Each process picks a random "incarnation id" when it starts. A datagram has this layout:
  *
- * - Reusing a key and nonce would let an attacker forge tags. So each process has its own ChaCha20 key: the HMAC of its
- *   incarnation id under the cluster's key.
- * - The nonce is the datagram's number, which only increases: a resent message is a new datagram. It takes years to use
- *   up all 6-byte numbers; after that, sending throws.
- * - The tag is not truncated. The chance of guessing the tag of a 64 KB datagram is below 2^-90.
- * - A receiver accepts only datagrams addressed to its current incarnation id. To ask for that id, a sender sets the
- *   receiver's incarnation id and the number of parts to zero.
- * - A receiver accepts each datagram number only once per sender incarnation id, so replayed datagrams have no effect.
- * - A receiver remembers an incarnation id only after a correct tag, so that strangers cannot fill its memory.
+ *     bytes  field
+ *         2  'PS'
+ *         1  protocol version
+ *        16  tag, which covers all fields below
+ *        16  sender's incarnation id
+ *         6  datagram number
+ *        16  receiver's incarnation id
+ *         1  index of this part (long content is split over several datagrams)
+ *         1  number of parts
+ *      rest  content
+ *
+ * Forgery: reusing a key and nonce would let an attacker forge tags. So each process has its own ChaCha20 key, the HMAC
+ * of its incarnation id under the cluster's key. The nonce is the datagram number, and even a resent message gets a new
+ * number. The numbers last for years; after that, sending throws. The tag is not truncated, so the chance of guessing
+ * it is below 2^-90 for a 64 KB datagram.
+ *
+ * Replay: a receiver accepts a datagram only if it carries the receiver's current incarnation id. The receiver also
+ * accepts each datagram number only once per sender incarnation.
+ *
+ * First contact: a sender must first ask for the receiver's incarnation id. The request is a datagram in which that id
+ * and the number of parts are zero. A receiver remembers a sender only after a correct tag, so that strangers cannot
+ * fill its memory.
  */
 import { createCipheriv, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
@@ -190,9 +200,10 @@ export const hasOtherProtocolVersion = (bytes: Uint8Array): boolean =>
 const hasMagic = (bytes: Uint8Array): boolean => bytes[0] === magic[0] && bytes[1] === magic[1];
 
 /**
- * If the datagram is a request for our incarnation id, returns the sender's incarnation id; otherwise null. We do not
- * authenticate the request. A node with the wrong key needs our answer to notice that the keys differ and warn its
- * user.
+ * Recognizes a datagram that asks for our incarnation id. Returns the requester's own id, or null for other datagrams.
+ *
+ * We do not check the tag, because even a node with the wrong key should get an answer. That node will fail to verify
+ * the answer, and can then warn its user that the keys differ.
  */
 export function requesterIncarnationId(bytes: Buffer): Buffer | null {
   const isQuestion =

@@ -100,7 +100,7 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const messageAuthentication = createMessageAuthentication(options.key);
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
-  // `turn` selects the entry of `peers` that a new sender replaces once the list is full.
+  // When `peers` is full, a new sender replaces an earlier one. `turn` picks the entry to replace, round-robin.
   // `received` counts incoming datagrams.
   let [turn, received] = [0, 0];
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
@@ -206,8 +206,8 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
     const peer = peers[peerIndex] as Peer;
     const { incarnationId: theirs, recipientIncarnation, sequenceNumber, partIndex, partCount, payload } = sealed;
     if (recipientIncarnation !== 'this') {
-      // The datagram does not name our current incarnation id (a random id, new at each start). We drop it, and tell
-      // the sender which id to use.
+      // The datagram is not addressed to our current incarnation id (a random id, new at each start), so we drop it. We
+      // reply with a greeting, addressed to the sender's id (`theirs`). The sender learns our id from the greeting.
       greet({ ...peer, incarnationId: theirs });
       if (recipientIncarnation === 'earlier') refuse('earlier start');
       return;

@@ -100,7 +100,8 @@ class ClusterClient implements Client {
     const { lastCommand } = this.connection;
     if (lastCommand !== null && this.requests.canEndSession) {
       const ended = this.requests.send(this.connection, lastCommand, sessionEndTimeoutMs, undefined, null);
-      await ended.catch(() => {}); // If this fails, the session stays open, and the replicas keep its last results.
+      // Ending the session may fail. The replicas then just keep the session and its last results.
+      await ended.catch(() => {});
     }
     this.requests.rejectAll('the client was closed');
     await this.connection.close();

@@ -143,8 +143,8 @@ export interface ConnectOptions extends RequestOptions {
   /** The key file, if the replicas run on several hosts. */
   readonly key?: string;
   /**
-   * The application that the replicas run. If a replica runs on this host, its application is the default. Otherwise
-   * the default is `chat`, and you must set this option for any other application.
+   * The application that the replicas run. If a replica runs on this host, the application is detected automatically.
+   * Otherwise the default is `chat`.
    */
   readonly app?: 'kv' | 'chat' | 'bank' | 'register' | 'custom';
 }

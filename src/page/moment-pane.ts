@@ -42,7 +42,7 @@ export function showNodes(moment: PastMoment, earlier: PastMoment, selected: Nod
     .filter((node) => !isShort(node))
     .map((node) => {
       const own = hasClientRow(node) ? clientCells : cells;
-      // If a client has fewer cells than the table has columns, its first cell spans the spare ones.
+      // A client's row may have fewer cells than the other rows. Its first cell is then widened to fill the row.
       const span = own.length < cells.length ? cells.length - own.length + 1 : null;
       return create(
         'tr',

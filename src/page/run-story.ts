@@ -24,8 +24,8 @@ export type RunStory = {
   readonly diagramNames: DiagramNames;
   readonly rows: readonly DiagramRow[];
   /**
-   * For each row of the diagram, an event number. Selecting the row shows the state of the nodes after that event.
-   * The number is the highest in this row or any row above it, so the numbers never decrease.
+   * For each row of the diagram, the highest event number in that row or any row above it. Selecting a row shows the
+   * state of the nodes after this event.
    */
   readonly rowEvents: readonly number[];
   readonly arrows: readonly Arrow[];

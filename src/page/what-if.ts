@@ -38,8 +38,8 @@ const recordsAfterChangeMax = 10_000;
 export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   const [run] = recorded;
   if (run?.kind !== 'run' || run.program !== 'simulation') return null;
-  // A `sim` recording of version 0.1.0 names the preset's `pace`, although the run used its `headlessPace`. So we
-  // replay at both speeds, and keep the one that reproduces more of the recording.
+  // We cannot be sure at which speed the run was simulated: version 0.1.0 of `sim` ran at `preset.headlessPace`, but
+  // recorded `preset.pace`. So we replay at both speeds, and keep the one that reproduces more of the recording.
   const paces = [run.preset.headlessPace ?? 'full', run.preset.pace];
   const [best] = paces
     .map((pace) => ({ pace, equalCount: countEqualRecords(run, pace, recorded) }))

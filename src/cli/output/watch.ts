@@ -96,13 +96,10 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // This recording was cut off. If the cut came while the nodes were shutting down, a successful run can look
-      // unfinished. So we use the result from before the shutdown (`beforeEnd`) if it was a success, unless something
-      // failed afterwards.
-      //
-      // A missed deadline should not count as such a failure. So we ask for the state at time 0, when no deadline has
-      // passed yet.
+      // The recording was cut off, perhaps during the final shutdown. That can make a successful run look unfinished.
+      // `inTime` tells whether the run really failed. Passing time 0 ignores deadlines, since none has passed by then.
       const inTime = expectation.state(0);
+      // If the run had succeeded before the shutdown and has not failed since, use the result from before the shutdown.
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
     },
@@ -115,9 +112,9 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // `beforeEnd` should hold the run's result from just before the final shutdown. A shutdown appears as a series
-        // of `ending` records, one for each node that is asked to stop. Stopping nodes in mid-run produces such a
-        // series, too, and we cannot know yet which series is the last. So each new series overwrites `beforeEnd`.
+        // Save the run's result in `beforeEnd` whenever nodes are asked to stop (one `ending` record per node). We
+        // cannot tell yet whether this is the final shutdown or a stop in mid-run. If it is a stop in mid-run, the
+        // final shutdown will overwrite the saved result.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -136,7 +133,7 @@ export function watchSession(
   return watch;
 }
 
-/** Returns the first of the two results that meets the expectation. If neither does, returns `before ?? now`. */
+/** Keeps the earlier result, unless there is none or only the new result meets the expectation. */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 

@@ -27,8 +27,8 @@ export async function replayRecording(
 /** Number of records that are printed and checked per batch. In a live run, a worker sends batches of the same size. */
 const recordsPerBatch = 500;
 /**
- * Maximum number of records that `TeardownDetector` buffers. The final shutdown produces fewer, so more records mean
- * that the run went on.
+ * If more than this many records follow a request to stop a node, `TeardownDetector` concludes that the run went on. A
+ * final shutdown never produces that many records.
  */
 const heldRecordsMax = 20_000;
 /** Limit on the output that is buffered for a slow consumer. Above it, we pause reading the recording. */
@@ -102,9 +102,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // A request to stop a node may be the start of the final shutdown, or may come in mid-run. To find out, we collect
-    // the following records in `#held`, and give up if there are more than `heldRecordsMax`. If the recording ends
-    // while we are still collecting, the request began the final shutdown. A truncated recording proves nothing.
+    // If we are still holding records when the recording ends, the last request to stop nodes was the final shutdown.
+    // The exception is a truncated recording, where the run may have gone on after the cut.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

@@ -92,9 +92,9 @@ class DecisionSearch {
   }
 
   /**
-   * Like `fold`, but the record is not used to explain why the run was blocked (`#finalReason`). Call this for the
-   * `end` record that we add to a truncated recording. If `#finalReason` saw that record, it would mistake the most
-   * recent stop of a node for the final shutdown.
+   * Passes a record to the checkers only. Use this instead of `fold` for the artificial `end` record that we append to
+   * a truncated recording. `fold` would also pass it to `#finalReason`, which would wrongly conclude that the run had
+   * ended with a regular shutdown.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);

@@ -108,8 +108,10 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 }
 
 /**
- * Opens the example run for a question of `paxos-tui ask`, shortly before the decisive moment. `withoutRule` says which
- * of the question's `rules` the nodes break, counting from 1. With 0, they run correct Paxos.
+ * Opens the example run for a question of `paxos-tui ask`, shortly before the decisive moment.
+ *
+ * Each question lists the Paxos rules that its answer relies on. `withoutRule` selects a rule to turn off: 1 for the
+ * first rule, 2 for the second, and so on. 0 runs correct Paxos.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,
@@ -200,15 +202,14 @@ export async function openBrokenVersion(text: string, installation: Installation
 }
 
 /**
- * Builds the steps of a gallery file. A comment there describes all commands up to the next comment. So it is shown as
- * a preview, at the end of the step before those commands.
- *
- * The file's opening comment names the rule and the bug, and only its last paragraph describes the first commands. The
- * other paragraphs are left out, since the guide has already named the bug.
+ * Turns a gallery file (a scenario that demonstrates a bug) into the steps of a guide. Each comment in the file
+ * describes the commands below it. The guide shows the comment just before those commands run, as "Coming next: ...".
  */
 function brokenVersionSteps(script: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const previews = script.steps.flatMap(({ comment, eventCount }, index) => {
     const event = script.steps[index - 1]?.eventCount ?? eventCount;
+    // The file's opening comment names the rule and the bug, which the guide has already done. Keep only its last
+    // paragraph, which describes the first commands.
     return (index === 0 ? comment.slice(-1) : comment).map((text) => ({ event, text }));
   });
   const steps = script.steps.map((step) => ({ ...step, comment: [] }));

@@ -202,8 +202,8 @@ export class WebSocketHub {
   }
 
   /**
-   * Sends a batch of records to a viewer, and resolves when the batch is sent. A new viewer first gets the run's past
-   * records. For backpressure, the caller awaits each of those batches. It does not await batches of new records.
+   * Sends a batch of records to a viewer, and resolves when the batch is sent. The journal awaits this promise only
+   * while it sends the run's history to a new viewer, so that the history does not flood the socket.
    */
   async #sendBatch(socket: WebSocket, { lines }: RecordBatch): Promise<void> {
     if (socket.bufferedAmount > viewerBufferBytesMax) {

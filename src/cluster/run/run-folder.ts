@@ -40,11 +40,11 @@ export type RunFolder = {
 };
 
 /**
- * Run folders are named run-PID-KERNELID-RANDOM. The pid is only a hint for people: it cannot identify the owner, since
- * processes in different containers may share a pid.
- *
- * Version 0.1.0 uses run-PID-RANDOM, and deletes folders of that form if no process has the pid. Our longer names do
- * not match that form, so version 0.1.0 leaves our folders alone.
+ * Matches the name of a run folder, in either of two formats:
+ * - run-PID-KERNELID-RANDOM, which we create. KERNELID identifies the machine (see `kernelId`). The pid is only a hint
+ *   for people, since processes in different containers may share a pid.
+ * - run-PID-RANDOM, which version 0.1.0 creates. That version deletes such a folder if no process has the pid. It does
+ *   not recognize the longer format, so it leaves our folders alone.
  */
 const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
 const lockFileName = 'alive';
@@ -104,11 +104,11 @@ export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
 }
 
 /**
- * Returns eight hex digits derived from the kernel's boot id, for use in a run folder's name.
+ * Returns an id for this machine's running kernel: eight hex digits derived from the boot id.
  *
- * To see whether a run is still alive, we test the lock in its folder, which is a Unix socket. But two machines may
- * share the temporary folder, and the other machine's locks always look free. So we trust a lock only if the folder's
- * name has our own digits.
+ * A run folder's name includes this id, because two machines may share the temporary folder. A folder's lock (a Unix
+ * socket) shows whether the run is alive, but only on the machine that took the lock. From any other machine, the lock
+ * always looks free.
  */
 function kernelId(): string {
   const name = machineBootId();

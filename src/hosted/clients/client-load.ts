@@ -174,7 +174,8 @@ export class ClientLoad {
       if (hasChanged) changedMs = nowMs;
       const limitMs = answers.some(({ type }) => type === 'error') ? recoveryTimeoutMs : stableReadsDurationMs;
       if (nowMs - changedMs > limitMs || nowMs - beganMs > unstableReadsTimeoutMs) return;
-      // Report differing answers only once, and only after the second read, since the nodes often agree by then.
+      // Tell the user once that the nodes disagree. Wait until the second read (round 1), because a disagreement in the
+      // first read often goes away by itself.
       if (round === 1 && !isAgreed) {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(
@@ -190,8 +191,8 @@ export class ClientLoad {
 }
 
 /**
- * Whether a node has served the request. "Key does not exist" (error 20) is the result of a read, not a refusal: the
- * node has lost the key, and a retry cannot change the verdict.
+ * Whether the node has served the request, as opposed to refusing it. A read that returns error 20 ("key does not
+ * exist") counts as served. If the node has lost the key, that is a finding, and retrying would not undo it.
  */
 const isServed = (request: MessageBody, answer: MessageBody): boolean =>
   answer.type !== 'error' || (request.type === 'read' && answer.code === 20);

@@ -77,8 +77,9 @@ export class HostedClient {
   readonly #queue: QueuedRequest[] = [];
   readonly #timeouts: TimeoutOptions | null;
   /**
-   * The id of the last request that timed out, or 0 if the program had other traffic during that request. If the answer
-   * to this id arrives during the next request, we suspect that the program is always one answer behind.
+   * The id of the last request that timed out. Used to detect a program that prints each answer only when its next
+   * input arrives: the answer to this id then shows up during our next request. The id is 0 if `#handleTimeout` saw no
+   * sign of that bug.
    */
   #timedOutMessageId = 0;
   #messages = 0;
@@ -193,9 +194,8 @@ export class HostedClient {
   #handleTimeout({ onTimeout, messageCountOf }: TimeoutOptions): void {
     const asked = this.#pending;
     if (asked === null) return;
-    // A common bug is that the program prints each answer only when its next input arrives. Such a program stays silent
-    // after our request, until another message reaches it. So we suspect the bug only if our request was the last
-    // message that the program received or sent (`isAlone`).
+    // A common bug is that the program prints each answer only when its next input arrives. We suspect this bug only if
+    // the program has been idle since our request: it has received nothing else, and has sent nothing.
     const isAlone = messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     onTimeout(asked.target, asked.isOneRequestBehind);

@@ -72,12 +72,12 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    // `bursts` says whether this link is in a burst of message loss, according to `faultSettings`. Client messages
-    // follow `#clientFaults` instead, so we do not apply `bursts` to them.
     const delaysMs = drawDeliveryDelays(
       settings,
       paces.full,
       copy,
+      // Bursts of message loss are computed from `faultSettings`. Client messages have separate fault settings, so the
+      // bursts do not apply to them.
       settings === this.faultSettings ? bursts : undefined,
     );
     const fate = deliveryFaultOf(delaysMs, paces.full);

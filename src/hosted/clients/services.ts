@@ -101,9 +101,8 @@ function createSequentialStore(random: Random): KeyValueStore {
   return {
     read(key, from) {
       const all = writes.get(key) ?? [];
-      // A stale read: we pick a random moment in the past and return the key's value at that moment. The moment is at
-      // least as late as anything that this reader has already seen. It is also late enough that we still store the
-      // value.
+      // A stale read: we return the key's value at a random moment in the past. Two limits apply. A reader never goes
+      // back before a write that it has seen. And we cannot go back before the oldest value that we still store.
       const knownFrom = all.length < oldValuesPerKeyMax ? 0 : (all[0]?.writeNumber ?? 0);
       const moment = Math.max(knownFrom, random.between(seen.get(from) ?? 0, now));
       seen.set(from, moment);

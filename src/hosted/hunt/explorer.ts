@@ -17,11 +17,11 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * A schedule may reuse a prefix of an earlier schedule, but only of one whose number is lower by at least this much.
- * For example, schedule 20 may build on schedule 4, and can run in parallel with schedules 5 to 19.
+ * A schedule may reuse a prefix of an earlier schedule, but must go back at least this many schedules. For example,
+ * schedule 20 may build on any schedule up to number 4.
  *
- * Parallel schedules finish in any order. Without the distance, that order would affect the search, and the same seed
- * would not always give the same result.
+ * Schedules 5 to 19 may still be running in parallel, and finish in any order. If schedule 20 depended on them, the
+ * same seed would not always give the same search.
  */
 export const scheduleDistance = 16;
 
@@ -50,8 +50,8 @@ export class Explorer {
   }
 
   /**
-   * Plans the schedule with this number. The plan may build on any schedule numbered up to `schedule -
-   * scheduleDistance`. Pass the results of all those schedules to `learn` before you call this method.
+   * Plans one schedule, given its number. The plan may build on schedules that are at least `scheduleDistance` older,
+   * so pass all their results to `learn` first.
    */
   plan(schedule: number): SchedulePlan {
     const { seed, workload, workloadSizes, faults } = this.#options;

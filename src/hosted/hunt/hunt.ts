@@ -48,8 +48,8 @@ export type Habits = {
 /** The longest time that we wait for a program to send a message on its own, for example on a timer. */
 const patienceMs = 5_000;
 /**
- * Some programs send messages on a timer, so the search sometimes has to wait for a message. A trial run measures the
- * longest such wait. During the search, we wait at most this many times as long, and never more than `patienceMs`.
+ * Safety factor for the time that we wait for a program to send a message on a timer. For example, if the longest pause
+ * in the trial run was 100 ms, the search waits up to 400 ms. `patienceMs` caps the wait.
  */
 const patiencePauses = 4;
 /**

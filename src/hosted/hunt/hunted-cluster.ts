@@ -50,7 +50,10 @@ export type HuntedProgram = {
   longestPauseMs: number;
 };
 
-/** A message, and the names and words by which a schedule's commands refer to it. */
+/**
+ * A message that has been sent but not yet delivered. A schedule's commands identify it by sender (`from`), receiver
+ * (`to`) and content (`words`, such as "write key 3, value 4").
+ */
 export type InFlight = {
   readonly from: string;
   readonly to: string;
@@ -351,7 +354,8 @@ export class HuntedCluster {
   async #deliver({ from, to, envelope }: InFlight): Promise<void> {
     const service = this.#services.get(to);
     const node = this.nodes.find(({ name }) => name === to);
-    // A service attributes a forwarded request to the node that sent it. Saved schedules depend on that.
+    // If a node forwards a client's request to a service, `src` may still name the client. We set `src` to the node, so
+    // the service treats the request as the node's own. Changing this would alter how saved schedules replay.
     if (service !== undefined) this.#send(deliverToService(this.#reporter, { ...envelope, src: from }, service));
     else if (node?.program != null) {
       deliverToProgram(this.#reporter, envelope, node.program);
@@ -359,7 +363,10 @@ export class HuntedCluster {
     }
   }
 
-  /** Creates a client whose requests arrive at once. Each `ask` command names the node to ask. */
+  /**
+   * Creates a client whose requests are delivered immediately, without waiting for a command of the schedule. The first
+   * node is only a placeholder target, since each `ask` command chooses its own node.
+   */
   #createClient(participant: NetworkParticipant): HostedClient {
     return new HostedClient(participant, this.nodes[0] as HuntedNode, {
       traceReporter: this.#reporter,

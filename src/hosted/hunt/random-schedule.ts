@@ -106,8 +106,8 @@ export async function playRandomSchedule(
   for (const node of names.filter((name) => !cluster.isUp(name))) await play({ type: 'restart', node });
   const hasKill = faults.includes('kill') && isLucky(2);
   /**
-   * Whether we avoid killing a node while it has an unanswered client request. True in three of four schedules: if we
-   * always allowed such kills, few clients would get an answer.
+   * In three of four schedules, we never kill a node that has an unanswered client request. Such kills are kept rare so
+   * that enough clients get an answer.
    */
   const sparesBusyNodes = !isLucky(4);
   /**

@@ -1,9 +1,9 @@
 /**
  * Detects when a program is silent, meaning that it has finished processing the message that we sent.
  *
- * On Linux we look at the states of the program's threads, including those of child processes. By the time our write to
- * its standard input returns, the reading thread is awake. So if all threads are asleep later, the program has handled
- * the message. This test adds no fixed wait, and misses only answers that the program sends on a timer.
+ * On Linux we look at the states of the program's threads, including those of child processes. Writing a message to the
+ * program's standard input wakes the reading thread before the write returns. So once all threads are asleep again, the
+ * program has handled the message. This test adds no fixed wait, and misses only answers sent on a timer.
  *
  * A program that polls for input hardly ever sleeps, so it gets a fixed time for each message.
  *

@@ -87,16 +87,17 @@ const idleShare = (before: ProcessorTimes, now: ProcessorTimes): number =>
   (now.idleMs - before.idleMs) / Math.max(1, now.totalMs - before.totalMs);
 
 /**
- * Estimates the share of CPU time, from 0 to 1, that the programs under test lost to other software.
+ * Estimates how much CPU time other software took away from the programs under test, as a share from 0 to 1.
  *
- * The estimate is the other software's share minus the idle share, since idle CPUs suggest that the programs did not
- * need more time. For example, 60% used by other software and 10% idle gives 0.5.
+ * If CPUs were idle, the programs could have had more time, so the other software did less harm. We therefore subtract
+ * the idle time. For example, if other software used 60% and 10% was idle, the result is 0.5.
  */
 function processorShareOfOthers(before: ProcessorTimes, now: ProcessorTimes): number {
   const passedMs = now.totalMs - before.totalMs;
   if (passedMs <= 0) return 0;
   const idleMs = Math.max(0, now.idleMs - before.idleMs);
-  // `ownProcessesMs` can decrease: it stops counting a process that exits without its parent calling wait().
+  // `ownProcessesMs` can decrease. When a process exits, its CPU time drops out of the sum unless its parent calls
+  // wait().
   const ownMs = Math.max(0, now.ownProcessesMs - before.ownProcessesMs);
   return Math.min(1, Math.max(0, (passedMs - 2 * idleMs - ownMs) / passedMs));
 }
@@ -175,8 +176,8 @@ function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>)
     }
   }
   sessions.clear();
-  // Skip the Unix session of paxos-tui itself. Unrelated programs from the same terminal share that session, and would
-  // be counted as our descendants.
+  // Remember the Unix sessions of our descendants: any process in these sessions will count as ours. Leave out the
+  // session of paxos-tui itself, which also contains unrelated programs started from the same terminal.
   for (const { sessionId } of own) if (sessionId !== self?.sessionId) sessions.add(sessionId);
   return [...own];
 }

@@ -7,8 +7,8 @@ import { truncateText } from '../../views/words/printable.js';
 export type ProgramOutput = {
   addLines(lines: readonly string[]): void;
   /**
-   * Returns the log line that best explains a crash: the latest recent line that looks like an error, or else the last
-   * line that is not a stack frame. `errorHintLinesMax` defines "recent".
+   * Returns the log line that best explains a crash. This is the last line that looks like an error, if it is near the
+   * end of the log (see `errorHintLinesMax`). Otherwise it is the last line that is not a stack frame.
    */
   lastErrorLine(): string;
 };

@@ -105,7 +105,7 @@ export class Program {
     this.#child = child;
     this.pid = child.pid ?? 0;
     child.stdin.on('error', () => {}); // Ignored: the program has exited, and `exited` reports that.
-    // The last line of a program that was stopped or killed may be cut off.
+    // If we stopped or killed the program, its last line of output may be cut off.
     const isLastLineWhole = (): boolean => this.requestedEnd === null;
     const { encoding = 'utf8', onLineTooLong, onOutput } = options;
     this.unfinishedLine = readLines(child.stdout, { encoding, isLastLineWhole, onTooLong: onLineTooLong }, onOutput);

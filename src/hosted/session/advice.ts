@@ -24,9 +24,9 @@ export function mayFaultsBlockRequests(
 type SentMessageCounts = { count: number; readonly countByType: Map<string, number> };
 
 /**
- * A program is flooding if it sends too many messages in one second. For each of its peers, it may send
- * `heartbeatsPerSecondMax`, plus `messagesPerRequestMax` for each client request in that second. Both are generous:
- * some programs send many heartbeats, and a leader sends each peer several messages per request.
+ * Limits for detecting a program that floods the network. For example, in a second with 20 client requests, a program
+ * may send 500 + 20 * 10 messages per peer. Both limits are generous: some programs send many heartbeats, and a leader
+ * sends each peer several messages per request.
  */
 const heartbeatsPerSecondMax = 500;
 const messagesPerRequestMax = 10;

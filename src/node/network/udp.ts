@@ -302,11 +302,10 @@ export function createDatagramReceiver(options: {
     if (named !== null) runner.observe({ kind: 'fate', message: key, ...named });
     for (const [index, delayMs] of delaysMs.entries()) {
       if (delayMs === 0) deliver(admitted, key);
-      // If the user changes the speed (`pace`) while the message waits, the scheduler calls this function to get the
-      // new delay. `drawDeliveryDelays` reuses the same random numbers, so the second call cannot decide to drop the
-      // message.
       else
         scheduler.hold(
+          // Recomputes the delay if the user changes the speed (`pace`) while the message waits. The random numbers are
+          // the same as for `delaysMs`, so a change of speed cannot cause the message to be dropped.
           (pace) => drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0,
           () => deliver(admitted, key),
         );

@@ -89,11 +89,11 @@ export function createScheduler(options: {
   };
 
   /**
-   * Prevents false timeouts in slow motion, after the process has stalled.
+   * Postpones each overdue timer by `baseDelayMaxMs`, but only once.
    *
-   * After a stall, timers are overdue, and the replies that they wait for have only just been read. In slow motion, we
-   * hold each message for up to `baseDelayMaxMs` after reading it. The overdue timers would fire during that delay. So
-   * we postpone each of them by `baseDelayMaxMs`. No timer is postponed twice.
+   * This prevents false timeouts in slow motion, where we delay each incoming message by up to `baseDelayMaxMs`. After
+   * the process has stalled, a reply and its overdue timer are handled together. Without the postponement, the timer
+   * would fire while we are still delaying the reply.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;
@@ -188,8 +188,8 @@ export function createRealClock(): Clock {
     nowMs: machineClockMs,
     clearAlarm,
     setAlarm(atMs, ring) {
-      // Often `atMs` is unchanged: it is the earliest due time in the scheduler's queue, and most new entries are due
-      // later.
+      // Keep the alarm if it is already set for `atMs`. This is common, because most new entries in the scheduler's
+      // queue do not change the earliest due time.
       if (alarm !== null && alarmAtMs === atMs) return;
       clearAlarm();
       alarmAtMs = atMs;

@@ -33,10 +33,10 @@ export type DiskLogTail = {
 };
 
 /**
- * Records how many batches of the write-ahead log were synced, so that recovery can notice missing batches.
+ * Records how many batches of the write-ahead log were synced (`batchCount`), so that recovery can notice missing ones.
  *
- * A checkpoint starts a new log file, and a crash at that point can leave `batchCount` referring to the old file.
- * `firstChecksum`, the checksum of the first batch, shows which file `batchCount` refers to.
+ * `firstChecksum` identifies the log file whose batches were counted. Each checkpoint starts a new file, and after a
+ * crash at that point the marker may still describe the old file.
  */
 export type SyncMarker = Pick<DiskIdentity, 'diskId'> & Pick<DiskLogTail, 'batchCount' | 'firstChecksum'>;
 
@@ -171,16 +171,11 @@ const diskOfOtherVersion = (offset: number, reason: string): UnreadableDisk => (
   ...{ ok: false, problem: 'other version', offset, reason },
 });
 
-/**
- * Whether the write-ahead log has lost batches that were synced. `syncMarker` records how many batches were synced.
- *
- * A marker is written only after a batch was synced, and no operation empties the log. So an empty log has always lost
- * batches.
- *
- * A checkpoint replaces the log with a new one. After a crash at that point, the marker may still describe the old log.
- * So we compare the counts only if the marker belongs to this log, which `firstChecksum` identifies.
- */
+/** Whether the write-ahead log has lost batches that were synced. `syncMarker` records how many batches were synced. */
 const lacksSyncedBatches = (end: DiskLogTail, syncMarker: SyncMarker): boolean =>
+  // The marker exists, so at least one batch was synced. No operation empties the log, so an empty log has lost data.
+  // Otherwise compare the counts, but only if the marker describes this log file (same `firstChecksum`). After a crash
+  // during a checkpoint, the marker may still describe the previous file.
   end.batchCount === 0 || (end.firstChecksum === syncMarker.firstChecksum && end.batchCount < syncMarker.batchCount);
 
 /**
@@ -194,13 +189,12 @@ function readBatch(bytes: Buffer, at: DiskLogTail): DiskLogTail | null {
 }
 
 /**
- * The batch at `at` is unreadable. Returns evidence that it is corrupt, or null if a crash may merely have torn it. A
- * crash cannot tear a batch that was already synced. We know that the batch was synced in two cases:
+ * Decides whether the unreadable batch at `at` is corrupt, or may just be half-written because of a crash. Returns the
+ * evidence for corruption, or null if there is none.
  *
- * - Another batch follows, since we write a batch only after syncing the previous one.
- * - The batch holds a checkpoint, since we sync a checkpoint before it replaces the log.
- *
- * The batch's length field may be corrupt, too, so we look for a following batch at every offset.
+ * A crash cannot damage a batch that was already synced. Either of these facts proves that the batch was synced:
+ * - Another batch follows. We write a batch only after syncing the previous one.
+ * - The batch holds a checkpoint. We sync a checkpoint before it replaces the log.
  */
 function damageEvidence(bytes: Buffer, at: DiskLogTail): string | null {
   const broken = parseBatchAt(bytes, at.offset);
@@ -209,6 +203,7 @@ function damageEvidence(bytes: Buffer, at: DiskLogTail): string | null {
   const firstRecord = diskRecordTypeOf(bytes[at.offset + batchHeaderBytes + 4] ?? -1);
   if (at.batchCount === 0 && firstRecord === 'log-snapshot')
     return 'it is a snapshot, and a node keeps only finished snapshots';
+  // The batch's length field may be corrupt, too, so we look for a following batch at every offset.
   for (let offset = at.offset; offset + batchHeaderBytes <= bytes.length; offset++) {
     const batch = parseBatchAt(bytes, offset);
     const mayFollow = batch !== null && batch.number >= at.batchCount && batch.number - at.batchCount <= bytes.length;

@@ -2,8 +2,8 @@
  * A write-ahead log in one append-only file. A checkpoint is written to a temporary file, synced, and then renamed over
  * the log. If a write or sync fails, the process exits without retrying.
  *
- * A separate file, the sync marker, records how many batches were synced. If one of those batches is unreadable at
- * recovery, it is corrupt. A later batch may just have been left half-written by a crash.
+ * A separate file, the sync marker, records how many batches were synced. Recovery uses the count to tell corruption
+ * from a crash: a crash can leave a batch half-written, but only if the batch was not yet synced.
  */
 import {
   closeSync,

@@ -42,12 +42,13 @@ export type LyingDisk = Storage & { setLying(lies: boolean): void };
 
 export function createLyingDisk(disk: Storage): LyingDisk {
   let lies = false;
+  /** Records that we reported as durable while lying, but have not written to the real disk. */
   let owed: PersistRecord[] = [];
+  /** True while the records from `owed` are being written to the real disk. */
   let isPaying = false;
   /**
-   * When the simulated fault ends, `pay` writes the records in `owed` to the real disk. An `append` that arrives during
-   * that write has to wait, and is stored here. One variable is enough, since the node waits for each `append` to
-   * finish.
+   * An `append` call that has to wait because `isPaying` is true. At most one call can be waiting, since the node lets
+   * each `append` finish before it starts the next.
    */
   let waiting: (() => void) | null = null;
 
@@ -80,8 +81,9 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // While the simulated fault is on (`lies`), nothing may reach the real disk, not even a torn batch. We also skip
-      // the torn batch while `pay` is writing (`isPaying`), because both writes would go to the same file offset.
+      // Skip the torn (half-written) batch in two cases:
+      // - The disk is only pretending to write (`lies`), so nothing may reach the real disk.
+      // - The records held back while lying are being written (`isPaying`). The torn batch would go to the same offset.
       if (!lies && !isPaying) disk.writeTornBatch(records);
     },
     setLying(next) {

@@ -27,8 +27,8 @@ export function handleProbe(acceptor: Acceptor, from: NodeId, probe: AcceptorPro
     return;
   }
   if (probe.configuration !== null) considerConfiguration(acceptor, from, probe.configuration, probe.isActive, effects);
-  // If the probe asked us to persist a configuration, we reply with the configuration that we persisted last. The
-  // proposer can then see whether we did as asked. Otherwise we reply with our active configuration, if we have one.
+  // Normally we report our active configuration, if we have one. But if the probe asked us to persist a configuration,
+  // we report the one that we persisted last, so that the proposer can see whether its request succeeded.
   const configuration =
     probe.configuration === null ? latestConfigurationOf(acceptor) : acceptor.persistedConfiguration;
   effects.push(
@@ -104,8 +104,8 @@ export function handleReportTimer(acceptor: Acceptor, effects: Effect[]): void {
   );
   reportToLearners(acceptor, 0, effects);
   const isStuck = isBehindLeader(acceptor) && acceptor.decidedBelow === acceptor.decidedBelowAtLastReport;
-  // Normally, the leader's heartbeats announce which slots are decided. Without a leader, we ask the other acceptors.
-  // The more decisions the acceptors know, the fewer slots the next leader has to propose again.
+  // An acceptor normally learns from the leader's heartbeats which slots are decided. If it is stuck or has no leader,
+  // it asks the other acceptors for the decisions. Catching up now leaves the next leader fewer slots to propose again.
   if (isStuck || (acceptor.leaderBallot === null && mayVoteNow(acceptor))) requestCatchUp(acceptor, effects);
   acceptor.decidedBelowAtLastReport = acceptor.decidedBelow;
   effects.push(setTimer({ type: 'acceptor-status' }, broadcastTimerWaits.acceptorStatus, 0));

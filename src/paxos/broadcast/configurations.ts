@@ -3,22 +3,21 @@
  * id. A cluster can gain members, but must never lose one. Acceptors that start with empty disks can form a new
  * cluster; the code calls the life of one cluster a "run".
  *
- * A quorum is always a majority of the maximum number of acceptors (`acceptorsMax`). If that maximum is 5, a quorum is
- * 3, even with only 3 members. So any two quorums intersect, even across configurations, as long as no disk is lost.
+ * Quorums. A quorum is always a majority of the maximum number of acceptors (`acceptorsMax`). If that maximum is 5, a
+ * quorum is 3, even with only 3 members. So any two quorums intersect, even across configurations, as long as no disk
+ * is lost.
  *
- * Each configuration has a number, which works like a ballot. A proposer takes two steps before it can use a new
- * configuration C:
+ * Changing the configuration. Each configuration has a number, which works like a ballot. A proposer takes two steps
+ * before it can use a new configuration C:
  *
- * 1. The proposer asks the acceptors to persist C. Once a quorum of C's members has done so, C is "active". If C never
- *    gets this far, it has no effect.
- * 2. The proposer tells the acceptors that C is active, and waits until a quorum has persisted that fact.
+ * 1. Propose: the proposer asks the acceptors to persist C. An acceptor refuses if it has persisted an equal or higher
+ *    number. Once a quorum of C's members has persisted C, C is "active". Until then, C has no effect.
+ * 2. Announce: the proposer tells the acceptors that C is active, and waits until a quorum has persisted that fact. An
+ *    acceptor refuses if it has persisted a higher number.
  *
- * An acceptor refuses step 1 if it has persisted an equal or higher number. It refuses step 2 if it has persisted a
- * higher number.
- *
- * A proposer with outdated knowledge might leave a member out. So an acceptor also refuses step 1 if a member of its
- * own active configuration is missing. After step 2, every quorum includes an acceptor that protects C's members in
- * this way.
+ * Why no member is lost. Suppose that C is {1, 2, 3, 4}, and a proposer with outdated knowledge later proposes {1, 2,
+ * 3}. An acceptor refuses any proposal that drops a member of its active configuration. Since C was announced, every
+ * quorum includes an acceptor that knows that C is active. So {1, 2, 3} cannot get a quorum.
  */
 import type { NodeId } from '../ballot.js';
 import type { MemberConfiguration } from '../members.js';
@@ -58,11 +57,11 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
 
 /**
  * Whether two configurations can belong to the same run. A run is the life of one cluster; a fresh start with empty
- * disks begins a new run.
+ * disks begins a new run. Returns true in either of two cases:
  *
- * Normally, a node with different disk ids in the two configurations shows that the runs differ. But a configuration
- * that never became active may list another disk for a node, even within one run. So we also return true if the
- * configurations share a quorum of members with the same disk ids. Different runs never share a quorum.
+ * - No node is listed with two different disk ids.
+ * - The configurations share a quorum of members with the same disk ids, which different runs never do. This case is
+ *   needed because a configuration that never became active may list another disk for a node, even within one run.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

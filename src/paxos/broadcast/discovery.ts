@@ -65,8 +65,8 @@ export function handleAcceptorStatus(
     !isFromMember(proposer, from, disk)
   )
     return;
-  // If a status is not the reply to one of our probes, it could be very old, and the sender's disk may be gone by now.
-  // So we use such a status only to update our existing entry in `reports` for the same disk.
+  // A status that answers none of our probes could be very old, and the sender may have a new disk by now. So we ignore
+  // the status unless we already have a report from the same disk.
   if (answeredProbe < 0 && before?.disk !== disk) return;
   if (answeredProbe >= 0)
     proposer.probesOutstanding = Math.min(
@@ -79,18 +79,16 @@ export function handleAcceptorStatus(
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // If the acceptor does not know yet that the configuration is active, the leader sends a probe to tell it.
+  // This status answers none of our probes, and shows that the acceptor does not know that the configuration is active.
+  // The leader announces that fact with an extra probe.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
 }
 
 /**
- * A leader steps down if it does not hear from a quorum (check-quorum). This function counts an acceptor towards that
- * quorum if its status shows that it follows our ballot. Counting only votes would not work, because an idle leader
- * gets no votes.
- *
- * If the acceptor has not promised our ballot yet, for example because it started late, we resend the prepare.
+ * Check-quorum: a leader steps down unless it hears from a quorum. This function counts an acceptor as heard if the
+ * acceptor's status shows that it follows the leader's ballot. Votes alone would not do: an idle leader gets none.
  */
 function recordActiveAcceptor(
   proposer: Proposer,
@@ -102,6 +100,7 @@ function recordActiveAcceptor(
   if (leadership?.type !== 'leader') return;
   if (hearsLeader && isSameBallot(promised, leadership.ballot)) leadership.activeAcceptorMask |= memberBit(from);
   else if (promised === null || compareBallots(promised, leadership.ballot) < 0) {
+    // The acceptor has not promised our ballot yet, for example because it started late.
     sendPrepare(proposer, leadership.ballot, leadership.nextSlot, effects);
   }
 }
@@ -236,8 +235,10 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
   startCampaign(proposer, statuses, effects);
 }
 
-// Choosing the next configuration. We try to make every running acceptor a member. But if a member comes back with a
-// different disk, the configuration keeps listing its old disk, so that acceptor can no longer vote.
+// The functions below choose the next configuration. They try to make every running acceptor a member.
+//
+// The exception is a member that comes back with a different disk. It has forgotten its promises and must not vote.
+// Only a listed pair of node id and disk id may vote, so the configuration keeps the old disk id.
 //
 // A bad choice here cannot violate safety: the acceptors refuse an unsafe configuration (see configurations.ts).
 
@@ -249,8 +250,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   const { configuration, proposedConfiguration, acceptorsMax, quorum, probeCount, probesOutstanding } = proposer;
   const base = latestActiveConfiguration(proposer, answers) ?? latestLegacyConfiguration(answers);
   const members = nextMembers(proposer, base, answers);
-  // An acceptor refuses a new configuration unless its number is higher than the one on the acceptor's disk. So before
-  // we choose a number, we need recent reports from a quorum that say which configuration each has on disk.
+  // A new configuration needs a higher number than the ones that the acceptors have persisted, or they will refuse it.
+  // So we first collect the persisted configurations from recent reports, and go on only if a quorum has reported.
   const persistedConfigurations = members.flatMap(({ node, disk }) => {
     const report = answers.get(node);
     return report?.disk === disk && report.answeredProbe >= Math.max(1, probeCount - probesOutstanding)
@@ -259,19 +260,19 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // `base` is the latest active configuration. We keep using `base` if it already has all the members that we want. But
-  // an acceptor that has persisted a configuration with a higher number would refuse `base`. In that case we need a new
-  // configuration, even if the members stay the same.
+  // Keep the latest active configuration (`base`) if both conditions hold:
+  // - `base` already has all the members that we want.
+  // - No acceptor has reported a proposal with a higher number on its disk. Such an acceptor would refuse `base`.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null
       : { configuration: base, isActive: true };
   }
   const next: Configuration = { number: last + 1, from: 0 as Slot, members, quorums: majorityQuorums(acceptorsMax) };
-  // Some acceptors may already have persisted a new configuration (`other`) that is not active yet. We would rather
-  // finish `other` than compete with it. We do so on two conditions:
-  // - `other` has all the members that we want.
-  // - A quorum of acceptors has persisted `other`, or still can.
+  // Some acceptors may have persisted a proposed configuration that is not active yet. Instead of competing with that
+  // proposal, we help to complete it if both conditions hold:
+  // - The proposal has all the members that we want.
+  // - The proposal can still reach a quorum, counting the acceptors that have already persisted it.
   const isBeingPersisted = (other: Configuration): boolean =>
     other.number === last && other.number > (base?.number ?? -1) && keepsMembers(other, next) && canBecomeActive(other);
   const canBecomeActive = (other: Configuration): boolean =>
@@ -320,9 +321,6 @@ const countMembersIn = (configuration: Configuration, answers: ReportsByAcceptor
 /**
  * Guesses the active configuration from disks written by version 0.1.0, which did not record which one was active. We
  * look at the acceptors that have promised or accepted something, and pick their most common configuration.
- *
- * The guess may be wrong, so it must not be used directly. We give it the number -1, which is below all real numbers.
- * That makes `nextConfiguration` propose a new configuration that includes the guessed members.
  */
 function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | null {
   const persisted = [...answers.values()].flatMap((report) =>
@@ -331,6 +329,8 @@ function latestLegacyConfiguration(answers: ReportsByAcceptor): Configuration | 
   const countPersisted = (configuration: Configuration): number =>
     persisted.filter((other) => isSameConfiguration(other, configuration)).length;
   const [mostPersisted] = persisted.sort((one, other) => countPersisted(other) - countPersisted(one));
+  // The guess may be wrong, so it must not be used as it is. The number -1 makes it look outdated. `nextConfiguration`
+  // then proposes a new configuration that includes the guessed members.
   return mostPersisted === undefined ? null : { ...mostPersisted, number: -1 };
 }
 

@@ -58,18 +58,17 @@ import {
 // quorum of promises makes this proposer the leader.
 
 /**
- * Starts a campaign (phase 1), given recent `statuses` from a quorum.
- *
- * Suppose that 3 of 5 acceptors know all decisions below slot 100. Every quorum includes one of those three, so the
- * decisions can always be fetched. They need not be proposed again, and phase 1 starts at slot 100.
- *
- * If only two acceptors are up to date, phase 1 may have to start at a much older slot, and all later slots must be
- * proposed again. To avoid that work, we postpone the campaign for as long as the other acceptors keep catching up.
+ * Starts a campaign (phase 1), or postpones it while lagging acceptors catch up. `statuses` are recent statuses from a
+ * quorum.
  */
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;
   const known = statuses.map((status) => status.decidedBelow).sort((a, b) => b - a);
+  // Phase 1 can skip the decisions that every quorum knows, because those can always be fetched. For example, if 3 of 5
+  // acceptors know all decisions below slot 100, every quorum includes one of them. Phase 1 then starts at slot 100.
   const firstSlot = known[acceptorsMax - quorum] ?? (0 as Slot);
+  // All slots from `firstSlot` on must be proposed again. If lagging acceptors hold `firstSlot` far back, that is a lot
+  // of work. So we wait for as long as they keep catching up.
   if ((known[0] ?? firstSlot) - firstSlot > reportedSlotsMax && firstSlot > proposer.postponedCampaignSlot) {
     proposer.postponedCampaignSlot = firstSlot;
     proposer.backOffUntilProbe = proposer.probeCount + 1;

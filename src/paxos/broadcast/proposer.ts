@@ -27,8 +27,8 @@ export type Proposer = {
   session: number;
   probeCount: number;
   /**
-   * How many further probes we expect to send before a probe's answer arrives. This is our estimate of the round-trip
-   * time, in probe intervals. It is 0 on a fast network.
+   * The estimated round-trip time to the acceptors, in probe intervals. For example, 2 means that the answer to probe
+   * 10 arrives after we have sent probe 12. It is 0 on a fast network.
    */
   probesOutstanding: number;
   /** The highest round that this proposer has used or seen. Its next ballot is higher. */
@@ -45,7 +45,8 @@ export type Proposer = {
   /**
    * The configuration that this proposer is asking the acceptors to persist.
    * - `proposedAtProbe`: the value of `probeCount` when the proposer first asked.
-   * - `isActive`: false until a quorum has persisted it. Then we ask the acceptors to mark it as active on disk.
+   * - `isActive`: true once a quorum has persisted the configuration. From then on, the proposer asks the acceptors to
+   *   mark it as active on disk.
    */
   proposedConfiguration: {
     readonly configuration: Configuration;
@@ -63,9 +64,9 @@ export type Proposer = {
   /** This proposer does not campaign until `probeCount` reaches this number. */
   backOffUntilProbe: number;
   /**
-   * A proposer postpones its campaign while lagging acceptors catch up. As they catch up, the slot at which phase 1
-   * would start rises. This field holds that slot as of the last postponement (initially -1). If the slot has not risen
-   * since, the acceptors are making no progress, and we stop waiting.
+   * The first slot of the campaign that this proposer last postponed; initially -1. A proposer postpones its campaign
+   * while lagging acceptors catch up, because phase 1 can then begin at a later slot. If the next attempt would begin
+   * no later than this slot, the acceptors are making no progress, and the proposer stops waiting.
    */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
@@ -77,8 +78,8 @@ export type Proposer = {
    */
   isCampaignNeeded: boolean;
   /**
-   * The resend count of each client, by session, least recently heard client first. If a client keeps resending, this
-   * proposer forwards its values to the leader.
+   * Counts how often each client has resent its values. If a client keeps resending, this proposer forwards the values
+   * to the leader. The key is the client's session. The client that has been silent longest comes first.
    */
   readonly forwardedClients: Map<number, ForwardedClient>;
 };
@@ -254,8 +255,8 @@ export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, di
 /**
  * Raises `highestRound` to the round of a ballot that `node` reported. We do so even if our configuration does not list
  * `node` as a member, for two reasons:
- * - After a restart with an empty disk, we have forgotten our earlier ballots, but must not use them again. `node` may
- *   be the only acceptor that reports the latest one.
+ * - If this proposer restarted with an empty disk, it has forgotten its own ballots, but must not reuse them. `node`
+ *   may be the only acceptor that still reports the highest of those ballots.
  * - `node` may become a member later, and would then reject any lower ballot of ours.
  */
 export function raiseHighestRound(proposer: Proposer, node: NodeId, disk: string, heard: Ballot | null): void {
@@ -319,8 +320,8 @@ export function probeAcceptors(proposer: Proposer, effects: Effect[]): void {
 }
 
 /**
- * Sends an extra probe, at most once per tick of the `acceptor-probe` or `lead` timer. Without that limit, two
- * proposers could trigger each other forever: both receive every answer, and an answer can trigger an extra probe.
+ * Sends an extra probe, at most once per tick of the `acceptor-probe` or `lead` timer. The limit prevents an endless
+ * loop. Answers go to all proposers, so an answer to proposer A can make B probe, whose answer makes A probe again.
  */
 export function probeEarly(proposer: Proposer, effects: Effect[]): void {
   if (proposer.hasProbedEarly) return;
@@ -341,8 +342,8 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce for a probe. An acceptor uses the nonce 0 for a status that it sends unasked. In rare cases this
- * function returns 0, too. That is harmless: the probe just seems unanswered.
+ * Returns the nonce for a probe. In rare cases the result is 0, which acceptors also use for a status that they send
+ * unasked. The answer to that probe is then taken for an unasked status, which is harmless.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 

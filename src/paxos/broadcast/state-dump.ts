@@ -53,8 +53,8 @@ export function dumpAcceptorState(acceptor: Acceptor): StateDump {
 }
 
 /**
- * Returns consecutive slots, starting at `first`, that fit in one `PersistRecord`. The range ends where the `ballot` or
- * the `isAcceptedHere` of the entries changes.
+ * Returns consecutive slots, starting at `first`, that fit in one `PersistRecord`. All slots in the range have the same
+ * ballot, and this acceptor has voted either in all of them or in none.
  */
 function slotRangeFrom(entries: Acceptor['slots'], first: Slot): SlotState[] {
   const range: SlotState[] = [];

@@ -37,8 +37,8 @@ export function handleSubmit(
     return null;
   }
   if (count > 0 && containsRange(its.receivedRanges, firstSequence, lastSequence)) return null;
-  // Ignores a batch that is invalid or longer than `batchLength`. The limit ensures that the batch fits in a datagram
-  // not only in an accept, but also in a later promise, which has more fields.
+  // Ignore a batch that is invalid or longer than `batchLength`. The limit leaves room for the extra fields of a
+  // promise, because a later promise may have to carry this batch in one datagram.
   if (
     count < 1 ||
     commands.length > sizeLimits.batchLength ||
@@ -120,9 +120,9 @@ const resendsBeforeForwarding = 5;
 /** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
 /**
- * When a client keeps resending its values, a proposer starts to forward them to the leader. The client then gets its
- * answers and stops resending. So the proposer cannot tell whether the client could reach the leader directly again. To
- * find out, the proposer stops forwarding this many probe intervals after the client's last resend.
+ * A proposer stops forwarding a client's values to the leader once the client has not resent for this many probe
+ * intervals. Stopping is the only way to find out whether the client can reach the leader directly again: while we
+ * forward, the client gets its answers either way.
  */
 const forwardingProbesMax = 100;
 /**
