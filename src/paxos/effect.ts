@@ -81,9 +81,9 @@ export type Input =
       /** Id of this node's disk. Absent for single decrees. */
       readonly disk?: string;
       /**
-       * Set if users start the nodes by hand, so that no supervisor knows whether the cluster has run before. If all
-       * initial members lose their disks, they will bootstrap a second log under the same cluster id. So each replica
-       * must check that its peers have the same log as it does.
+       * Set if users start the nodes by hand. Each replica must then check that its peers have the same log as it does.
+       * Without a supervisor, nobody remembers that the cluster has run before. So if all initial members lose their
+       * disks, they bootstrap a second log under the same cluster id.
        */
       readonly byHand?: true;
     }
@@ -191,8 +191,8 @@ export type LogTimer =
   | { readonly type: 'commander-resend'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'heartbeat'; readonly ballot: Ballot }
   /**
-   * The election timeout, as in Raft. Each reset starts a new timer and increments a counter. The field `heard` is the
-   * counter's value for this timer, so that the replica can ignore all timers but the latest.
+   * The election timeout, as in Raft. Each reset starts a new timer, and the replica numbers these timers 1, 2, 3...
+   * `heard` is this timer's number. The replica ignores all timers but the latest.
    */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }
@@ -232,14 +232,16 @@ export type NonCheckpointRecord =
    */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
-   * Membership configurations. The two protocols use this record differently.
+   * Membership configurations. The content depends on the protocol.
    *
-   * A replicated log stores the initial members here. A node that joined later stores the configurations it received.
+   * Replicated log: an initial member stores the first configuration. A node that joined later stores the
+   * configurations that it received.
    *
-   * An acceptor of an atomic broadcast stores `[active, latest]` or just `[latest]`. `active` is the last configuration
-   * that the acceptor knows a quorum has persisted. `latest` is the last one that the acceptor has persisted itself. A
-   * record with just `[latest]` leaves the active configuration from earlier records unchanged. Version 0.1.0 always
-   * stored just `[latest]`.
+   * Atomic broadcast: an acceptor stores `[active, latest]`.
+   * - `active` is the newest configuration that is on the disks of a quorum, as far as this acceptor knows.
+   * - `latest` is the newest configuration on this acceptor's own disk.
+   *
+   * A broadcast record may also be just `[latest]`, as it always is in version 0.1.0. `active` then stays unchanged.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**

@@ -18,11 +18,11 @@ type SendPosition = { readonly effects: Effect[]; readonly index: number; readon
 /**
  * Merges messages that have the same type and receivers. Modifies `steps`.
  *
- * The merged message is sent by the last of the steps involved. If an earlier step sent it, the checker would see the
- * node send data before producing that data.
+ * If steps 1 and 3 each send a message, step 3 sends the merged one. Step 1 must not, because the checker would then
+ * see step 1 send data that only step 3 produces.
  *
- * Merged messages stay within `wholeBytesMax`, the largest datagram size that avoids IP fragmentation. With
- * fragmentation, one lost fragment would lose the whole datagram.
+ * Merged messages stay within `wholeBytesMax`, the largest datagram that IP does not split into fragments. We avoid
+ * fragments because losing one of them loses the whole datagram.
  */
 export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POSITIVE_INFINITY): void {
   const open: SendPosition[] = [];
@@ -100,8 +100,8 @@ function payloadBytes(message: LogMessage): number {
 }
 
 /**
- * Returns the largest payload of a merged message that is sure to fit in one datagram. The unit is the same as in
- * `payloadBytes`: bytes for `slot-accept`, but, despite the name, characters for all other messages.
+ * Returns the largest payload of a merged message that is sure to fit in one datagram. For `slot-accept`, the limit is
+ * in bytes. For all other messages it is in characters, because `payloadBytes` counts characters for them.
  */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;

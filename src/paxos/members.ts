@@ -33,7 +33,10 @@ export type MemberConfiguration = {
 export const configurationKey = ({ number, from, members, quorums }: MemberConfiguration): string =>
   [number, from, quorums.phase1, quorums.phase2, ...members.map(({ seat, disk }) => `${seat}:${disk}`)].join(' ');
 
-/** A node's member id grows by this much each time the node is added again (3, 103, 203). Node ids are smaller. */
+/**
+ * A node gets a new member id each time it is added to the cluster: node 3 is member 3, then 103, then 203. This
+ * constant is the step between those ids. All node ids must be below it.
+ */
 export const memberIdStride = 100;
 
 export const nodeOfMemberId = (memberId: NodeId): NodeId => (memberId % memberIdStride) as NodeId;

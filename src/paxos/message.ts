@@ -85,8 +85,8 @@ export type LogMessage =
       /** The sender has applied all slots below this one. */
       readonly applied: Slot;
       /**
-       * The sender's snapshot on disk covers all slots below `durable`. Acceptors may compact slots that the snapshots
-       * of enough members cover.
+       * The sender's snapshot on disk covers all slots below `durable`. Once enough members have a slot in their
+       * snapshots, acceptors may drop that slot from the log.
        */
       readonly durable: Slot;
       /** One above the highest slot that the sender accepted or learned. */
@@ -214,9 +214,11 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * Normally the active configuration (persisted by a quorum). An acceptor that knows no active one sends the
-       * configuration that it persisted last. It does the same if the probe asked it to persist a configuration, so
-       * that the proposer can see whether it did.
+       * Normally the active configuration, which a quorum has persisted. In two cases, the acceptor instead sends the
+       * last configuration that it has persisted itself:
+       * - The acceptor knows no active configuration.
+       * - The probe asked the acceptor to persist a configuration. This field then shows the proposer whether that
+       *   worked.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;
@@ -309,8 +311,9 @@ export type Message = PaxosMessage | HostedMessage;
 export type MessageType = Message['type'];
 export type PaxosMessageType = PaxosMessage['type'];
 
-// The replica and the fault injection come before src/schema in the import order, so they cannot read the table of
-// messages. They use these two sets instead. The compiler checks that each set matches its union type.
+// The next two constants list the types of election messages and of log messages. The table of messages in src/schema
+// has the same information, but src/paxos and src/faults may not import src/schema (see ARCHITECTURE.md). The compiler
+// checks that each list is complete.
 
 const electionMessageTypes: { readonly [Type in ElectionMessage['type']]: true } = {
   token: true,

@@ -28,20 +28,21 @@ export function probeWait(self: NodeId): TimerWait {
 /** An acceptor considers its leader gone after this many status intervals without a message from the leader. */
 export const reportsWithoutLeaderMax = 3;
 /**
- * How many probe intervals a proposer waits for all acceptors before it settles for a quorum. There are two such waits:
- * - Before it forms the first configuration. This wait begins once a quorum has answered.
- * - Before it activates any configuration. This wait begins when it proposes the configuration.
+ * How long a proposer waits for the last acceptors to answer, in probe intervals. After that, a quorum is enough.
+ * The proposer waits like this at two points:
+ * - When a quorum has answered its probes, it waits before forming the first configuration.
+ * - When it has proposed a configuration, it waits before activating that configuration.
  */
 export const configurationWaitProbes = 3;
 /** A preempted proposer waits this many probe intervals (`probeWait`) before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * A proposer trusts only recent answers to its probes. An answer is recent if it arrives within the estimated
- * round-trip time. A slower answer first raises the estimate, by up to this many probe intervals. If the answer is
- * slower than even the new estimate, the proposer does not count it as recent.
+ * The most that one slow answer can add to a proposer's estimate of the round-trip time, in probe intervals.
  *
- * The limit keeps one very late answer from making all stale answers look recent. If the network really is slow, many
- * answers are late, and the estimate grows step by step.
+ * A proposer uses the estimate to tell recent answers to its probes from stale ones. Without this limit, one very late
+ * answer would raise the estimate so far that all stale answers would look recent. With the limit, an answer that is
+ * 100 intervals late raises an estimate of 2 only to 22, and so counts as stale itself. On a network that really is
+ * slow, many answers are late, so the estimate still gets there step by step.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */

@@ -41,11 +41,10 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * The AND of `code | (code << 1)` over all character codes. For an ASCII text, bit 0x40 of the result is set exactly
-   * if all codes are 32 or higher. We use this bit to detect control characters.
+   * Detects control characters (codes below 32) in an ASCII text: bit 0x40 is set exactly if the text has none.
    *
-   * Every code from 32 to 127 has bit 0x20 or bit 0x40, and lower codes have neither. The shift copies bit 0x20 to bit
-   * 0x40.
+   * Each code from 32 to 127 has bit 0x20 or bit 0x40 set, and a control character has neither. So `code | (code << 1)`
+   * has bit 0x40 set unless `code` is a control character. This field is the AND of that expression over the text.
    */
   readonly andedCharacterBits: number;
 };

@@ -1,7 +1,7 @@
 /**
  * Leader election. Two replicas may lead at once. Ballots (Raft: terms) keep the log consistent even then.
  *
- * 1. Election timeout: a replica that hears from no leader until its election timer fires starts a pre-vote.
+ * 1. Election timeout: if a replica hears from no leader for a whole election timeout, it starts a pre-vote.
  * 2. Pre-vote: the replica asks the others for support. A member grants it if it hears no leader. No ballot changes.
  * 3. Campaign: with grants from a phase-1 quorum, the replica sends a prepare with a higher ballot (Raft: RequestVote).
  * 4. Becoming leader: once a phase-1 quorum has promised that ballot, the replica leads and sends heartbeats.
@@ -55,8 +55,8 @@ export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effec
 }
 
 /**
- * Records that the leader of `ballot` is alive. After promising a candidate's ballot, this replica treats the candidate
- * as the leader, too. That gives the candidate one election timeout to win.
+ * Records that the leader of `ballot` is alive. A replica also calls this when it promises the ballot of a candidate,
+ * who is not the leader yet. The replica then waits one election timeout, which gives the candidate time to win.
  */
 export function followLeader(replica: Replica, ballot: Ballot, effects: Effect[]): void {
   const { leadership } = replica;
@@ -113,9 +113,9 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
-  // Normally only members start a pre-vote, but there is one exception. A leader can be removed by a membership change,
-  // and then step down for lack of replies. As a non-member, it cannot be elected again. It still starts a pre-vote, to
-  // find out whether another leader has taken over. If not, it resumes with its old ballot (`resumeIfUnopposed`).
+  // A non-member starts no pre-vote, because it cannot be elected. The exception is a suspended leader: one that
+  // stepped down for lack of replies. Even if a membership change has removed it, a suspended leader may resume with
+  // its old ballot, which needs no election (`resumeIfUnopposed`). Its pre-vote asks whether another leader exists.
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -156,7 +156,7 @@ export function handlePreVoteReply(
   const member = configuration === null ? null : memberOf(configuration, from, disk);
   const { preVote, suspendedLeader } = leadership;
   if (preVote === null || member === null) return;
-  // If the reply belongs to a pre-vote before the current one, replies are slow. So we lengthen the election timeout.
+  // A reply to one of our earlier pre-votes shows that the network is slow. So we lengthen the election timeout.
   if ((preVote.nonce - nonce) >>> 0 < preVoteReplyAgeMax && preVote.nonce !== nonce)
     leadership.electionBackoff = preVote.electionBackoff + 1;
   if (preVote.nonce !== nonce) return;
@@ -198,8 +198,8 @@ function campaignIfPreVoteWon(replica: Replica, effects: Effect[]): void {
 
 // Phase 1. It runs once per ballot, for all slots together, and keeps its state in a `Scout`.
 //
-// - A long promise is split into several messages (parts). The promise counts once all parts have arrived with the same
-//   `stateVersion`, which shows that the acceptor's state did not change between them.
+// - A long promise is split into several messages (parts). It counts once all parts have arrived. The parts must have
+//   the same `stateVersion`, so that they all describe the same state of the acceptor.
 // - A promise covers all slots from a given slot on, except those that the acceptor has compacted.
 // - To propose in a slot, a leader needs promises from a quorum of the configuration that is active in that slot.
 
@@ -229,7 +229,7 @@ function startScout(replica: Replica, ballot: Ballot, effects: Effect[]): Scout 
 export function sendPrepare(replica: Replica, scout: Scout, attempt: number, effects: Effect[]): boolean {
   const asked = new Set<NodeId>();
   for (const configuration of currentAndLaterConfigurations(replica)) {
-    // A leader needs no more promises from a configuration in which a quorum has already promised.
+    // A leader skips this configuration if a quorum of its members has already promised.
     if (
       replica.leader !== null &&
       hasPromisesFor(scout, configuration, maxSlot(configuration.from, replica.leader.nextSlot))
@@ -296,8 +296,9 @@ export function recordPromisePart(
 }
 
 /**
- * Returns the lowest slot in which this replica may still adopt a value from a promise. A promise can arrive after the
- * replica has become leader and proposed values. The leader must not change those proposals within its ballot.
+ * Returns the first slot that is still open for a proposal. We adopt values from promises only from this slot on. For
+ * example, a late promise may report a value for slot 5 after this leader has proposed in slots 0 to 7. The leader
+ * ignores that value, because one ballot must never propose two values for the same slot.
  */
 const firstUnproposedSlot = ({ leader, learner }: Replica): Slot => leader?.nextSlot ?? learner.appliedBelow;
 
@@ -324,11 +325,11 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
 }
 
 /**
- * Whether a phase-1 quorum has promised, no matter for which slots. Each promise covers all slots from some start slot
- * on, so we simply ask about a huge slot number. We cannot ask about `MAX_SAFE_INTEGER` itself, because
- * `hasPromisesFor` uses that number as the start slot when there is no quorum.
+ * Whether a phase-1 quorum has promised, no matter for which slots. A promise covers all slots from its start slot on,
+ * so every promise covers a very high slot. We therefore ask `hasPromisesFor` about such a slot.
  */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
+  // Minus 1, because `hasPromisesFor` returns true for `MAX_SAFE_INTEGER` even without a quorum.
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
 
 function becomeLeader(replica: Replica, leader: Leader, effects: Effect[]): void {
@@ -407,9 +408,9 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
 /**
  * Whether this leader needs a snapshot and is not getting one.
  *
- * A promise may say that its sender has compacted slots that the leader lacks. The leader then needs a snapshot. If the
- * sender has gone down, the leader could wait forever. A new election solves this, because the new promises come from
- * running replicas.
+ * The leader needs a snapshot if it lacks slots that an acceptor has already compacted, according to that acceptor's
+ * promise. If the acceptor has since gone down, the leader could wait forever. So `checkQuorum` makes a stuck leader
+ * step down. In the next election, the promises come from running replicas.
  */
 function isStuckWithoutSnapshot({ learner, scout, snapshots, bugs }: Replica, leader: Leader): boolean {
   const { appliedAtLastCheck } = leader;
@@ -512,9 +513,11 @@ export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: E
 /**
  * Lets a suspended leader (see `suspendLeadership`) resume with its old ballot, without a new phase 1.
  *
- * A phase-2 quorum must have answered its pre-vote with "I hear no leader, and I have promised no higher ballot". That
- * quorum overlaps every phase-1 quorum, so nobody else was elected before the pre-vote. A later election is harmless,
- * because acceptors then reject the old ballot.
+ * The suspended leader first runs a pre-vote. A phase-2 quorum must reply "I hear no leader, and I have promised no
+ * higher ballot". Any newer leader would have needed a promise from one of these members, because phase-1 and phase-2
+ * quorums overlap. So there was no newer leader when the pre-vote began.
+ *
+ * Another replica may still be elected afterwards. That is harmless, because acceptors then reject the old ballot.
  */
 function resumeIfUnopposed(replica: Replica, effects: Effect[]): boolean {
   const { preVote, suspendedLeader } = replica.leadership;

@@ -144,11 +144,11 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Persists the fact that the applied slots are decided, so that this replica still knows the decisions after a crash.
- * That matters after a membership change: the other replicas that knew the decisions may have been switched off.
+ * Records on disk that all applied slots are decided, so that this replica still knows the decisions after a crash. It
+ * cannot rely on asking its peers again: after a membership change, they may have been switched off.
  *
- * An extra disk write after every decision would delay clients. So we call this only while we handle an accept, a
- * heartbeat or a catch-up reply. Those steps usually write to disk or send a reply anyway.
+ * Call this only while handling an accept, a heartbeat or a catch-up reply. Those steps usually write to disk or send a
+ * reply anyway. An extra disk write after every decision would delay clients.
  */
 export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Effect[]): void {
   const notRecoverable = new Map<Slot, Proposal>();
@@ -157,8 +157,8 @@ export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Eff
     if (learner.persistedDecisionSlots.delete(durableBelow)) continue;
     const decided = learner.decided.get(durableBelow);
     if (decided === undefined) break;
-    // A restart normally restores a decision from the replica's own vote on disk. But the replica may not have voted,
-    // or may have voted at a lower ballot than the one that decided the slot. We must then write the decision itself.
+    // Usually the decided value is already on disk, as this replica's vote. We write the value only if the replica did
+    // not vote, or voted at a lower ballot than the one that decided the slot.
     if (!isRecoverableFromVote(acceptor, durableBelow, decided)) notRecoverable.set(durableBelow, decided);
   }
   if (durableBelow === learner.durableBelow) return;
@@ -187,7 +187,7 @@ export function applyDecided(replica: Replica, effects: Effect[]): boolean {
     applySlot(replica, slot, proposal.value, answers, effects);
     learner.historyHash = history;
     learner.appliedBelow = slotPlus(slot, 1);
-    // Stops phase 2 for this slot, which is still running if we learned the decision from a peer.
+    // If we learned the decision from a peer, our own phase 2 for this slot may still be running. We stop it.
     replica.leader?.commanders.delete(slot);
     effects.push({ type: 'applied', decree: slot, digest, history: learner.historyHash });
     takeSnapshotIfDue(replica, effects);

@@ -20,8 +20,8 @@ export function recoverReplica(replica: Replica, records: readonly PersistRecord
   learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, learner.appliedBelow);
   for (let slot = learner.appliedBelow; slot < known; slot = slotPlus(slot, 1)) {
     const accepted = acceptor.accepted.get(slot);
-    // This slot is decided. A decision that differs from our vote always has its own record on disk. So if there was no
-    // such record, our vote is the decision.
+    // This slot is decided, and we need its value. Usually the value is our own vote. If it is not, we wrote the value
+    // in a `log-decided` record, and replaying that record has already put it in `learner.decided`.
     if (!learner.decided.has(slot) && accepted !== undefined) learner.decided.set(slot, accepted);
   }
   learner.durableBelow = maxSlot(learner.durableBelow, known);
@@ -60,10 +60,10 @@ function replayRecord(replica: Replica, record: PersistRecord): void {
       learner.endSlot = maxSlot(learner.endSlot, slotPlus(record.first, record.proposals.length));
       break;
     case 'log-members':
-      // Even if a snapshot has already restored the membership, we still record the initial configuration. We compare
-      // it with a peer's to check that both of us have the same log.
+      // A snapshot may have restored the membership already.
       if (!hasMembers(replica))
         replica.membership = createMembership(replica.logSettings.window, record.configurations);
+      // We need the initial configuration in either case, to check whether a peer has the same log as we do.
       recordInitialConfiguration(replica, record.configurations);
       break;
     case 'log-snapshot':

@@ -449,8 +449,8 @@ function handleLeaderHeartbeat(
   const { acceptor, learner, snapshots } = replica;
   learner.peersDecidedBelow = maxSlot(learner.peersDecidedBelow, decided);
   if (!ownsBallot(replica, from, disk, ballot)) {
-    // We cannot confirm that the sender, with its current disk, owns the heartbeat's ballot. So we do not follow the
-    // sender as leader. We may still catch up from the sender, because decisions are final.
+    // We cannot confirm that the sender may use this ballot: it may have lost its disk since it created the ballot, for
+    // example. So we do not follow the sender as leader. We may still catch up from it, because decisions are final.
     requestCatchUpIfBehind(replica, from, effects);
     return;
   }
@@ -539,9 +539,9 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether this replica needs the configurations in a `join-reply`. A replica whose `membership` is still null takes any
- * reply. After that, a replica that cannot apply slots yet (see `hasMembers`) takes only a reply that contains
- * configuration 0.
+ * Whether this replica needs the configurations in a `join-reply`. It does in two cases:
+ * - It has not received any configurations yet (`membership` is null).
+ * - It still lacks configuration 0, which it needs to apply the log from the start, and the reply contains that one.
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

@@ -348,8 +348,8 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * Limits the growth of `ResultRing`. When a result's place in the ring is already taken, the ring normally grows. But
- * if the ring is less than a quarter full, we store that result in `#outliers` instead.
+ * Limits the growth of `ResultRing`: the ring grows only while it has at most this many places per stored result. In a
+ * sparser ring, a new result whose place is already taken goes into `#outliers`.
  */
 const ringLengthPerResult = 4;
 

@@ -100,7 +100,7 @@ export type Learner = {
   appliedBelow: Slot;
   /** All slots below this one are decided, and this replica can restore their values from disk. */
   durableBelow: Slot;
-  /** Slots beyond the contiguous prefix (`durableBelow`) whose decision came from a peer and is already on disk. */
+  /** Slots from `durableBelow` on that already have their decision on disk. These decisions came from a peer. */
   readonly persistedDecisionSlots: Set<Slot>;
   /** Digest of all applied values in order. */
   historyHash: number;
@@ -170,8 +170,8 @@ type PreVote = {
   /** The value of `electionBackoff` when the pre-vote started. */
   readonly electionBackoff: number;
   /**
-   * True until the pre-vote times out. Only diagnostics read it (`pendingWork`): a reply after the timeout still
-   * counts.
+   * True until the pre-vote times out. This flag is only for diagnostics (`pendingWork`). The election ignores the
+   * flag, and counts late replies too.
    */
   isAwaitingReplies: boolean;
   /** Members that replied. */
@@ -179,8 +179,8 @@ type PreVote = {
   /** The members that granted the pre-vote by replying that they hear from no leader. */
   readonly preVoteGranters: Set<NodeId>;
   /**
-   * A replica that stepped down as leader may want to resume with its old ballot. This set holds the members whose
-   * replies allow that: they hear from no leader, and have promised no higher ballot.
+   * The members that answered this pre-vote with "I hear no leader, and I have promised no higher ballot than yours".
+   * With enough of them, a leader that has stepped down may resume with its old ballot.
    */
   readonly resumeGranters: Set<NodeId>;
 };
@@ -217,8 +217,8 @@ export type Scout = {
    */
   compactedBelow: Slot;
   /**
-   * Cache for `hasPromisesFor`. A promise covers all slots from some slot on. For each configuration number, this map
-   * stores the first slot that is covered by promises from a phase-1 quorum.
+   * Cache for `hasPromisesFor`. An entry 2 → 5 means that a phase-1 quorum of configuration 2 has promised for slot 5
+   * and all later slots.
    */
   readonly promiseStartByConfiguration: Map<number, Slot>;
 };
@@ -263,9 +263,9 @@ export type Leader = {
   /** A copy of `ackedRound` from the previous run of `checkQuorum`; null before the first run. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /**
-   * The number of the configuration for which the last `checkQuorum` found too few promises, or null if it found
-   * enough. Promises can be missing after a membership change, when the new members have yet to promise. The leader
-   * steps down if two checks in a row find too few for the same configuration.
+   * Set if the last `checkQuorum` found that the leader lacks a quorum of promises; otherwise null. That can happen
+   * after a membership change, until the new members have promised. The value is the `number` of the configuration that
+   * lacks the promises. If the next check finds the same configuration still without a quorum, the leader steps down.
    */
   unpromisedConfigurationNumber: number | null;
   /** The learner's `appliedBelow` at the previous run of `checkQuorum`; null before the first run. */
@@ -273,8 +273,8 @@ export type Leader = {
   /** The slot that this leader skipped on purpose, to demonstrate how a gap is repaired (`skipSlot`), or null. */
   skippedSlot: Slot | null;
   /**
-   * Whether this seems to be the log's first leader: at its election, no slot was applied and no promise reported a
-   * proposal.
+   * Whether this seems to be the log's first leader. That is the case if it had not applied any slot when it was
+   * elected, and none of the promises contained a proposal.
    */
   readonly isFirstLeader: boolean;
   /**
@@ -370,9 +370,8 @@ export type ExecutedCommand = {
  */
 type RedirectedClients = {
   /**
-   * The number of ticks of the catch-up timer so far. A client may keep sending requests to this follower despite our
-   * redirects. Once that has happened in several ticks, we forward the client's requests to the leader. We count ticks,
-   * not redirects, because a client may send many requests before our first redirect reaches it.
+   * How many times the catch-up timer has fired. We use these ticks to measure how long a client keeps coming back.
+   * Counting redirects would not work, because a client may send many requests before our first redirect reaches it.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */
@@ -383,8 +382,9 @@ type RedirectedClient = {
   readonly client: NodeId;
   /** The ballot of the leader to which the client was redirected. A new ballot resets `redirectTickCount`. */
   readonly ballot: Ballot;
-  /** The last timer tick in which this client was redirected, and the number of ticks with at least one redirect. */
+  /** The last timer tick in which this client was redirected. */
   readonly lastRedirectTick: number;
+  /** The number of ticks in which this client was redirected at least once. */
   readonly redirectTickCount: number;
 };
 
@@ -431,9 +431,9 @@ const createSnapshotState = (): SnapshotState => ({
 /**
  * Whether this replica knows the members for the next slot that it must apply.
  *
- * A joining node may have received only recent configurations. That is not enough to replay the log from slot 0,
- * because each membership change builds on the previous configuration. Such a node must wait for a snapshot, or for a
- * `join-reply` with configuration 0.
+ * A joining node starts at slot 0, so it needs the cluster's first configuration (number 0). More recent configurations
+ * do not help, because each membership change builds on the previous one. A node that has only those must wait for a
+ * snapshot, or for a `join-reply` with configuration 0.
  */
 export const hasMembers = ({ membership }: Replica): boolean =>
   membership !== null && membership.configurations.length > 0;
@@ -479,8 +479,8 @@ export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): re
 }
 
 /**
- * Returns the member with this node id and disk id, or null if the configuration has none. Two deliberate bugs skip
- * these checks: one lets a joining node vote, and the other lets a wiped member vote.
+ * Returns the member with this node id and disk id, or null if the configuration has none. Two deliberate bugs change
+ * the answer: 'joiner-votes' treats every node as a member, and 'wiped-member-votes' ignores the disk id.
  */
 export function memberInConfiguration(
   { bugs }: Replica,
@@ -496,12 +496,9 @@ export function memberInConfiguration(
 export const ownMember = (replica: Replica): Member | null => latestMember(replica, replica.self, replica.ownDiskId);
 
 /**
- * Whether this ballot belongs to the sender. A ballot contains the member id of its creator. A node that loses its disk
- * also loses its member id, and so no longer owns its old ballots. We detect that case by comparing the sender's disk
- * id with the disk id that our configurations list for the member id.
- *
- * If our configurations do not list the member id, we return true. That is safe, because a node with a new disk never
- * gets its old member id back, and so never creates a ballot with that id.
+ * Whether the sender may use this ballot. A ballot contains the member id of its creator, and a member id is tied to
+ * one disk. For example, member 3 loses its disk and is added again as member 103. It must not use the ballots of
+ * member 3 any more. So the sender's disk must be the one that our configurations list for the ballot's member id.
  */
 export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: string, ballot: Ballot): boolean {
   if (membership === null || nodeOfMemberId(ballot.node) !== from) return false;
@@ -510,6 +507,8 @@ export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: st
       if (seat === ballot.node) return memberDisk === disk || bugs.has('wiped-member-votes');
     }
   }
+  // Our configurations do not list this member id, so we cannot compare disks. Trusting the sender is safe: a node
+  // creates ballots only with the member id of its current disk, and a new disk never gets an old id.
   return true;
 }
 
@@ -524,8 +523,9 @@ export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration,
     const promiseStarts = members
       .flatMap(({ seat }) => scout.promiseStartByMember.get(seat) ?? [])
       .sort((a, b) => a - b);
-    // Each promise covers all slots from some slot on. If a quorum is 2 and the promises start at slots 3, 5 and 9,
-    // then a quorum has promised from slot 5 on. `MAX_SAFE_INTEGER` means that no quorum has promised.
+    // Finds the first slot that a quorum of promises covers. If promises start at slots 3, 5 and 9, then slot 3 is
+    // covered by one promise, slot 5 by two and slot 9 by three. So with a quorum size of 2, the answer is slot 5.
+    // `MAX_SAFE_INTEGER` means that no quorum has promised.
     from = promiseStarts[quorums.phase1 - 1] ?? (Number.MAX_SAFE_INTEGER as Slot);
     scout.promiseStartByConfiguration.set(number, from);
   }

@@ -19,8 +19,8 @@ export type App<State> = {
    * An optional, faster `execute` that reads the operation in place, from `start` to `end` of `text`. Returns null if
    * the caller must use `execute` instead.
    *
-   * `text` must be printable ASCII without double quotes. An app is allowed to store substrings of `text` in its state
-   * until the next `save`.
+   * `text` must be printable ASCII without double quotes. A stored substring keeps all of `text` in memory, so an app
+   * may keep such substrings in its state only until the next `save`.
    */
   executeSlice?(state: State, text: string, start: number, end: number): string | null;
   /** Whether the operation only reads, so that it needs no slot. */

@@ -34,16 +34,16 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
  * Serializes the settings on which all nodes must agree. The text is used in digests and cluster ids. It includes
  * `log.window`, which determines the slot at which a membership change takes effect.
  *
- * The constants 64 and 1000 keep the text compatible with the disks and nodes of version 0.1.0, which put the batch
- * size and snapshot interval there. Nodes need not agree on those two settings.
+ * Version 0.1.0 ended the text with the batch size and the snapshot interval. Nodes need not agree on either, so we
+ * write the fixed values 64 and 1000 in their place. That keeps us compatible with disks and nodes of 0.1.0.
  */
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 
 /**
  * Serializes the broadcast settings on which all nodes must agree. The text is used in digests and cluster ids.
  *
- * The three constants keep the text compatible with version 0.1.0, which put the window, batch size and snapshot
- * interval there. Nodes need not agree on those three settings.
+ * Version 0.1.0 ended the text with the window, the batch size and the snapshot interval. Nodes need not agree on any
+ * of them, so we write three fixed values in their place. That keeps us compatible with 0.1.0.
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

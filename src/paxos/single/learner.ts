@@ -98,11 +98,10 @@ export function handleLearnerTimer(
     // We also ask the proposers and the other learners for the decision, because asking the acceptors is not always
     // enough. Suppose that two of three acceptors chose a value, and one of the two then lost its disk. The acceptors
     // can now report only one vote, and we need two to learn the value.
-    //
-    // If this node is an acceptor, its own vote may complete the quorum, so the node also asks itself.
     const { acceptors, learners, proposers, self, bugs } = learner;
     const others = learners.filter((node) => node !== self);
     const all = [...new Set([...acceptors, ...others, ...proposers])];
+    // If this node is an acceptor, it also asks itself, because its own vote may complete the quorum.
     const asked = bugs.has('never-asks-itself') ? all.filter((node) => node !== self) : all;
     const again = setTimer({ type: 'learn-query', decree, attempt }, singleDecreeTimerWaits.learnQuery, attempt);
     return [send(asked, { type: 'query', decree }), again];
@@ -145,8 +144,8 @@ function countVote(
 }
 
 /**
- * Learns a decision from another node. Proposers send decisions only to learners, so we forward a proposer's decision
- * to all `decisionReceivers`. If the sender is a learner, it has sent the decision to them already.
+ * Learns a decision from another node. A proposer sends its decision only to the learners, so we pass it on to all
+ * proposers, clients and other learners. We do not pass on a decision from a learner, which has done that already.
  */
 function handleDecision(
   learner: Learner,

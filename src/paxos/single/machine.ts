@@ -172,7 +172,8 @@ function handleMessage(node: SingleDecreeNode, from: NodeId, message: Message): 
 
 /**
  * These two functions ignore the messages and timers of the other protocols. Call them in the `default` branch of a
- * `switch`. They do not accept single-decree types, so a forgotten `case` causes a compile error.
+ * `switch`. If the `switch` forgets a single-decree `case`, that type reaches the call, and the compiler rejects it as
+ * an argument.
  */
 const ignoreForeignMessage = (from: NodeId, { type }: SlotMessage): Effect[] => [
   { type: 'ignored', from, reason: `${type}: this cluster has no log` },
@@ -274,9 +275,9 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
 const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => decree <= node.decree - activeDecreesMax;
 
 /**
- * Handles a timer of a decree that is no longer among the latest `activeDecreesMax`. Such a decree must not cause
- * traffic forever. A proposer's timer runs only if a node has recently asked about the decree. Otherwise the proposer
- * saves the timer until a node asks for the decision. We drop all other timers.
+ * Handles a timer of an old decree (see `isInactiveDecree`), which must not cause traffic forever.
+ * - A proposer's timer is saved until some node asks for the decision. If a node has asked recently, it runs at once.
+ * - Every other timer is dropped.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {
   const isProposers = timer.type === 'phase-resend' || timer.type === 'back-off';

@@ -31,7 +31,7 @@ type ProposerState = {
    * Number of ballots that this proposer has started only to find out whether a value was chosen (see `handleQuery`).
    */
   queryBallotCount: number;
-  /** How often each node has asked for the decision since `handleQuery` last started a ballot to find it. */
+  /** The number of queries for the decision from each node. `handleQuery` resets the counts when it starts a ballot. */
   readonly queriesByNode: Map<NodeId, number>;
   readonly promisedBy: Set<NodeId>;
   /** The highest-numbered proposal that the promises of this ballot reported. */
@@ -49,8 +49,8 @@ type ProposerState = {
    */
   postponedTimers: readonly ProposerTimer[];
   /**
-   * How many more retry timers may run before we start saving them in `postponedTimers`. This matters only once the
-   * decree is no longer among the latest `activeDecreesMax`. A query or request resets it to `timersAfterQueryMax`.
+   * How many more retries the proposer may make for an old decree (see `isInactiveDecree`). At 0, its retry timers wait
+   * in `postponedTimers`. Each query or request for the decree allows `timersAfterQueryMax` retries again.
    */
   timersBeforePostponing: number;
   decided: Proposal | null;

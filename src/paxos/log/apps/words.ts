@@ -9,7 +9,10 @@ export type Word = string | null;
 const missingValueText = '(none)';
 const parseProblem = 'not understood: an operation is one line; words with spaces go in "double quotes"';
 
-/** Maximum length of a value, in UTF-16 units. Even after `quoteWord`, the value fits in an operation's result. */
+/**
+ * Maximum length of a value, in UTF-16 units. The limit leaves room in an operation's result for the quotes and
+ * backslashes that `quoteWord` adds to a value.
+ */
 export const valueLengthMax = 7_900;
 
 /** Control characters are forbidden, because they would break lines on the screen and in log files. */

@@ -7,11 +7,9 @@ import { type Effect, send, setTimer } from '../../effect.js';
 import type { TimerWait } from '../../settings/timing.js';
 import { batchLengthMax, createCommandFormatter } from '../../encoding/command.js';
 
-/**
- * The interval between two ticks of the resend timer. The client waits two ticks before it resends an operation,
- * because after one tick the result could still be on its way.
- */
+/** The interval between two ticks of the resend timer. It grows with each attempt. */
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
+/** The client resends an operation after this many ticks. After only one, the result could still be on its way. */
 const ticksBeforeResend = 2;
 /** The client tries the next replica after this many rounds of resends. */
 const roundsBeforeFailover = 2;

@@ -145,7 +145,7 @@ function scheduleLane(client: LogClient, lane: number, afterMs: number): Effect[
 /**
  * Starts the next operation of a lane. A lane is a scripted list of operations, with a timer for the pause before each.
  *
- * We do not check which pause the timer was set for. At worst, an old timer ends the current pause early.
+ * A timer left over from an earlier pause may fire here, too. That is harmless: it only ends the current pause early.
  */
 function handleLaneTimer(client: LogClient, lane: number): Effect[] {
   const laneState = client.lanes[lane];
@@ -166,12 +166,11 @@ function unknownNodeToAdd(operation: string, replicas: readonly NodeId[]): NodeI
 }
 
 /**
- * Replicas treat every operation whose first word is "members" as a membership change. They would answer the chat
- * message "members are welcome" with an error. So if such an operation does not parse as a membership change, the
- * client sends it with "say" in front: "say members are welcome".
+ * Turns a chat message such as "members are welcome" into "say members are welcome". Replicas treat every operation
+ * that starts with the word "members" as a membership change, so they would answer the original with an error. Valid
+ * membership changes stay as they are.
  *
- * This rule belongs in the client. If we added it to the replicas, old and new replicas in one cluster would execute
- * the same command differently.
+ * We cannot fix this in the replicas: old and new replicas in one cluster would execute the same command differently.
  */
 function asChatMessage({ options }: LogClient, operation: string): string {
   const isText = options.app === 'chat' && isMembersOperation(operation) && !parseMembershipChange(operation).ok;

@@ -1,18 +1,22 @@
 /**
- * Bootstrap: how a replica finds out who the members are. The settings list the initial members. The one with the
- * lowest id is the seed node. It creates the cluster by writing the first configuration. Every replica sends `join`
- * until it knows the members. `join` only asks for information; it does not make the sender a member.
+ * Bootstrap: how a replica finds out who the members are.
  *
- * The seed node must never create the cluster a second time, even after losing its own disk. An existing cluster would
- * have left data on some member's disk. So the seed node checks that all initial members had empty disks at the same
- * moment. It probes them in two rounds, and starts round 2 only after all have answered round 1. Each member must
- * answer `bootstrap-empty` both times, with the same disk id. A used disk never becomes empty again, so all these disks
- * were empty when round 2 began.
+ * Every replica sends `join` until it knows the members. `join` only asks for information; it does not make the sender
+ * a member. In a new cluster, nobody can answer until the seed node creates the cluster by writing the first
+ * configuration. The settings list the initial members, and the one with the lowest id is the seed node.
  *
- * A `join` from a member does not count as such an answer, because it may be an old, delayed message.
+ * The seed node must never create the cluster a second time, even after losing its own disk. So it first checks that
+ * all initial members have empty disks:
+ * 1. It probes the other initial members, and waits until each has answered `bootstrap-empty` with its disk id.
+ * 2. It probes them again. If each gives the same answer with the same disk id, it creates the cluster.
  *
- * If the seed node is the only initial member, replicas that joined later (`joiners` in the settings) may still have
- * the log. The seed node sends them `join` twice, and creates the cluster only if none of them answers in time.
+ * One round is not enough, because the answers are given at different times. Two rounds prove that all disks were empty
+ * at the same moment, between the rounds: a used disk never becomes empty again. An existing cluster would have had
+ * data on some disk at that moment. A member's `join` is no proof of an empty disk, because it may be an old message.
+ *
+ * If the seed node is the only initial member, it has nobody to probe. But replicas that joined later (`joiners` in the
+ * settings) may still have the log. So the seed node sends them `join` twice, and creates the cluster only if none of
+ * them answers in time.
  *
  * These functions do no I/O. The replica calls `startBootstrap` at each start, `observeReplicaMessage` for each message
  * from a replica, and a `handle...` function for each bootstrap message and timer. The replica begins normal operation
@@ -74,7 +78,7 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
 
 /**
  * Called at each start of the replica, before anything else. A replica that does not know the members asks the other
- * replicas with `join`. Even the seed node, whose job is to create the cluster, asks: the cluster may exist already.
+ * replicas with `join`. The seed node asks too before it creates the cluster, because the cluster may exist already.
  *
  * `canVote` is false if this replica is known to have lost its disk. A seed node without its disk must not create a
  * second cluster, so it behaves like any joining node.
@@ -112,9 +116,9 @@ export function handleBootstrapProbe(
 }
 
 /**
- * Handles the reply "my disk is empty". Once all other initial members have replied, we start another round of probes.
- * Suppose that each member reports the same disk id in two rounds in a row. Then all disks were empty at the same
- * moment, between those rounds, and we create the cluster.
+ * Handles the reply "my disk is empty". A round of probes ends once all other initial members have replied. We create
+ * the cluster if each member reported the same disk id as in the previous round. Otherwise we start another round. Two
+ * equal rounds prove that all disks were empty at the same moment, between the rounds.
  */
 export function handleBootstrapEmpty(
   bootstrap: Bootstrap,
@@ -156,8 +160,8 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // Before a node creates the cluster, it probes the initial members in at least two rounds. If we are past the first
-  // round, we show users which members have not answered. In the first round, `handleBootstrapEmpty` does that.
+  // Shows users which members have not answered the seed node's probes. This timer does so only from the second round
+  // of probes on. During the first round, `handleBootstrapEmpty` updates the list as the answers arrive.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -322,8 +326,8 @@ export function isFromSameLog(
 }
 
 /**
- * Sends `join` to all other replicas, because each reply shows whether that replica has the same log as we do. We
- * ignore a replica's promises until we know that. So we ask as soon as we know the members, before our first campaign.
+ * Asks all other replicas which log they have, by sending `join`. We ignore a replica's promises until its reply shows
+ * that it has our log. So we ask as soon as we know the members, before our first campaign.
  */
 export function requestLogIdentities({ snapshots, replicas, self }: Replica, effects: Effect[]): void {
   const others = replicas.filter((node) => node !== self);
@@ -357,15 +361,12 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether a peer has the same log as we do. We compare our configurations with the peer's: in one log, configurations
- * with the same `number` have the same members.
+ * Whether a peer has the same log as we do, or null if we cannot tell. In one log, configurations with the same
+ * `number` have the same members. So we compare the configurations that both we and the peer have.
  *
- * A disk from version 0.1.0 may lack early configurations, so the two lists may have no number in common. Suppose that
- * we have only configuration 2:
- * - The peer has only configuration 3, so it is ahead of us. We return true without proof, because otherwise we might
- *   never catch up.
- * - The peer has only configuration 1, so it is behind us. Ignoring that peer costs us nothing, and we return null
- *   (unknown).
+ * There may be none to compare, because a disk from version 0.1.0 may lack early configurations. We then return null,
+ * and the replica ignores the peer. The exception is a peer whose configurations are all newer than ours. We may need
+ * that peer to catch up, so we trust it and return true.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -406,7 +407,7 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 
 /**
  * Whether this replica may take its first list of members from this `join-reply`. An initial member that was started by
- * hand accepts a reply only from a member.
+ * hand accepts the reply only if the reply lists its own sender as a member.
  *
  * The reason: a user may wipe the disks of members r0, r1 and r2 to begin a new log, but leave non-member r3 running.
  * r3 still has the old log. The old log can never decide another slot, because its votes must come from the disks that

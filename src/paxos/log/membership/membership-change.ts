@@ -29,18 +29,15 @@ import type { ExecutedCommand, Leader, Replica, Scout } from '../state.js';
 const missedHeartbeatsMax = 4;
 
 /**
- * Before it proposes a membership change, the leader waits for heartbeat replies that show the new members are running.
- * During that wait, a member may miss this many heartbeats. The limit is generous, because packet loss or a slow disk
- * can delay a reply for a long time. With a tight limit, the leader would give up on the change again and again.
- *
- * If only one slot may be in flight (`window` is 1), the wait blocks all commands. The lower `missedHeartbeatsMax` then
- * applies instead.
+ * How many heartbeats a member may leave unanswered while a membership change is waiting to be proposed. The leader
+ * uses that wait to check that the new members are running. The limit is high, because packet loss or a slow disk can
+ * delay a reply for a long time. With a low limit, the leader would give up on the change again and again.
  */
 const missedHeartbeatsMaxInChange = 20;
 
 /**
- * Returns the pending membership change as a batch for the next free slot, or null if it cannot be proposed now. Clears
- * `pendingChange`, unless the change is still waiting for heartbeat replies.
+ * Returns the pending membership change as a batch for the next free slot, or null if it cannot be proposed now. A
+ * change that is waiting for heartbeat replies stays in `pendingChange`. In every other case, the field is cleared.
  */
 export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, effects: Effect[]): string | null {
   const { membership, learner } = replica;
@@ -56,11 +53,12 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     (followerOf(leader, member)?.nonce ?? 0) >= (heartbeatNonce ?? Infinity) &&
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
-  // Only one membership change may run at a time: a second one could depend on members that the first one removes.
-  // `hasChangeInProgress` is slow, so we skip it while we are waiting for heartbeat replies.
+  // Only one membership change may run at a time: a second one could depend on members that the first one removes. The
+  // check is slow, so we run it only before the wait for heartbeat replies and once that wait is over.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
+  // With a window of 1 slot, a waiting change blocks all commands. So we use the lower limit and give up sooner.
   const missedMax =
     heartbeatNonce === null || replica.logSettings.window === 1 ? missedHeartbeatsMax : missedHeartbeatsMaxInChange;
   if (lacksActiveMembers(leader, after, command, missedMax, effects)) return null;
@@ -146,10 +144,13 @@ function membersMissingForQuorum(
   return isEnough ? [] : others.map(({ node }) => node);
 }
 
-// Completing a membership change. Once the client has its answer, users may switch off the removed members, whose
-// copies of the log are then gone. So the leader delays the answer until enough new members have applied all slots that
-// the old members voted on. "Enough" is the size of a phase-1 or a phase-2 quorum, whichever is larger. While the
-// leader waits, a `blocked` effect lists the members that are behind.
+// The functions below complete a membership change.
+//
+// Once the client has its answer, users may switch off the removed members. By then, the new members must have their
+// own copies of the log, up to the last slot of the old configuration. So the leader delays the answer until enough new
+// members have applied those slots. They must form both a phase-1 and a phase-2 quorum.
+//
+// While the leader waits, a `blocked` effect lists the members that are behind.
 
 /** Records a replica's progress from its `replica-status`, which it sends after a heartbeat or a new snapshot. */
 export function recordFollowerStatus(
@@ -214,8 +215,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Returns the new members that have not yet applied all slots before the slot `below`. Returns an empty list if the
- * up-to-date members already form both a phase-1 and a phase-2 quorum.
+ * Returns the new members that the leader is still waiting for. A member is up to date once it has applied all slots <
+ * `below`. The wait ends, and the list is empty, once the up-to-date members form both a phase-1 and a phase-2 quorum.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);

@@ -154,8 +154,8 @@ function nextConfiguration(
 /**
  * Returns the quorum sizes for a new configuration with `size` members. The first rule that applies wins:
  * 1. If the number of members is unchanged, keep the quorums of `base`.
- * 2. If the quorums of configuration 0 add up to `size + 1`, the smallest safe sum, use those. For example, initial
- *    quorums of 4 and 2 are used again when the cluster returns to 5 members.
+ * 2. If the cluster's initial quorums fit `size` exactly, use them. For example, quorums of 4 and 2 fit 5 members: they
+ *    overlap in just one member, because 4 + 2 = 5 + 1.
  * 3. Use majorities.
  */
 function quorumsFor({ initialQuorums }: Membership, base: MemberConfiguration, size: number): QuorumSizes {
@@ -318,8 +318,8 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
  * command, because all replicas must execute the same text.
  *
  * If the leader has never heard from the node, the command gets no disk id and fails when executed. We still put it in
- * the log, so that every copy of the request gets the same stored result. If the leader just replied with an error, a
- * delayed copy could succeed once the node has appeared, after the client saw it fail.
+ * the log, so that every copy of the request gets the same stored result. Otherwise the client could get an error, the
+ * node could then start, and a delayed copy of the request could still add the node.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {

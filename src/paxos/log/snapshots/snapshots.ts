@@ -53,11 +53,9 @@ function storeSnapshot(
   learner.durableBelow = maxSlot(learner.durableBelow, slot);
   recordDurableSnapshot(snapshots.durableSnapshots, self, replica.ownDiskId, slot);
   compactLog(replica, effects);
-  // Writes the snapshot to disk. We have compacted the log first, so that there is less to write.
-  //
-  // The message below announces the snapshot as durable. That is safe, since a node sends nothing until its write has
-  // finished.
+  // Writes the snapshot to disk. Compacting the log first leaves less to write.
   effects.push(persist(checkpointOf(replica, snapshot)));
+  // We can already announce the snapshot as durable, because a node sends nothing until its write has finished.
   const others = replicas.filter((node) => node !== self);
   const ballot = acceptor.promised ?? { round: 0, node: self };
   const endSlot = maxSlot(acceptor.endSlot, learner.endSlot);
@@ -201,9 +199,9 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // The `checkpoint` record replaces everything on the disk, so it must include any persisted decisions that the
-  // snapshot does not cover. Usually there are none. But suppose that the disk holds decisions up to slot 80, and we
-  // restart with a shorter snapshot interval. While replaying the log, we may take a snapshot at slot 50.
+  // The `checkpoint` record replaces everything on the disk, so it must keep the decisions that lie beyond the
+  // snapshot. Usually there are none. But a replica that restarts with a shorter snapshot interval may take a snapshot
+  // at slot 50 while it replays decisions up to slot 80. Without this loop, it could lose the decisions from 50 to 80.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -216,9 +214,10 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
 
 /**
  * Whether a restart can restore this decision from the replica's vote (its accepted value) on disk. The vote's ballot
- * must be at least the decision's ballot. A vote at a lower ballot is not enough, even if it has the decided value.
- * Example: the vote has ballot 1 and the decision has ballot 3. A late accept with ballot 2 could still replace the
- * vote with another value, which a restart would mistake for the decision.
+ * must be at least the decision's ballot, because all proposals from that ballot on have the decided value.
+ *
+ * A vote at a lower ballot may have the decided value, too, but that can still change. A late accept could overwrite
+ * the vote with another value, and a restart would mistake that value for the decision.
  */
 export function isRecoverableFromVote({ accepted }: Acceptor, slot: Slot, decided: Proposal): boolean {
   const vote = accepted.get(slot);
@@ -264,10 +263,10 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
 }
 
 /**
- * Corrects `compactedBelow` after a restart. Call this once all records are restored.
+ * Lowers `compactedBelow` to the slot of our oldest vote. Call this after a restart, once all records are restored.
  *
- * Older versions of paxos-tui did not store `compactedBelow`, so `recoverSnapshot` has to guess it. If the guess is too
- * high, our promises would leave out votes that we still have. So we lower it to the slot of our oldest vote.
+ * Older versions of paxos-tui did not store `compactedBelow`, so `recoverSnapshot` has to guess it and may guess too
+ * high. A promise reports no votes below `compactedBelow`, so a high guess would hide votes that we still have.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
@@ -276,12 +275,12 @@ export function recoverCompactedBelow({ acceptor }: Replica): void {
 // Log compaction: which slots an acceptor may drop.
 //
 // Dropping a slot never breaks safety: a promise says which slots were dropped, and no leader proposes in them. The
-// risk is to liveness: if all members dropped a decision, no replica could learn it any more. So an acceptor drops a
-// slot only once enough members have that slot in a snapshot on disk.
+// risk is to liveness: if all members dropped a decision, no replica could learn it any more.
 //
-// "Enough" means that every phase-1 quorum contains a member with such a snapshot, for example 3 of 5 with majorities.
-// Any phase-2 quorum is enough, because it overlaps every phase-1 quorum. So a cluster that can decide can also
-// compact.
+// So an acceptor drops a slot only once enough members have that slot in a snapshot on disk. The members without such a
+// snapshot must be too few to form a phase-1 quorum. With 5 members and majorities, 3 snapshots are enough.
+//
+// This rule never needs more members than a phase-2 quorum has. So a cluster that can decide can also compact.
 
 /**
  * Records that replica `from` has a snapshot of all slots below `durable` on its disk. Then compacts the log if
@@ -333,9 +332,9 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 /**
  * Returns the slot below which the log may be compacted.
  *
- * A future leader may lack the compacted slots. It must be able to fetch a snapshot from one of the members that
- * elected it. So every phase-1 quorum must contain a member whose snapshot on disk covers those slots. This must hold
- * in the current configuration and in all later ones.
+ * A future leader that lacks the compacted slots must get a snapshot from one of the members that elected it. Any
+ * phase-1 quorum could elect that leader. So we compact a slot only if every phase-1 quorum has a member with that slot
+ * in a snapshot on disk. We check the current configuration and all later ones.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>
@@ -354,8 +353,8 @@ function quorumDurableBelow(reports: DurableSnapshots, { members, quorums }: Mem
 }
 
 // Divergence check. `historyHash` covers all applied values, so replicas that have applied the same slots must have the
-// same hash. Each replica sends its hash to all others whenever it takes a snapshot. A replica stops if more than half
-// of the hashes that it has for a slot, counting its own, differ from its own.
+// same hash. Each replica sends its hash to all others whenever it takes a snapshot. A replica stops if it is outvoted:
+// if it has hash A for a slot and two peers report B, for example. A tie does not stop it.
 
 const stateHashSlotsMax = 8;
 
