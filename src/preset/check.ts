@@ -218,11 +218,12 @@ function problemOfPorts({ transport }: PresetShape, configuration: ClusterLayout
   }
   const replicas = decisionUnitOf(configuration) === 'decree' ? count : count - configuration.clients.length;
   if (ports.length !== count && ports.length !== replicas) {
-    // Client ports are optional: a client always sends first, so replicas learn its port from the datagram.
     const wish =
       replicas === count
         ? 'one port for each node, including the clients'
         : 'one port for each replica and each client';
+    // The list may leave out the clients' ports. A client always sends first, so replicas learn its port from the
+    // datagram.
     const shorter = replicas === count ? '' : ` or ${replicas} ports (one for each replica)`;
     return { path, text: `expected ${count} ports (${wish})${shorter}, found ${ports.length}` };
   }

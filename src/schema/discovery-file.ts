@@ -39,8 +39,9 @@ export type DiscoveryFile = { readonly folder: string; readonly path: string };
 export const userId = (): number => process.geteuid?.() ?? 0;
 
 /**
- * Returns the two folders to search for a discovery file. New files go into the first. If XDG_RUNTIME_DIR is set and
- * valid, the order is the user's runtime folder, then a temporary folder. Otherwise the order is reversed.
+ * Returns the two folders to search for a discovery file. New files go into the first.
+ * - With a valid XDG_RUNTIME_DIR: a folder under that directory, then a temporary folder.
+ * - Without one: the temporary folder, then a folder under /run/user/UID, the variable's usual value.
  *
  * We search both folders because processes of one user may disagree on that variable: `su -` and cron do not set it.
  */
@@ -142,21 +143,20 @@ function isDiscoveryRecord(value: unknown): value is DiscoveryRecord {
   return isAddress && isProcess && Number.isFinite(startedAtMs) && isClock;
 }
 
-/**
- * Converts the cluster's start time to this process's clock, and returns it as `zeroMs`. The dashboard recorded the
- * start time on its own clock. If we share that clock, `zeroMs` is exact, and `name` is the clock's name. Otherwise
- * `zeroMs` is an estimate that is good enough for display, and `name` is null.
- */
+/** Returns the time at which the cluster started (`zeroMs`), as a reading of this process's clock. */
 export function hubStartTime({ clock, startedAtMs }: DiscoveryRecord): {
   readonly name: string | null;
   readonly zeroMs: number;
 } {
+  // The dashboard recorded the start time in `clock`. If this process reads the same clock, that time is exact.
   if (clock !== undefined && clock.name === machineClockName()) return clock;
+  // Otherwise we estimate the start from the wall clock, which is good enough for display. A null name marks this case.
   return { name: null, zeroMs: machineClockMs() - (Date.now() - startedAtMs) };
 }
 
 /**
- * Returns the next incarnation (start count) of a diskless node: one above the last that it reported to the dashboard.
+ * Returns the next incarnation (start count) of a diskless node. The dashboard remembers the count that the node last
+ * reported, and we add 1.
  */
 export function nextIncarnation(cluster: string, node: number): number {
   const starts = findRunningHub(cluster)?.starts?.[node] ?? 0;

@@ -14,10 +14,7 @@ import type { ProtocolEvent } from './trace.js';
  */
 const digestsPerEventMax = 64;
 
-/**
- * Appends a step's protocol events, if any, to `facts`. If the step proposes in slots 5, 6 and 7, we append one event
- * for all three, and likewise for votes. Promises and votes are reported only after they are durable.
- */
+/** Appends a step's protocol events, if any, to `facts`. A promise or vote becomes an event only once it is durable. */
 export function appendProtocolEvents(facts: ProtocolEvent[], input: Input, effects: readonly Effect[]): void {
   const booted = input.type === 'boot' ? bootedEvent(input) : null;
   if (booted !== null) facts.push(booted, ...recoveredAcceptedEvents(input));
@@ -25,6 +22,7 @@ export function appendProtocolEvents(facts: ProtocolEvent[], input: Input, effec
     const fact = protocolEventOf(effect);
     if (fact === null) continue;
     const last = facts.at(-1);
+    // Proposals in consecutive slots, such as 5, 6 and 7, are merged into one event. Votes are merged in the same way.
     const joined = last === undefined ? null : mergeSlotRanges(last, fact);
     if (joined === null) facts.push(fact);
     else facts[facts.length - 1] = joined;

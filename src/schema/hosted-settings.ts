@@ -37,7 +37,10 @@ export type HostedSettings = HostedLayout & {
   readonly consistencyModel?: ConsistencyModel;
 };
 
-/** Narrows the names in a layout. They were validated when the options or the recording were parsed. */
+/**
+ * Casts a layout to `HostedSettings`, where the workload and the consistency model are known names instead of any
+ * string. The cast is safe because both names were validated when the options or the recording were parsed.
+ */
 export const asHostedSettings = (layout: HostedLayout): HostedSettings => layout as HostedSettings;
 
 /** Sizes for the workload `kafka` and for workloads with transactions. */

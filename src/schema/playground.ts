@@ -60,8 +60,8 @@ export type PlayMessage = {
    */
   readonly deliverSameTypeCommand: string;
   /**
-   * For an in-flight message, the command that drops all in-flight messages of its type. For a held message, the
-   * command that drops just that message.
+   * The command that drops all in-flight messages of this message's type. If this message is held at its receiver, the
+   * command drops only this message.
    */
   readonly dropSameTypeCommand: string;
 };

@@ -12,8 +12,8 @@ export const runCost = v.object({
   messagesPerRequest: figure,
   answers: timeDistribution,
   /**
-   * How long a write took to become visible at all nodes. We measure from the write's acknowledgement to the start of
-   * the last stale read. Null if no write was seen to reach all nodes.
+   * How long a write took to become visible at all nodes. The time begins when the write is acknowledged. It ends at
+   * the start of the last read that still missed the write. Null if no write was seen to reach all nodes.
    */
   shownByAll: v.nullable(timeDistribution),
 });

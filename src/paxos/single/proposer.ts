@@ -182,14 +182,14 @@ function resumePostponedTimers(proposer: Proposer, proposing: ProposerState): Ef
 /**
  * Handles a `query` when this proposer does not know the decision. The nodes that knew the decision may have forgotten
  * it, so the proposer runs a ballot to find out whether a value was chosen (Paxos Made Simple, section 2.3).
- *
- * Another proposer may still be working on the decree, so the ballot starts only after one node has asked several times
- * (see `queriesBeforeBallot`). A restarted proposer skips this wait for its first such ballot.
  */
 function handleQuery(proposer: Proposer, from: NodeId, decree: Decree, proposing: ProposerState): Effect[] {
   if (proposing.phase !== 'idle') return resumePostponedTimers(proposer, proposing);
+  // Another proposer may still be working on the decree. So we start the ballot only when the same node has sent
+  // several queries (see `queriesBeforeBallot`).
   const questions = (proposing.queriesByNode.get(from) ?? 0) + 1;
   proposing.queriesByNode.set(from, questions);
+  // After a restart, the first query starts a ballot at once.
   const isFirstAfterRestart = proposer.hasRestarted && proposing.queryBallotCount === 0;
   const needed = Math.min(queriesBeforeBallot * 2 ** proposing.queryBallotCount, queriesBeforeBallotMax);
   if (!isFirstAfterRestart && questions < needed) return [];

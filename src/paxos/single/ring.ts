@@ -21,10 +21,10 @@ export type RingElection = {
   readonly nodes: readonly NodeId[];
   election: number;
   /**
-   * This node's part in the current election (see the top of this file):
-   * - idle: it has not taken part yet.
-   * - red: it has sent its own token around the ring.
-   * - black: it has forwarded the token of a node with a higher id.
+   * This node's part in the current election. The colours are the traditional names in the ring election.
+   * - idle: the node has not taken part yet.
+   * - red: the node is a candidate. It has sent its own token around the ring.
+   * - black: the node has passed on the token of a candidate with a higher id.
    */
   candidateState: 'idle' | 'red' | 'black';
   /** Candidates whose token has arrived in this election. A second copy of a token is ignored. */
@@ -128,8 +128,8 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
   if (ring.seenCandidates.has(token.candidate) && token.candidate !== ring.self) return effects;
   ring.seenCandidates.add(token.candidate);
   if (token.candidate === ring.self) return [...effects, ...winElection(ring)];
-  // We become a candidate even if the token comes from a node with a higher id. That node may be able to send but not
-  // to receive. It would never get its token back, so it could not win, and the election would need another candidate.
+  // We become a candidate even if the token's candidate has a higher id than ours. Suppose that this candidate can send
+  // messages but cannot receive any. It then never gets its token back, and only another candidate can win.
   if (ring.candidateState === 'idle') effects.push(...sendOwnToken(ring));
   if (token.candidate < ring.self) return effects;
   ring.candidateState = 'black';
@@ -140,7 +140,8 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // Our own token has returned. If we are idle, we sent it before a restart, and it does not count.
+  // Our own token has returned. An idle node has sent no token since it last started, so this token dates from before a
+  // restart and does not count.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }

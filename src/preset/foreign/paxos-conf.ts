@@ -41,8 +41,8 @@ export const isPaxosConf = (text: string): boolean =>
 export function readPaxosConf(text: string): PaxosConfResult {
   const all = text.split(/\r?\n/).map((whole, index): ConfLine => ({ words: splitLine(whole), lineNumber: index + 1 }));
   /**
-   * The first word of each line. The loop below accepts a near miss such as `Clients` only if the correct word,
-   * `clients`, is not in this set.
+   * The first word of each line. The loop below reads a near miss such as `Clients` as `clients`. But if the file also
+   * has a line that begins with `clients`, the near miss is ignored.
    */
   const exact = new Set(all.map(({ words: [word] }) => word));
   const lines = new Map<ConfKey, ConfLine>();

@@ -124,8 +124,9 @@ export function oneOfShape<const Names extends readonly string[]>(names: Names) 
   return v.picklist(names, expectedMessage(`one of ${names.join(', ')}`));
 }
 
-// Sections of a preset file: mappings with known keys. Editors show the help text of each key.
+// The helpers below build the schema of a section of a preset file. A section is a mapping with known keys.
 
+/** Attaches a help text to a key's schema. Editors show this text. */
 export const describe = <Schema extends v.GenericSchema>(schema: Schema, text: string) =>
   v.pipe(schema, v.description(text));
 

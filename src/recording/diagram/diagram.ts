@@ -195,7 +195,8 @@ class DiagramBuilder {
     const known = open ?? this.#ended.get(key);
     if (open !== undefined) this.#ended.set(key, open);
     this.#inFlight.delete(key);
-    if (moment === null) return; // The step is not drawn: out of the time range, or a heartbeat without effect.
+    // A step gets no arrow if the diagram leaves it out: it is outside the time range, or a heartbeat without effect.
+    if (moment === null) return;
     this.#arrows.push({
       from: cause.from,
       to: node,
@@ -350,10 +351,10 @@ export class TimeWindowRecords {
     const gone = this.keptRecords.slice(0, recent);
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // The records in `gone` are too old for the diagram, but we keep each node's last one. Here is why. Suppose that
-    // node A sent a message, and we drop the record of the send but keep the record of the receipt. When the records
-    // are later put in causal order, the receipt would wait for the missing send. A's last record shows that A is
-    // already past the send, so the receipt need not wait.
+    // `left` holds the few old records that we keep. Each node's last old record is among them, because the records are
+    // later put in causal order, where the receipt of a message waits for its send. If we drop the record of a send,
+    // the receipt could wait forever. The sender's last old record ends that wait: it shows that the send is in the
+    // past.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }

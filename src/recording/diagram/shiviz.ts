@@ -2,9 +2,9 @@
  * Formats a recording as a log for ShiViz. The first line is the regular expression with which ShiViz parses the log.
  * The second line, the delimiter between executions, is empty because the log has only one execution.
  *
- * Vector clocks are computed from the sends and receipts in the trace. The output omits some steps, but we still pass
- * vector clocks through those steps. So if a message goes from A through an omitted step of B to C, ShiViz still sees
- * that A's event came before C's.
+ * We compute vector clocks from the sends and receipts of all steps, even of steps that the output omits. For example,
+ * A sends a message to B, and B reacts by sending one to C. If B's step is omitted, ShiViz still sees that A's event
+ * came before C's.
  */
 import { CausalOrder } from '../../checker/verdict/causal.js';
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';

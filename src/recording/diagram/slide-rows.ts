@@ -33,10 +33,9 @@ const outcomeWords = { delivered: '', lost: ' (lost)', refused: ' (refused)', un
 
 /**
  * Returns the rows of a slide. Records before index `after` belong to earlier slides and get no rows.
- * - A message appears at the point where it arrives or is lost.
- * - A message still in flight appears at the bottom, if it is a client's request or was sent in the last step.
- * - Resends, replies after a quorum is complete, and routine messages such as heartbeats are usually left out. They
- *   appear only if they had an effect, or if the last step sent them or was caused by them.
+ *
+ * A message appears at the point where it arrives or is lost. A message still in flight appears at the bottom, if it is
+ * a client's request or was sent in the last step.
  */
 export function slideRowsOf(records: readonly TraceRecord[], after: number, layout: ClusterLayout): SlideRow[] {
   const ballotText = ballotFormatterOf(layout);
@@ -59,8 +58,10 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
     const [words, phase] = [labelOf(message, ballotText), messagePhase(message.type)];
     const key = `${deliveryOutcome === 'lost'} ${from} ${to} ${words}`;
     const isSurplus = rows.some((row) => hasBox(row, to) && row.arrows[0]?.label.startsWith(words) === true);
+    // Routine messages include heartbeats, resends, and replies that arrive after a quorum is complete.
     const isRoutine = phase === 'other' || phase === 'decision' || isSurplus || shown.has(key);
     const isOfLast = (sender === last && sender?.input.type !== 'boot') || causesOfLast.includes(copy);
+    // We show a routine message only if it had an effect, led to the last step, or was sent by the last step.
     if (from === to || (isRoutine && !hasEffect && !isOfLast)) return null;
     shown.add(key);
     const isLate = event <= after && deliveryOutcome === 'delivered';

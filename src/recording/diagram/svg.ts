@@ -187,7 +187,8 @@ function arrowLineOf(arrow: Arrow, diagram: Diagram, layout: SvgLayout): Line {
   const direction = Math.sign(layout.nodeX(to) - layout.nodeX(from));
   const startX = layout.nodeX(from) + direction * halfBoxWidth(diagram, sentMomentIndex);
   const endX = layout.nodeX(to) - direction * halfBoxWidth(diagram, endMomentIndex);
-  // If a message was sent before the time window or arrives after it, its arrow is drawn one row high.
+  // If the send or the arrival is outside the time window, that end of the arrow has no row of its own. We then put it
+  // about one row above or below the other end.
   const startY =
     sentMomentIndex === null
       ? Math.max(diagramSizes.top - 12, layout.momentY(endMomentIndex ?? 0) - 44)
@@ -251,8 +252,8 @@ function arrowLabelElement(arrow: Arrow, { start, end }: Line, ballotText: Ballo
       class: 'label',
       fill: colour,
       x: isAnchoredLeft ? offset : -offset,
-      // At a box, incoming arrows are in the upper half and outgoing arrows in the lower half. To keep the labels
-      // apart, we put an incoming arrow's label above the arrow, and an outgoing arrow's label below it.
+      // A node's step is drawn as a box. Arrows arrive just above the middle of the box and leave just below it. To
+      // keep their labels apart, we put the label above an arriving arrow and below a leaving one.
       y: isAtEnd ? -5 : 14,
       'text-anchor': isAnchoredLeft ? 'start' : 'end',
       transform: `translate(${place.x.toFixed(1)} ${place.y.toFixed(1)}) rotate(${degrees.toFixed(1)})`,

@@ -318,9 +318,10 @@ export function parseTraceRecord(value: unknown): { ok: true; record: TraceRecor
 }
 
 /**
- * Casts a parsed record to `ReleasedRecord`, in which ids have types such as `NodeId` instead of plain `number`. The
- * parameter type guards the cast: if the two record types differ in more than these id types and `readonly`, it becomes
- * `never`, and callers fail to compile.
+ * Casts a parsed record to `ReleasedRecord`, in which ids have types such as `NodeId` instead of plain `number`.
+ *
+ * The two record types may differ only in these id types and in `readonly`. The compiler checks this: any other
+ * difference turns the type of `output` into `never`, so that calls of this function fail to compile.
  */
 function toBrandedRecord(
   output: SameShape<ParsedRecord, ReleasedRecord> extends true ? ParsedRecord : never,

@@ -207,8 +207,8 @@ type LayoutWithCode<Value extends WithType> = ObjectEncoding<Value> & {
   readonly type: Value['type'];
   readonly code: number;
   /**
-   * Each time a type gains an optional field, it gets an additional wire layout. This is the name of the field that
-   * this layout added. It is null in the type's original layout.
+   * The name of the optional field that this layout adds, or null in a type's original layout. A type gets one more
+   * wire layout each time it gains an optional field.
    */
   readonly newFieldName: string | null;
 };

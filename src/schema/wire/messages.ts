@@ -67,15 +67,15 @@ const clientToReplica: MessageRoles = { from: ['client'], to: ['replica'] };
 const replicaToClient: MessageRoles = { from: ['replica'], to: ['client'] };
 
 /**
- * The columns of a row, besides `codes` and `released` (see `LayoutTable`). Each protocol that uses the message has a
- * column with its senders and receivers.
+ * What an entry of `messageTable` says about a message type, apart from its encoding and released names (see
+ * `LayoutTable`). For each protocol that uses the message, the entry names the roles that send and receive it.
  */
 type MessageTraits = { readonly [Name in Protocol]?: MessageRoles } & {
   /** Marks background traffic, such as periodic messages and acknowledgements. Diagrams and lists leave it out. */
   readonly isRoutine?: true;
   /**
-   * Marks phases 1 and 2 of single-decree Paxos. A node that has lost its disk has forgotten its ballots, promises and
-   * votes. So other nodes ignore its messages of these types.
+   * Whether a message of this type is ignored if its sender has lost its disk, and with it its ballots, promises and
+   * votes. Set for the messages of phases 1 and 2 of single-decree Paxos.
    */
   readonly countsAsVote?: true;
   /** The name on the screen and in commands, if it differs from the type. */

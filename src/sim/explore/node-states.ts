@@ -39,13 +39,12 @@ type NodeState = {
 };
 
 /**
- * The disk of a node. The search treats two disks as equal if they have the same `key`, which means:
+ * The disk of a node. The search explores only one of all disks with the same `key`. In a search without crashes, no
+ * disk is ever read, so the key is empty.
  *
- * - A restart from either disk gives the same node state.
- * - Both disks have the same highest promised ballot and the same highest accepted ballot.
- *
- * Two such disks remain equal if the same record is appended to both, so the search needs to explore only one of them.
- * In a search without crashes, the key is empty.
+ * Two disks have the same key if a restart from either gives the same node state, and if they agree on the highest
+ * promised and the highest accepted ballot. Later writes cannot tell the two apart: after the same record is appended
+ * to both, their keys are still equal.
  */
 type Disk = { readonly records: readonly PersistRecord[]; readonly key: string };
 
@@ -81,9 +80,8 @@ export type NodeStates = {
   crash(state: number): NodeOutcome;
   withAcceptorsRenamed(state: number, rename: NodeRenaming): number;
   /**
-   * Returns a hash of how this node's state refers to `acceptor`. A proposer or learner keeps sets of acceptors, such
-   * as those that have promised, and the hash shows which sets contain `acceptor`. Symmetry reduction sorts the
-   * acceptors by this hash.
+   * A proposer or learner keeps sets of acceptors, such as those that have promised. This method returns a hash of
+   * which of the node's sets contain `acceptor`. Symmetry reduction sorts the acceptors by this hash.
    */
   acceptorOccurrenceHash(state: number, acceptor: NodeId): number;
   /** Converts a state for other threads, and back. */
@@ -153,8 +151,8 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // We ignore the violations in `told`. The search also runs the same step without the crash, and that run is
-      // checked. `restarted` still checks the restart itself.
+      // `historyAfterStep` also reports the step's violations, but we need only the new history. The search finds those
+      // violations when it runs the same step without a crash. The call below checks the restart for violations.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {

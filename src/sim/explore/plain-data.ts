@@ -11,8 +11,8 @@ import type { SingleDecreeNode } from '../../paxos/single/machine.js';
 /**
  * Maps an acceptor's old id to its new id, for symmetry reduction.
  *
- * The renaming treats every number in a `Set` as an acceptor id, and leaves all other numbers alone. So proposers and
- * learners must store acceptor ids only in sets.
+ * Proposers and learners must store acceptor ids only in sets, and no other numbers in sets. The renaming relies on
+ * this rule to find the ids: it changes every number in a `Set`, and no other number.
  */
 export type NodeRenaming = (node: NodeId) => NodeId;
 
@@ -96,8 +96,8 @@ export function canonicalKeyOf(value: unknown, leftOut: ReadonlySet<string> = ig
 }
 
 /**
- * Describes where an acceptor appears in a node's state. The result has one digit for each `Set` in the proposer and
- * the learner. The digit is 1 if that set contains the acceptor, and 0 otherwise.
+ * Describes where an acceptor appears in a node's state. Proposers and learners keep acceptor ids in sets, such as the
+ * set of acceptors that have promised. The result has one digit per set: 1 if the set contains `acceptor`, else 0.
  */
 export function acceptorOccurrencesOf({ proposer, learner }: SingleDecreeNode, acceptor: NodeId): string {
   return `${acceptorOccurrencesIn(proposer, acceptor)}/${acceptorOccurrencesIn(learner, acceptor)}`;

@@ -2,11 +2,9 @@
  * Symmetry reduction and state fingerprints. States that differ only in the order of the acceptors count as one state.
  * To compare states, we sort the acceptors of each state, and update the rest of the state with their new ids.
  *
- * An acceptor's sort key has two parts:
- * - the acceptor's state, with the messages to and from it
- * - where its id appears in the state of proposers and learners, for example among the promises of a proposer
- *
- * Acceptors with equal keys are interchangeable.
+ * Two acceptors are interchangeable if they have the same sort key. The key has two parts:
+ * - The acceptor's state, with the messages to and from it.
+ * - What the proposers and learners have recorded about the acceptor, for example that it has promised.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { AcceptorSteps } from './single/node-steps.js';

@@ -318,9 +318,6 @@ const isAcceptorProperty = (property: PropertyName): boolean =>
  *
  * Normally the verdict comes from the checker `judge`. But the user can forge a message, and `judge` then waits forever
  * for the step that sent it. In that case we ask `lenient`, a second checker that does not wait for this step.
- *
- * A forged message can make even correct Paxos fail. So a violation that `lenient` finds is shown as 'unknown'. The
- * exception is an acceptor that breaks its promise: a correct acceptor never does, whatever it receives.
  */
 function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const { state, violations, unknown, pending } = sortAgreementFirst(judge.verdict());
@@ -329,10 +326,12 @@ function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const fine = 'no property is violated';
   if (state !== 'holds' || pending === 0) return { state, property: '', text: unknown[0] ?? fine };
   const beside = sortAgreementFirst(lenient.verdict());
+  // A correct acceptor keeps its promises even if it receives forged messages. So a broken promise is a real violation.
   const own = beside.violations.find(({ property }) => isAcceptorProperty(property));
   if (own !== undefined) return { state: 'violated', property: own.property, text: own.text };
   const [consequence] = beside.violations;
   if (consequence === undefined) return { state: beside.state, property: '', text: beside.unknown[0] ?? fine };
+  // Even correct Paxos can violate the other properties after a forged message, so the verdict is 'unknown'.
   const why = 'This does not count as a violation, since your forged message may be the cause';
   return { state: 'unknown', property: consequence.property, text: `${consequence.text}. ${why}` };
 }

@@ -154,10 +154,10 @@ function questionRunOf(
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
   const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
-  // Attaches the scenario's comments to its commands. `comments` selects the style:
-  // - 'after the events': a comment describes all commands up to the next comment, and appears after those commands.
-  // - 'with the events': a comment appears with the command that follows it. This style drops the first comment, which
-  //   only sums up the run.
+  // Decides when each comment of the scenario is shown. Take a comment that stands above the commands A and B:
+  // - 'after the events' shows the comment once A and B have run, that is, where the next comment begins.
+  // - 'with the events' shows the comment together with A. It drops the scenario's first comment, which only sums up
+  //   the run.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
     const decisive = index === decisiveStep ? [decisiveComment] : [];
@@ -180,8 +180,8 @@ function questionRunOf(
 }
 
 /**
- * The scenario of a bug stops at the violation. Correct Paxos may not have decided by then, so its run gets this extra
- * command.
+ * An extra command for the end of a bug's scenario, used when we run that scenario with correct Paxos. The scenario
+ * stops at the violation, and correct Paxos may not have decided by then.
  */
 const soundEnding = 'deliver everything';
 /**

@@ -229,14 +229,13 @@ export function clusterPreset(
 /**
  * Parses a planned crash. For example, "a2:before-send:promise:1" crashes node a2 just before it sends its first
  * promise.
- *
- * If the cluster's labels are just a letter and the node id, we ignore the letter. So "x2" would also mean node 2.
  */
 function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | null {
   const [label = '', point = '', on = '', nth = '1'] = text.split(':');
   const [, digits] = /^[a-z](\d+)$/.exec(label) ?? [];
   const isByLabel = labelsDifferFromIds(configuration);
   const named = allNodes(configuration).find((node) => labelOf(configuration, node) === label);
+  // In some clusters, the number in a label is the node id. There the letter does not matter: "x2" also means node 2.
   const id = isByLabel ? (named ?? -1) : Number(digits ?? -1);
   const knownPoint = crashPointByWord.get(point);
   const knownType = parseMessageType(on, paxosProtocolOf(configuration));

@@ -398,7 +398,8 @@ function processCommand(verb: string): ScenarioCommand {
     if (action === 'pause') pauseNode(world.nodes, node);
     else if (action === 'resume') resumeNode(world.nodes, node);
     else {
-      // If the scenario is delaying this node's syncs, cancel the pending one: it must not complete after the crash.
+      // If the scenario holds this node's syncs, one of them may be waiting, and it must not complete after the crash.
+      // Calling `holdDisk` again discards the waiting sync.
       if (world.heldDisks.has(node)) holdDisk(world, node);
       endNode(world.nodes, node, 'kill', action === 'kill-written');
     }
@@ -418,8 +419,8 @@ function restartAndDescribe(
   const boot = scenario.newRecords.filter((record) => record.kind !== 'step' || record.input.type === 'boot');
   skipElection(cluster.world, [node]);
   scenario.newRecords = [];
-  // Show only the boot. A restarted node always asks who won the election, but this scenario skips the election, so the
-  // question would be noise.
+  // Print only the line about the boot. A restarted node also asks who won the election, but we hide that message
+  // because this scenario skips the election.
   return commandSucceeded(
     boot.flatMap((record) => describeRecord(record, cluster.label, cluster.ballotText).slice(0, 1)),
   );

@@ -32,7 +32,7 @@ export const faultCommands: { readonly [name: string]: ScenarioCommand } = {
   ...Object.fromEntries(
     nodeFaultVerbs.map((verb): [string, ScenarioCommand] => [
       verb,
-      // Scenarios of version 0.1.0 may have any words after "lie NODE" and "honest NODE".
+      // We ignore any words after "lie NODE" and "honest NODE", because version 0.1.0 allowed them in scenarios.
       (scenario, cluster, words) =>
         nodeFaultCommand(scenario, cluster, verb, verb === 'lie' || verb === 'honest' ? words.slice(0, 1) : words),
     ]),
@@ -72,7 +72,8 @@ export const namedNodesOf = ({ nodesByName, preset }: ScenarioCluster): NamedNod
 /** Parses a fault. An error message loses its full stop, since scenarios put it into a longer sentence. */
 function parseScenarioFault(cluster: ScenarioCluster, text: string): ParseResult<Fault> {
   const nodes = namedNodesOf(cluster);
-  // The example of a crash names an acceptor, since only acceptors write an accept message to disk.
+  // An error message may suggest a command such as "crash a2 before-persist accept". That example must name an
+  // acceptor, since only acceptors persist anything for an accept message.
   const acceptors = nodes.filter(({ roles }) => roles.includes('acceptor')).map(({ node }) => node);
   const crashExample = (node: NodeId): string =>
     `${cluster.label(acceptors.includes(node) ? node : (acceptors[0] ?? node))} before-persist accept`;

@@ -22,21 +22,21 @@ import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import type { Timer } from '../../paxos/effect.js';
 
 /**
- * Commands that run a leader election, completely or up to a certain point.
- * - `found p1 with a1,a2` founds (bootstraps) an atomic broadcast: p1 makes a1 and a2 the voting acceptors.
- * - `campaign r2 with r1` makes r2 win the pre-vote and send its prepares, which stay in flight. A replica grants a
- *   pre-vote only while it has no leader, so the command first fires r1's election timeout.
- * - `lead r2 with r1` goes further: r2 receives the promises and becomes leader, and r1 receives r2's first heartbeat.
- *   The proposals of r2 stay in flight.
- *
- * The nodes after "with" are the voters; the default is all running nodes. Election messages to and from other nodes
- * are dropped. In an atomic broadcast, the candidate campaigns as soon as it has an active configuration.
+ * Commands that run a leader election, completely or up to a certain point. In `lead r2 with r1`, r2 is the candidate,
+ * and the nodes after "with" are the voters. By default, all running nodes are voters. Election messages to and from
+ * other nodes are dropped.
  */
 export const leaderCommands: { readonly [name: string]: ScenarioCommand } = {
+  // `found p1 with a1,a2` bootstraps an atomic broadcast: p1 makes a1 and a2 the voting acceptors.
   found: (scenario, cluster, words) =>
     electionCommand(scenario, cluster, words, ({ bootstrap }, election) => bootstrap(election)),
+  // `campaign r2 with r1` makes r2 win the pre-vote and send its prepares, which stay in flight. A replica grants a
+  // pre-vote only while it has no leader, so the command first fires r1's election timeout. In an atomic broadcast, the
+  // candidate campaigns as soon as it has an active configuration.
   campaign: (scenario, cluster, words) =>
     electionCommand(scenario, cluster, words, (electionSteps, election) => electionSteps.campaign(election)),
+  // `lead r2 with r1` goes further than `campaign`: r2 receives the promises and becomes leader, and r1 receives r2's
+  // first heartbeat. The proposals of r2 stay in flight.
   lead: (scenario, cluster, words) =>
     electionCommand(
       scenario,

@@ -24,18 +24,22 @@ import {
 
 type NamesOfCluster = { readonly protocol: PaxosProtocol; readonly nodesByName: ReadonlyMap<string, NodeId> };
 
-/** Returns the whole text that a scenario prints for a malformed operation. Earlier releases cut this text short. */
+/**
+ * Returns the text that a scenario prints for a malformed operation. Earlier releases cut this text short, so
+ * `replacedTexts` replaces their short text with this full one.
+ */
 const syntaxErrorOf = (app: AppName, operation: string): string =>
   ` gets ${plainResult(startApp(app, null).execute(operation))}`;
 
 /**
- * Maps the wording of earlier releases to the current wording. The replacements also run on current output and must
- * leave it unchanged, so a pattern must not match its own replacement. They run in order, so a later entry may reword
- * the result of an earlier one.
+ * Maps the wording of earlier releases to the current wording, so that old scenario files still match our output.
  *
- * Three kinds of sentence are compared loosely: verdicts, reasons for a refusal, and the output of the scenario command
- * `obstacle`. We compare only their node names, numbers and values (see `factsOf`). So you can reword such a sentence
- * without adding an entry, as long as it contains a node name, a number or a value.
+ * The entries are applied in order, so a later entry may reword the result of an earlier one. They are also applied to
+ * current output, so take care that an entry does not change text that already has the current wording.
+ *
+ * Rewording a verdict, the reason for a refusal, or the output of the command `obstacle` usually needs no entry. In
+ * those sentences we compare only the node names, numbers and values (see `factsOf`). Only a sentence that has none of
+ * these is compared word for word.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -149,8 +153,9 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   ['is asked for a load', 'starts sending a stream of requests'],
   ['is asked to end its load', 'stops sending its stream of requests'],
 
-  // Texts about membership. In the "cannot begin work" text, current output has commas between the node names, and
-  // earlier releases had none. The next entry removes those commas, so that both versions compare equal.
+  // Texts about membership.
+  // Earlier releases had no commas between the node names in "r0, r1 are running, but the cluster cannot ...". We
+  // remove these commas from current output, so that both versions compare equal.
   [/,(?= (?:\S+ )*\S+ are running, but the cluster cannot )/g, ''],
   [' but the cluster cannot form until ', ' but the cluster cannot begin work until '],
   [
@@ -292,10 +297,11 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
 }
 
 /**
- * Marks the value in a sentence with "=": "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0".
+ * Puts "=" before the value in a sentence, so that `factsOf` finds the value. For example, "accepts x in ballot 2.p0"
+ * becomes "accepts = x in ballot 2.p0".
  *
- * To compare an old sentence with a current one, `factsOf` extracts the value from each. It looks for the value after
- * an "=", because earlier releases wrote "2.p0 = x".
+ * `factsOf` takes the word after an "=" as a value. That suits the sentences of earlier releases, which wrote the same
+ * proposal as "2.p0 = x".
  */
 const withMarkedValues = (sentence: string): string =>
   sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');
@@ -309,9 +315,9 @@ const quotesSlotValues: { readonly [Name in PaxosProtocol]?: RegExp } = {
 };
 
 /**
- * Prepares a verdict for the comparison with the wording of earlier releases. The comparison (`factsOf`) expects an "="
- * before a slot's value, and no quotation marks around it. So `"put a 1" for slot 3 in ballot 2.r0` becomes `= put a 1
- * for slot 3 in ballot 2.r0`.
+ * Rewrites a slot's value in a verdict into the form that `factsOf` recognises: after an "=", without quotation marks.
+ * - Before: `"put a 1" for slot 3 in ballot 2.r0`
+ * - After: `= put a 1 for slot 3 in ballot 2.r0`
  */
 const withPlainSlotValues = (sentence: string): string =>
   sentence

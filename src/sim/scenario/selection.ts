@@ -144,8 +144,11 @@ function matchesDatagram(
 }
 
 /**
- * Updates the old wordings of a promise: "from 0 on: had nothing" and "from slot 0 on: had accepted nothing" both
- * become "from slot 0 on: reports no votes". The text may stop after any word, as it may in a command.
+ * Translates the description of a promise from the wording of earlier releases to the current one:
+ * - Old: "from 0 on: had nothing" or "from slot 0 on: had accepted nothing"
+ * - Current: "from slot 0 on: reports no votes"
+ *
+ * A command may give only the first words of a description, so an incomplete description is translated too.
  */
 export const withCurrentPromiseWords = (text: string): string =>
   text
@@ -170,9 +173,15 @@ export function withCurrentMessageName(words: string, protocol: PaxosProtocol): 
 }
 
 /**
- * Updates two phrases that earlier releases used to describe messages:
- * - "acceptor-probe configuration ... is in force" becomes "acceptor-probe announcing configuration ...".
- * - "decisions no slot from 3 on" and "decisions no slots (starting at 3)" become "decisions none for slot 3".
+ * Translates the descriptions of two messages from the wording of earlier releases to the current one.
+ *
+ * A probe of an acceptor:
+ * - Old: "acceptor-probe configuration ... is in force"
+ * - Current: "acceptor-probe announcing configuration ..."
+ *
+ * A `decisions` message that is empty:
+ * - Old: "decisions no slot from 3 on" or "decisions no slots (starting at 3)"
+ * - Current: "decisions none for slot 3"
  */
 export const withCurrentMessageDetails = (text: string): string =>
   text

@@ -42,7 +42,7 @@ export type NodeLabel = (node: NodeId) => string;
 type ProtocolFormatter = {
   record(record: PersistRecord, ballotText: BallotFormatter): string | null;
   effect(effect: Effect, ballotText: BallotFormatter): string | null;
-  /** The prefix `quietly` shortens a scenario command's output. Effects of these types are printed even then. */
+  /** The types of effects that are printed even if the scenario command begins with the word `quietly`. */
   readonly milestoneTypes: ReadonlySet<Effect['type']>;
   /**
    * A note such as " (it has lost its original disk)". It is printed when a node starts but may not act as an acceptor.

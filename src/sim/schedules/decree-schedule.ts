@@ -298,8 +298,8 @@ export function createDecisionTracker(): DecisionTracker {
         submitted.set(node, new Set());
       }
       for (const effect of effects) {
-        // A node emits `chosen` when it has counted a quorum of votes. A learner's job is to output the decision, so
-        // for a learner we wait for `decide`.
+        // A learner counts as knowing the decision only when it outputs the decision (`decide`), since that is its job.
+        // For any other node, it is enough to have counted a quorum of votes (`chosen`).
         const isLearned = effect.type === 'decide' || (effect.type === 'chosen' && !learners.includes(node));
         if (isLearned) known.get(node)?.add(effect.decree);
         if (effect.type === 'submit') submitted.get(node)?.add(effect.decree);

@@ -52,20 +52,20 @@ export class PersistedConfigurations {
   }
 
   /**
-   * Whether the cluster can continue without the nodes in `gone`. Two conditions must hold:
-   * - The remaining members of the latest active configuration form a quorum.
-   * - Fewer than a quorum of acceptors are unaware of that configuration. Otherwise they could conclude that no cluster
-   *   exists yet, and bootstrap a second one.
+   * Whether the cluster can continue without the nodes in `gone`. The remaining members of the latest active
+   * configuration must form a quorum.
    */
   canLoseNodes(gone: readonly NodeId[]): boolean {
     const configuration = this.#latestActive();
+    // If a quorum of acceptors does not know the configuration, they could conclude that no cluster exists yet, and
+    // bootstrap a second one.
     if (configuration === null || this.#countUnaware(configuration, null) >= this.#quorum) return false;
     return this.#membersOnTheirDisk(configuration).filter((node) => !gone.includes(node)).length >= this.#quorum;
   }
 
   /**
-   * Whether the test may wipe this node's disk. A wiped acceptor forgets the latest active configuration. The acceptors
-   * without that configuration must stay fewer than a quorum, because such a quorum could bootstrap a second cluster.
+   * Whether the test may wipe this node's disk. A wiped acceptor forgets the latest active configuration. We refuse the
+   * wipe if a quorum of acceptors would then lack that configuration, because they could bootstrap a second cluster.
    */
   canLoseDisk(node: NodeId): boolean {
     const configuration = this.#latestActive();

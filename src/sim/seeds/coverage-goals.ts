@@ -44,7 +44,8 @@ const logOnlyCoverageGoals = [
 type LogCoverageGoal = (typeof logOnlyCoverageGoals)[number];
 
 /**
- * Whether a node learns a new decision in the step. The acceptors of an atomic broadcast only save it to their disk.
+ * Whether a node learns a new decision in the step. An acceptor of an atomic broadcast reports 'saved-decisions'
+ * instead of 'learned', and that counts too.
  */
 const hasNewDecision = (step: StepRecord): boolean => hasEvent(step, 'learned') || hasEvent(step, 'saved-decisions');
 

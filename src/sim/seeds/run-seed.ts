@@ -84,7 +84,9 @@ export function runPreset({ preset, seed, createMachine, onRecord, untilMs = 0 }
     onRecord(record);
   });
   const paceName = preset.headlessPace ?? 'full';
-  // The first record must name the pace of this run. The hash covers the preset as written, with the dashboard's pace.
+  // A preset has two paces: `pace` for the dashboard, and `headlessPace` for runs like this one. The trace must show
+  // the pace that we really use, so we overwrite `pace` in the `run` record. The second argument is the unchanged
+  // record, from which the trace's hash is computed.
   const take = (record: TraceRecord): void =>
     recordConsumer.fold(
       record.kind === 'run' ? { ...record, preset: { ...record.preset, pace: paceName } } : record,

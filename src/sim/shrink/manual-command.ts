@@ -10,7 +10,7 @@ import { formatMessage, formatTimer, type NodeLabel } from '../scenario/words.js
 
 export type ManualCommand = {
   readonly action: ManualAction;
-  /** If a proposer started a ballot during this command in the latest replay, that ballot. Otherwise null. */
+  /** The ballot that this command made a proposer start in the latest replay. Null if the command started no ballot. */
   readonly openedBallot: Ballot | null;
   /** Selects the n-th match, counting from 1, if several messages or timers have the same description. */
   readonly nth: number;
@@ -131,12 +131,10 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
   }
 }
 
-/**
- * Renames the decree, ballots and value in the message of a script command. The replay later looks for a message in
- * flight that matches the renamed message. Messages of a replicated log can match without having the same values, so in
- * those messages we rename only the ballot.
- */
+/** Applies a `Renaming` to the message of a script command: replaces the message's decree, ballots and value. */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
+  // In a message of a replicated log, we replace only the ballot. The replay uses the result to find a matching message
+  // in flight, and a log message can match even if its values differ.
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;
   if (!('decree' in message)) return message;
   const renamed = { ...message, decree: decree(message.decree) };

@@ -177,8 +177,8 @@ class TraceReader {
     );
     if (crashedAt === undefined) return;
     // The node may have written a record to disk and then crashed before it could report the write. The trace then does
-    // not show which input caused the write. So we list all inputs that could have caused it, and the script gives them
-    // to the node just before the crash.
+    // not show which input caused the write. To reproduce the write, the script tries every possible cause just before
+    // the crash.
     const causes = recovered.slice(written.length).flatMap((record) => this.#causesOf(node, record, recovered));
     if (causes.length > 0) this.#insert(crashedAt, causes);
     // The crash may have lost writes that the trace shows, but that were not synced yet. To reproduce that loss, insert
@@ -215,11 +215,11 @@ class TraceReader {
 }
 
 /**
- * Adds the `sync` commands that a node needs after a crash.
+ * Adds `sync` commands for each node that has crashed with a held disk.
  *
- * To make a crash lose a node's writes, the script blocks the node's syncs with `hold-disk`. The hold outlasts the
- * restart, so each later write needs a `sync` command. We add one after each command that delivers a message to that
- * node or fires one of its timers.
+ * The command `hold-disk` blocks a node's syncs, so that a crash loses the node's latest writes. But the syncs stay
+ * blocked after the restart, and no later write would become durable. So after the crash, we add a `sync` whenever the
+ * node receives a message or one of its timers fires.
  */
 function withHeldDiskSyncs(commands: readonly ManualCommand[]): readonly ManualCommand[] {
   const held = new Map<NodeId, 'until its crash' | 'by hand'>();
@@ -302,11 +302,11 @@ function commandsCausingWrite(
 }
 
 /**
- * Returns commands that make a replica write `record` during the replay. In the original run, the replica wrote the
- * record and then crashed, so the trace does not show the write.
+ * Returns commands that make a replica write `record` during the replay. We have to infer these commands from the
+ * record, because the replica crashed before the write could appear in the trace.
  *
- * We return commands only for promises and votes. The replay can do without the other records, such as decisions: their
- * data is elsewhere in the trace, or the replica can learn it again when it restarts.
+ * Only promises and votes need commands. Any other record, such as a decision, holds data that the replica can get
+ * again: from another part of the trace, or by catching up after its restart.
  */
 function commandsCausingLogWrite(node: NodeId, record: LogRecord): readonly ManualCommand[] {
   switch (record.type) {

@@ -173,7 +173,8 @@ function performAction(
       return expireMatchingTimer(world, wanted, isLoose);
     case 'crash':
       if (isDown(nodes, wanted.node)) return null;
-      // If the script is delaying this node's syncs, cancel the pending one: it must not complete after the crash.
+      // If the script holds this node's syncs, one of them may be waiting, and it must not complete after the crash.
+      // Calling `holdDisk` again discards the waiting sync.
       if (world.heldDisks.has(wanted.node)) holdDisk(world, wanted.node);
       endNode(nodes, wanted.node, 'kill', false);
       return performedAsRequested(wanted);

@@ -42,8 +42,8 @@ export type ShrinkScript = {
   /** The bugs that every node has. */
   readonly quirks: readonly BugName[];
   /**
-   * Whether the script includes the initial leader election. If false, the script begins with every node knowing the
-   * election's result. In a replicated log, every node then knows the initial members.
+   * Whether the script includes the initial leader election. If false, every node starts out knowing the election's
+   * result or, in a replicated log, the initial members.
    */
   readonly hasElection: boolean;
   readonly commands: readonly ManualCommand[];

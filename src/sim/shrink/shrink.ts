@@ -47,8 +47,8 @@ export type ShrinkOutcome =
   | { readonly type: 'not-by-hand'; readonly property: PropertyName };
 
 /**
- * A scenario with more commands than this is hard to follow. If shrinking does not reach this limit, we look at the
- * other properties that the run violates. One of those violations may shrink to a shorter scenario.
+ * A scenario with more commands than this is hard to follow. If a shrunk scenario is still longer, we try the other
+ * properties that the run violates. One of those violations may shrink to a shorter scenario.
  */
 const commandsMax = 40;
 

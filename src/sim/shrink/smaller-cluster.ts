@@ -57,8 +57,8 @@ export function withRemainingNodes(
 /**
  * Renames the nodes in a command, including the node in each ballot.
  *
- * In a replicated log, ballots hold a member id, which grows each time the node is added again: 3, 103, 203. Renaming
- * node 3 to 2 turns 103 into 102.
+ * In a replicated log, a ballot holds a member id: the node id, plus 100 for each time that the node was added again.
+ * We rename only the node id in it. So renaming node 3 to 2 turns the member id 103 into 102.
  */
 function withRenamedNodes(
   { log }: Pick<ShrinkScript, 'log'>,
@@ -134,8 +134,8 @@ const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readon
 });
 
 /**
- * Returns one script for each learner, with that learner removed. The old script may deliver `accepted` messages to
- * that learner. The new script delivers them to the ballot's proposer instead, since proposers count votes too.
+ * Tries to remove each learner in turn, and returns one script for each attempt. The votes (`accepted` messages) that
+ * the removed learner received go to the proposer of their ballot instead, since proposers count votes too.
  */
 function withVotesToProposers(script: ShrinkScript, learners: readonly NodeId[]): readonly ShrinkScript[] {
   if (learners.length < 2) return [];

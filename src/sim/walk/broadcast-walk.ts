@@ -26,8 +26,7 @@ export type BroadcastWalk = {
    */
   readonly acceptorLosingDisk: ManualProcess | null;
   /**
-   * A function that tests whether an acceptor's disk can be wiped safely. Some walks have no such function, and may
-   * wipe only one acceptor that is chosen in advance.
+   * Tests whether an acceptor's disk can be wiped safely. If this is null, the walk may wipe only `acceptorLosingDisk`.
    */
   readonly mayLoseDisk: ((node: NodeId) => boolean) | null;
   /** Average number of steps between changes of the connectivity. */
@@ -257,7 +256,10 @@ const restartNode: BroadcastWalkStep = ({ walk, proposers, acceptors, learners, 
   return `${node.name} restarts${isAcceptor && isWiped ? ' with another disk' : ''}`;
 };
 
-/** Whether the latest active configuration on this acceptor's disk lists the current disk id of every acceptor. */
+/**
+ * Whether `acceptor` knows which disk each acceptor in `all` currently has. We look for the ids of those disks in the
+ * latest active configuration that `acceptor` has persisted.
+ */
 function knowsAllAcceptorDisks(acceptor: ManualProcess, all: readonly ManualProcess[]): boolean {
   const members = acceptor.disk.syncedRecords.flatMap((record) =>
     'type' in record && record.type === 'log-members' && record.configurations.length > 1
@@ -277,10 +279,11 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // The goal is a leader from the old cluster that keeps sending prepares while the new cluster runs. So the leader
-  // keeps its disk. Usually a minority of the acceptors keep their disks too. We pick acceptors that have not promised
-  // the leader's ballot, because the leader keeps resending its prepare to such acceptors.
+  // The wiped nodes will bootstrap a new cluster. We want the old leader to disturb that cluster with its prepares, so
+  // the leader keeps its disk.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
+  // Usually a minority of the acceptors keep their disks too. We take them from `others`, which have not promised the
+  // leader's ballot, so that the leader keeps resending its prepare to them.
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
 };
@@ -371,8 +374,9 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
-  // `late` holds the acceptors that the leader adds. We want their replies to arrive first whenever all acceptors are
-  // reachable. Replies arrive in the order of `broadcastWalk.acceptors`, so `late` must be the front of that list.
+  // The leader will add the acceptors in `late`, and we want their replies to arrive first whenever all acceptors are
+  // reachable. Replies arrive in the order of `broadcastWalk.acceptors`. We take `late` from the end of the reversed
+  // list, which is the front of the original one.
   const acceptors = broadcastWalk.acceptors.toReversed();
   const leader = walk.pick(proposers);
   const quorum = Math.floor(acceptors.length / 2) + 1;

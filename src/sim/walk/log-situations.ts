@@ -158,13 +158,13 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
 }
 
 /**
- * Tests that a pending read stays correct while the members and the quorum sizes change:
- * 1. The phase-1 quorum is set to 2. The leader is elected with its own promise and that of one other member.
- * 2. The leader is asked to remove that member, and to set the phase-1 quorum to 1.
- * 3. The leader receives a read. Then the removal completes.
- * 4. While the read is still pending, the member is added again with its old disk, and the usual quorums return.
- *
- * So the leader ends up with a pending read, but its two promises may no longer form a phase-1 quorum.
+ * Tests that a pending read stays correct while the members and the quorum sizes change. The leader is elected with
+ * only two promises. We then bring it into a state where a read is pending, and those two promises may be too few for a
+ * phase-1 quorum:
+ * 1. We set the phase-1 quorum to 2. The leader is elected by itself and one other member, `leaver`.
+ * 2. We ask the leader to remove `leaver` and to set the phase-1 quorum to 1.
+ * 3. The leader receives a read before that change completes.
+ * 4. While the read is still pending, we add `leaver` again with its old disk, and restore the usual quorums.
  */
 function removeAndAddMember(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -173,7 +173,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // This situation needs at least five members. We skip it if the test runs some member as two processes.
+  // This situation needs at least five members, with one process for each. `members` lists processes, so it is longer
+  // than the configured list if the test runs a member twice.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /**
    * Makes the client send a request, and delivers all resulting messages except the heartbeat replies. Returns those
@@ -209,12 +210,11 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // We have just removed `leaver` and set the phase-1 quorum to 1, and a read is waiting at the leader. A read needs a
-  // heartbeat reply from some member of every phase-1 quorum. Each member is now a quorum by itself, so the read needs
-  // replies from all members.
-  //
-  // Next we add `leaver` again, with quorums of size `phase1`. That change needs only `phase1` members to reply,
-  // counting the leader. We deliver just those replies, so the change goes ahead while the read keeps waiting.
+  // `leaver` is now removed, and a read is waiting at the leader. We want to add `leaver` again without letting the
+  // read finish. That is possible because the two need different numbers of heartbeat replies:
+  // - The read needs a reply from some member of every phase-1 quorum. The quorum size is now 1, so all must reply.
+  // - Adding `leaver` with quorums of size `phase1` needs only `phase1` replies, counting the leader's own.
+  // So we deliver just enough replies for the change.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));

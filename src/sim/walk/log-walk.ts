@@ -128,8 +128,8 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // A replica with a leader asks for decisions only if it seems to be behind. A replica without a leader asks even if
-  // it seems to be up to date. So we first fire the replica's election timeout until it forgets its leader.
+  // We want the replica to ask even if it seems to be up to date, and it does that only while it has no leader. So we
+  // first fire its election timeout until it forgets its leader.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
     if (walk.expireTimer(node, 'catch-up')) walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: isOfPast });
@@ -160,8 +160,8 @@ const restartReplica: LogWalkStep = (logWalk, node) => {
 };
 
 /**
- * Wipes the disks of several replicas at once, beginning with `node`. A replica is skipped if the members with intact
- * disks could no longer form quorums without it.
+ * Wipes the disks of several replicas at once, beginning with `node`. We wipe a disk only if enough members keep theirs
+ * to form quorums.
  */
 const loseDisks: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, voterTracker, changesMembership } = logWalk;
@@ -178,18 +178,14 @@ const loseDisks: LogWalkStep = (logWalk, node) => {
   return lost.length === 0 ? null : `${processNamesOf(lost)} lose their disks at the same time`;
 };
 
-/**
- * Requests a random membership change. If a member has lost its disk, the change removes and re-adds that member.
- *
- * Sometimes we request a second change while the first is pending. We cannot tell when the second change will take
- * effect, so we cannot check that enough members will be able to vote then. To be safe, we request a second change only
- * while all members have their disks.
- */
+/** Requests a random membership change. If a member has lost its disk, the change removes and re-adds that member. */
 const changeMembers: LogWalkStep = (logWalk, node) => {
   const { walk, replicas, changesMembership, voterTracker } = logWalk;
   const { newestConfiguration, membersWithoutDisk, isChanging } = voterTracker;
   if (!changesMembership || newestConfiguration === null) return null;
   const [gone] = membersWithoutDisk;
+  // Sometimes we request a change while another is pending, but only if all members have their disks. The new change
+  // takes effect at an unknown time, so with a lost disk we could not be sure that enough members can vote then.
   if (isChanging && (gone !== undefined || !walk.chanceOneIn(4))) return null;
   if (gone !== undefined) return requestOperation(logWalk, node, `members remove ${gone} add ${gone}`);
   const leaver = walk.pick(newestConfiguration.members).node;
@@ -246,8 +242,8 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Runs before the replicas in `gone` stop for good. Elects one of the other replicas as leader, usually with the help
- * of those in `gone`. The leader must then continue without the replicas that elected it.
+ * Sets up a leader that will lose the replicas that elected it. The replicas in `gone` are about to stop for good. This
+ * function elects one of the other replicas, usually with promises from the replicas in `gone`.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;
@@ -408,20 +404,17 @@ export class VoterTracker {
       : newestConfiguration.members.filter((member) => !this.#hasItsDisk(member)).map(({ node }) => node);
   }
 
-  /**
-   * Whether the test may wipe this node's disk now. The other members must still be able to form the quorums.
-   *
-   * Normally a supervisor remembers each node's original disk, and stops a wiped node from voting. Standalone nodes
-   * (`isStandalone`) have no supervisor. If all their initial members were wiped, those members would bootstrap a
-   * second log. So one initial member must keep its disk.
-   */
+  /** Whether the test may wipe this node's disk now. The other members must still be able to form the quorums. */
   mayLoseDisk(node: NodeId): boolean {
     const { newestConfiguration } = this;
     if (newestConfiguration === null || !this.#hasAnswered || this.isChanging) return false;
     const { members, quorums } = newestConfiguration;
     const standing = members.filter((member) => member.node !== node && this.#hasItsDisk(member));
     if (standing.length < Math.max(quorums.phase1, quorums.phase2)) return false;
+    // Normally a supervisor remembers each node's original disk, and stops a wiped node from voting.
     if (!this.isStandalone) return true;
+    // Standalone nodes have no supervisor. If we wiped all initial members, they would bootstrap a second log. So one
+    // initial member must keep its disk.
     return this.#founding?.members.some((member) => member.node !== node && this.#hasItsDisk(member)) === true;
   }
 

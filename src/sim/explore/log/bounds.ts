@@ -31,8 +31,8 @@ export type LogBounds = {
 export const logBoundsMax = { replicas: 7, leaders: 3, slots: 3, rounds: 4, catchUps: 9, crashes: 9 } as const;
 
 /**
- * Returns the model checker's log settings. They are the same as in a scenario. The bounds allow so few slots that a
- * leader never fills its window of slots in flight, and no replica takes a snapshot.
+ * Returns the model checker's log settings, which are the same as in a scenario. `window` and `snapshotEvery` have no
+ * effect here, because the search uses too few slots to fill the window or to trigger a snapshot.
  */
 export function logSettingsFor({ replicas }: LogBounds): LogSettings {
   const members = Array.from({ length: replicas }, (_, place) => nodeId(place));

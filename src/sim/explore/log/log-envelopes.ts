@@ -4,8 +4,8 @@
  * - A request from a candidate or leader stays in the network forever. It may be delivered at any time, repeatedly, or
  *   never.
  * - A reply stays in the network as long as its receiver is waiting for it.
- * - A rejection is delivered at once or never. Late rejections are still covered: the request can be delivered again
- *   later, and is then rejected again.
+ * - A rejection is delivered at once or never. To get the effect of a late rejection, the search delivers the request
+ *   again later, and the receiver rejects it again.
  */
 import type { LogMessage } from '../../../paxos/message.js';
 import {
@@ -46,8 +46,8 @@ export function logEnvelopeOf(message: { readonly type: string }): LogEnvelope |
     case 'slot-promise':
       return { ...envelope, stateVersion: 0 };
     case 'heartbeat':
-      // The search ignores a heartbeat that announces no decided slot. Such a heartbeat can only delay an election. But
-      // any heartbeat may be lost, so the search must allow for an election at any time anyway.
+      // The search ignores a heartbeat that announces no decided slot. Its only effect would be to delay an election,
+      // and the search lets an election start at any time, since heartbeats can be lost.
       return envelope.decided === 0 ? null : { ...envelope, nonce: 1 };
     default:
       return null;

@@ -2,8 +2,9 @@
  * The model checker's model of a replicated log. The replicas run the real protocol code, and the network can deliver a
  * message late, repeatedly or never. For each state, this file lists every possible next step.
  *
- * A cluster state is a vector with the id of each replica's state; the replicas that may lead come first. The search
- * limits the crashes and catch-ups in one execution. The last number of the vector holds how many of each are left.
+ * A cluster state is a vector of numbers:
+ * - One number for each replica, the id of its state. The replicas that may lead come first.
+ * - One last number, which packs two counters: how many more crashes and how many more catch-ups may occur.
  */
 import { type Ballot, compareBallots, decreeNumber, nodeId, type NodeId, type Slot } from '../../../paxos/ballot.js';
 import type { LogNodeFunctions } from '../../../paxos/log/replica.js';
@@ -98,7 +99,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
     next.set(before);
     next[who] = outcome.nextStateId;
     next[count] = (before[count] ?? 0) - cost;
-    // A replica may have stopped waiting for some replies. We remove those replies from the network.
+    // Remove the replies that nobody waits for from the network. For example, a candidate that has become leader needs
+    // no more promises.
     for (let asker = 0; asker < leaders; asker++) {
       const office = lookUp.leadershipIdOf(next[asker] ?? 0);
       if (asker !== who) next[who] = lookUp.withoutUnusedReplies(next[who] ?? 0, asker, office);
@@ -127,8 +129,8 @@ export function createLogWorld(options: LogWorldOptions): LogWorld {
       .sort((a, b) => a.round - b.round);
     const needed = quorums.phase1 - 1;
     if (voters.length < needed) return;
-    // The voters affect the candidate's new ballot only through the highest round that they report. So for each
-    // possible highest round, we try just one quorum of voters.
+    // Each voter in the pre-vote reports the round that it has promised, and the candidate picks a round above the
+    // highest one. Two quorums with the same highest round thus lead to the same ballot, so we try only one of them.
     let last = -1;
     for (let highest = Math.max(0, needed - 1); highest < voters.length; highest++) {
       const round = needed === 0 ? 0 : (voters[highest]?.round ?? 0);
@@ -278,8 +280,8 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
       const text = `${what}, but r${other} executed "${batchWords(all[other]?.executedValues[slot] ?? '')}"`;
       findings.push({ property: 'agreement', text });
     }
-    // `holding` counts the acceptors whose latest vote is for this value. Earlier votes do not matter: once a value is
-    // chosen, every higher ballot proposes it too, so a quorum always has it as its latest vote.
+    // `holding` counts the acceptors whose latest vote is for this value. Earlier votes do not matter. Once a value is
+    // chosen, every higher ballot proposes the same value, so the acceptors that chose it never switch to another.
     if (holding >= phase2) continue;
     const voters = holding === 0 ? 'no acceptor' : `only ${formatQuantity(holding, 'acceptor')}`;
     const text = `${what}, but ${voters} accepted that value, and a quorum needs ${phase2}`;
@@ -323,10 +325,9 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
       return number;
     },
     /**
-     * Drops the replies that a replica has sent to `asker` and that `asker` no longer waits for. Returns the replica's
-     * new state id.
-     * - `state` is the replica's state id.
-     * - `number` is the id of the `LeadershipState` of `asker`, which determines the replies that `asker` waits for.
+     * Takes the state id of a replica (`state`), and returns its state id after dropping the replies that replica
+     * `asker` has stopped waiting for. `number` tells us what `asker` is doing: it is the result of `leadershipIdOf`
+     * for `asker`.
      */
     withoutUnusedReplies(state: number, asker: number, number: number): number {
       const key = (state * 8 + asker) * logEnvelopesMax + number;

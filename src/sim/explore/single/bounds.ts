@@ -85,8 +85,8 @@ export type StateLayout = {
   /** Number of proposers and learners. Their states come first in the state vector. */
   readonly proposerLearnerCount: number;
   /**
-   * Index of the entry for the messages in flight to proposers and learners, including the initial client requests. A
-   * message to or from an acceptor is stored with that acceptor instead.
+   * Index in the state vector of the messages in flight that involve no acceptor, such as the initial client requests.
+   * Messages to or from an acceptor are stored with that acceptor.
    */
   readonly linksIndex: number;
   /**

@@ -132,8 +132,8 @@ export type TrailStep = {
   readonly type: MoveType;
   readonly node: NodeId;
   /**
-   * The receiver of the message. This is normally the node that takes the step (`node`). The two can differ if the step
-   * is the loss of a message, because that step may be attributed to the sender.
+   * The receiver of the message. It equals `node`, except in a step that loses a message, where `node` may be the
+   * sender.
    */
   readonly to: NodeId;
   readonly input: Input | null;

@@ -17,8 +17,8 @@ import {
 import { canonicalKeyOf } from '../plain-data.js';
 
 /**
- * A message with its sender and receiver. A message from or to an acceptor is stored as part of that acceptor's state.
- * The envelope need not name the acceptor again, so it has null in that field.
+ * A message with its sender and receiver. `from` is null if the sender is an acceptor, and `to` is null if the receiver
+ * is one. The message is stored with that acceptor's state, so the envelope need not name the acceptor.
  */
 export type Envelope = {
   readonly from: NodeId | null;

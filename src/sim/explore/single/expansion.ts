@@ -65,13 +65,12 @@ export function createExpansion(options: ExpansionOptions) {
   const { next, applyStep, resetToCurrentState, visitSuccessor } = draft;
 
   /**
-   * Explores each way to deliver the message `parcel` to the proposer or learner `to`:
-   * - The message arrives normally.
-   * - The message arrives, and a duplicate stays in flight.
-   * - The message arrives, and the receiver then crashes.
+   * Explores three ways to deliver a message to the proposer or learner `to`: the message arrives normally, it arrives
+   * and a duplicate stays in flight, or it arrives and the receiver then crashes.
    *
-   * `holder` is the index of the state vector's entry that holds the message. `without` is the value of that entry once
-   * the message is removed.
+   * - `parcel`: the id of the message's envelope.
+   * - `holder`: the index in the state vector where the message is stored while it is in flight.
+   * - `without`: the value to write at that index in order to remove the message.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);

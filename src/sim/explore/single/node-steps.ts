@@ -1,11 +1,11 @@
 /**
- * The model checker's steps for acceptors. An `AcceptorWithLinks` combines an acceptor's state with all messages in
- * flight to and from that acceptor. The acceptor's possible steps depend on nothing else, so we compute them once for
- * each `AcceptorWithLinks` and cache them.
+ * The model checker's steps for acceptors.
  *
- * A promise or vote stays in its sender's `AcceptorWithLinks` until a proposer or learner receives it.
+ * What an acceptor can do next depends only on its state and on the messages in flight to and from it. The type
+ * `AcceptorWithLinks` bundles these, and variable names call one such bundle a "column". We compute the possible steps
+ * once for each bundle and cache them.
  *
- * In variable names, "column" is short for `AcceptorWithLinks`.
+ * A promise or vote stays in its sender's bundle until a proposer or learner receives it.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {
@@ -256,9 +256,10 @@ type LocalMove = { readonly type: MoveType; readonly timerIndex: number; readonl
 export type ProposerLearnerSteps = {
   /**
    * Delivers a message to a node. Returns null if the step would exceed the limits of the search.
-   * - `state` is the id of the node's state.
-   * - `parcel` is the id of the `Envelope` to deliver: the message with its sender and receiver.
-   * - `place` is the sender's index among the acceptors, or `missingAcceptorIndex` for other senders.
+   *
+   * - `state`: the id of the receiver's state.
+   * - `parcel`: the id of the message's `Envelope`.
+   * - `place`: the sender's index among the acceptors, or `missingAcceptorIndex` if the sender is no acceptor.
    */
   receiveEnvelope(state: number, parcel: number, place: number): ProposerLearnerStep | null;
   /** Returns the steps that need no message: timers and crashes. */

@@ -170,9 +170,9 @@ type InternedParts = {
 };
 
 /**
- * A state refers to its nodes and messages by numeric ids. This type holds the values behind those ids, and travels to
- * another thread together with a batch of states. Each value is sent only once. Each list is sorted by the id that the
- * sender gave to the value.
+ * The values that another thread needs in order to read a batch of states. A state holds only numeric ids, and these
+ * lists hold the nodes and messages that the ids stand for. Each value is sent only once, and each list is in the order
+ * of the sending thread's ids.
  */
 type InternedDefinitions = {
   readonly envelopes: readonly Envelope[];

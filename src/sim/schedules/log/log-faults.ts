@@ -240,23 +240,20 @@ export type LogFaultProfile = NetworkFaultProfile & {
   readonly windowChoices: readonly number[];
   readonly batchMaxChoices: readonly number[];
   readonly snapshotEveryChoices: readonly number[];
-  /**
-   * With a value of n, one run in n uses very large values. These split promises and snapshots into several messages.
-   */
+  /** One run in this many proposes very large values, which split promises and snapshots into several messages. */
   readonly runsPerLargeValues: number;
   /**
-   * With a value of n, one run in n simulates high load; 0 means never. Under high load, messages queue up during each
-   * disk write. The node then handles them as one batch and combines its replies.
+   * One run in this many simulates high load; 0 means never. Under high load, messages queue up during each disk write.
+   * The node then handles them as one batch and combines its replies.
    */
   readonly runsPerHighLoad: number;
   /**
-   * With a value of n, one run in n injects a permanent fault after the cluster has recovered from the temporary
-   * faults. 0 means never.
+   * One run in this many injects a permanent fault after the cluster has recovered from the temporary faults. 0 means
+   * never.
    */
   readonly runsPerPermanentFault: number;
   /**
-   * With a value of n, one run in n ends by permanently stopping nodes until just enough remain to form quorums. 0
-   * means never.
+   * One run in this many ends by permanently stopping nodes until just enough remain to form quorums. 0 means never.
    */
   readonly runsPerMinimalQuorum: number;
   /**

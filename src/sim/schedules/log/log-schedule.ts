@@ -291,8 +291,8 @@ function drawHealthyNodes({
     const isServed =
       canFormQuorums(world, serving, (other) => healthyNodes.has(other)) &&
       nodes.some(canShareMembership(healthyNodes, progress));
-    // A node that some client will add as a member must stay in `healthyNodes`. If the node were down or isolated, it
-    // could not join, and the client would wait forever.
+    // We also put the node back if a client is going to add it as a member. A node that is down or isolated cannot
+    // join, so that client would wait forever.
     const canGoOn = isServed && !operations.some((text) => addsMember(text, node));
     if (!canGoOn) healthyNodes.add(node);
   }

@@ -30,9 +30,9 @@ export function findVoterWithoutLeader(
 }
 
 /**
- * Returns the newest configuration, and the older ones that are still in use. Each configuration governs a range of
- * slots. An older configuration stays in use until every member of the newest configuration has applied that range.
- * We do not wait for members that have lost their disks.
+ * Returns the newest configuration, and the older ones that are still in use. An older configuration is in use while
+ * some member of the newest one has yet to apply a slot that the older one governs. Members that have lost their disks
+ * do not count.
  */
 export function configurationsInUse(world: World, progress: LogProgress): readonly MemberConfiguration[] {
   const { configurations } = progress;
