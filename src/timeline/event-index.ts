@@ -64,11 +64,10 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the event from which to read the trace in order to see all of `decree`. If `decree` is null, the result
-   * covers the last `latestDecreesMax` decrees as of `event`.
+   * Returns an event number from before `decree` began. A caller that reads the trace from there sees the whole decree.
    *
-   * The index has one entry every `spacing` events. We find the last entry before the decree began, and then go back
-   * `marksBefore` more entries as a margin.
+   * @param decree Pass null to see the last `latestDecreesMax` decrees before `event`.
+   * @param marksBefore A safety margin: start this many index entries earlier. Entries are `spacing` events apart.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -83,20 +82,21 @@ export class DecreeIndex {
   }
 
   /**
-   * Lets a caller start reading the trace after event `begin`. Returns the older events that the caller must read
-   * first:
-   * - the events that later events depend on, such as node starts
-   * - the latest event of each running process
+   * Returns the old events that a caller must read first if it skips the trace up to event `begin`. These are the
+   * events with a lasting effect, such as node starts, and the latest event of each running process.
    *
-   * The index stores the latest event of each process only once every `spacing` events. So pass a `begin` that was
-   * rounded down with `indexedEventBefore`; otherwise the result lacks those events.
+   * Round `begin` down with `indexedEventBefore` first. For any other `begin`, the index has no entry, and the result
+   * lacks the latest event of each process.
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);
     return [...new Set([...lasting, ...(this.#entryAt(begin)?.lastEventsOfProcesses ?? [])])].sort((a, b) => a - b);
   }
 
-  /** Returns the event that opened the decree in progress at `event`. Returns 0 for the first decree. */
+  /**
+   * Finds the decree that is in progress at `event`, and returns the number of its opening event. Returns 0 for the
+   * first decree.
+   */
   decreeOpeningEvent(event: number): number {
     return this.#openings.findLast((each) => each <= event) ?? 0;
   }
@@ -142,14 +142,11 @@ function highestDecreeIn(record: TraceRecord): number {
 
 // Milestones are the events that users can jump between.
 //
-// In every run, they include a process exit or restart, a change of the fault settings, and the end of the run.
-//
-// In single-decree Paxos, they also include:
-// - a new leader, and the first 'start' message that announces an election's result
-// - a new decree, the beginning of phase 2, a pre-emption, and the first report of a decision
-//
-// In a log, they also include campaigns, new leaders, pre-emptions, proposals of a value from an earlier ballot,
-// membership changes and installed snapshots.
+// - In every run: a process exit or restart, a change of the fault settings, and the end of the run.
+// - In single-decree Paxos: a new leader, a new decree, the beginning of phase 2, and a pre-emption. Also the first
+//   report of a decision, and the first 'start' message that announces an election's result.
+// - In a replicated log: a campaign, a new leader, a pre-emption, a membership change, and an installed snapshot. Also
+//   a proposal of a value from an earlier ballot.
 
 export class Milestones {
   /** The id of the latest election for which a 'start' message, which announces the result, has been seen. */

@@ -21,8 +21,10 @@ const promiseTypes: readonly Message['type'][] = ['promise', 'slot-promise'];
 const voteTypes: readonly Message['type'][] = ['accepted', 'slot-accepted', 'broadcast-accepted'];
 
 /**
- * Whether this step proposes a value in response to a client's request. The evidence for a violation omits that
- * request, since the request has no bearing on whether the proposal is safe.
+ * Whether this step proposes a value in response to a client's request.
+ *
+ * When we trace a violation back to its causes, we stop at such a step. The client's request has no bearing on whether
+ * the proposal is safe.
  */
 export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   input.type === 'message' &&
@@ -30,11 +32,11 @@ export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   effects.some(({ type }) => type === 'propose');
 
 /**
- * Returns a predicate that finds the replies which make up a quorum related to `step`:
- * - If `step` sends a vote, the predicate finds all steps that send a vote in the same ballot.
- * - If `step` proposes a value, the predicate finds all steps that send a promise for the proposal's ballot.
+ * Helps to find the quorum behind a vote or a proposal. Returns a predicate that tests other steps:
+ * - If `step` sends a vote, the predicate is true for each step that sends a vote in the same ballot.
+ * - If `step` proposes a value, the predicate is true for each step that sends a promise for the proposal's ballot.
  *
- * Returns null for any other step.
+ * Returns null if `step` neither votes nor proposes.
  */
 export function quorumReplyTest(step: StepRecord, decree: Decree): ((record: StepRecord) => boolean) | null {
   const ballotsSent = ({ effects }: StepRecord, types: readonly Message['type'][]) =>

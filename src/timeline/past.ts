@@ -19,8 +19,8 @@ export type PastRecords = {
   /** Returns the record of `event`. Returns null if the event is older than the stored range, or does not exist yet. */
   recordAt(event: number): TraceRecord | null;
   /**
-   * Like `recordAt`, with two differences. If the records are in a file, this method does not load a whole page of
-   * them. It also finds the old events that were passed to `discardUpTo` as `lasting`.
+   * Like `recordAt`, but for an isolated lookup: if the records are in a file, it avoids loading a whole page of them.
+   * It can also return a record from before the stored range, such as a node start, if `discardUpTo` kept that record.
    */
   singleRecordAt(event: number): TraceRecord | null;
   /** Returns the first event later than `atMs`, or null if there is none. */
@@ -30,8 +30,8 @@ export type PastRecords = {
 };
 
 /**
- * Maximum number of old records, such as node starts, that `discardUpTo` keeps because later events depend on them. The
- * first record of the run is kept in addition.
+ * `discardUpTo` keeps some old records, such as node starts, because later events depend on them. It keeps at most this
+ * many, plus the first record of the run.
  */
 const clusterStateRecordsMax = 2_000;
 
@@ -128,7 +128,8 @@ export class DiskRecords implements PastRecords {
     return index * this.pageEvents + this.#page(index).findIndex((record) => record.atMs > atMs) + 1;
   }
 
-  discardUpTo(): void {} // Nothing to drop: the records stay in the file, and our index of them is small.
+  /** Does nothing. The records are in a file and our index of them is small, so there is no need to free memory. */
+  discardUpTo(): void {}
 
   #page(index: number): readonly TraceRecord[] {
     const length = Math.min(this.pageEvents, this.#total - index * this.pageEvents);
@@ -252,9 +253,11 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 }
 
 /**
- * Creates a checkpoint (a copy of the views at `event`) that stores its lists on disk. The event log lines, messages
- * and slots have thousands of rows each. Checkpoints that are far apart have no rows in common, so their lists would
- * take too much memory.
+ * Creates a checkpoint (a copy of the views at `event`) that stores its long lists on disk: the event log lines, the
+ * messages and the slots.
+ *
+ * Each list has thousands of rows. Checkpoints that are close together can share most of those rows in memory.
+ * Checkpoints that are far apart cannot, so keeping their lists in memory would cost too much.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

@@ -171,7 +171,7 @@ export class Timeline {
 
   momentAt(wanted: number): PastMoment {
     const event = Math.max(this.discarded, Math.min(this.total, wanted));
-    // Starts from a checkpoint before `event`, so that `event` itself is replayed and its changes can be highlighted.
+    // To highlight what the wanted event changed, we must replay it. So pick a checkpoint strictly before it.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
     // The extra checkpoints around the last viewed event take much memory. Drop them when the user jumps elsewhere.
     if (!this.#nearCheckpoints.includes(start)) this.#nearCheckpoints = [];
@@ -215,8 +215,8 @@ export class Timeline {
   /**
    * Returns the event that was current at time `atMs`. If the run has not reached that time, returns the newest event.
    *
-   * Events can be slightly out of time order, and we stop before the first one that is later than `atMs`. For the times
-   * 10, 30, 20 and an `atMs` of 25, the result is the event at time 10.
+   * Events can be slightly out of time order. We stop just before the first event that is later than `atMs`, even if an
+   * event further on has an earlier time.
    */
   eventAtTime(atMs: number): number {
     const later = this.#records.firstEventAfter(atMs);
@@ -362,12 +362,13 @@ export class Timeline {
   }
 
   /**
-   * Returns the records that show how `decree` was decided, up to `event`. If `decree` is null, the records cover the
-   * last `latestDecreesMax` decrees. The result begins with older records that are needed as background, such as node
-   * starts.
+   * Returns the records that show how `decree` was decided, up to `event`. The result begins with older records that
+   * are needed as background, such as node starts.
    *
-   * `marks` is a safety margin: reading starts at least `marks` * `DecreeIndex.spacing` events before the decree began.
-   * At most 2 * `eventsMax` events are read; `isComplete` is false if more were needed.
+   * @param decree Pass null to get the last `latestDecreesMax` decrees.
+   * @param marks How much earlier than the decree to start reading, in units of `DecreeIndex.spacing` events.
+   * @param eventsMax Limits the work: we read at most twice this many events. If that is too few, `isComplete` is
+   *   false.
    */
   recordsOfDecree(
     decree: Decree | null,

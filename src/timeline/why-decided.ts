@@ -22,9 +22,9 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * How far before a decree's first event we look for related events, such as the client's request. The list has two
- * distances: we try the short one first, and the long one if an event is still missing. The unit is
- * `DecreeIndex.spacing`, by default 8,000 events.
+ * Related events, such as the client's request, can come before a decree's first event. We first look back about 8,000
+ * events for them. If one is still missing, we look back 12 times as far. The numbers are multiples of
+ * `DecreeIndex.spacing`, which is 8,000 by default.
  */
 const lookBackIndexEntries = [1, 12] as const;
 

@@ -28,8 +28,8 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 /**
  * Scrolls a pane or searches in it. Returns false if a search finds nothing; the caller then searches the whole run.
  *
- * While a past event is shown, a search in the message pane always returns false, to force the whole-run search. The
- * pane shows the messages as they were in the past, so a search for "lost" would miss messages that were lost later.
+ * At a past event, we do not search the message pane at all, and return false. The pane still shows some messages as
+ * "in flight" that are lost later. A search for "lost" should find those, and only the whole-run search can.
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
@@ -188,8 +188,8 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // We search backwards from `first`, the oldest line that the pane still has. One event can produce several lines, and
-  // the pane may have dropped only some of them. So the search must include the event of `first`.
+  // Search backwards from `first`, the oldest line that the pane still has. Include the event that produced this line:
+  // the same event may have produced earlier lines, which the pane has dropped.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 
@@ -207,12 +207,12 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   updateLogAndMessages(panes, state, facts);
   const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
-  // Whether the search should consider message `id`. The search starts at message `from`, and normally skips it. But
-  // the user may be viewing a past event with no message selected. `from` is then just the last visible message, and a
-  // backward search must check it too.
+  // Whether message `id` lies past the starting message (`from`), in the direction of the search.
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;
+    // At a past event with no message selected, the search starts at the last visible message. That message may be the
+    // match that the user wants, so include it.
     return id < from.id || (isPast && panes.messages.chosen === null && id === from.id);
   };
   const words = searchTextOf(store, 'messages').toLowerCase();
@@ -229,9 +229,11 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
 }
 
 /**
- * Selects message `id` in the message pane. Returns false if the pane has dropped the message, or if the message does
- * not contain the search text `words`. For example, a search for "lost" may find a message that is lost only later. At
- * the event being viewed, that message still reads "in flight".
+ * Selects message `id` in the message pane. Returns false if the pane has dropped the message, or if the message's text
+ * does not contain `words`.
+ *
+ * The text depends on which event the user is viewing. For example, a message that matched a search for "lost" still
+ * reads "in flight" at an event before its loss.
  */
 function selectFoundMessage(store: Store, id: number, words: string): boolean {
   const { state, facts, panes } = store;

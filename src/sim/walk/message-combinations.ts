@@ -143,8 +143,9 @@ const newerBallot = (before: Ballot | null, { ballot }: Proposal): Ballot =>
 // missing after many seeds, either the protocol has changed or the walks have lost coverage.
 
 /**
- * The combinations that the walks should reach. For each message type, and each way in which the message's ballot can
- * compare with the receiver's (such as older or newer), the table lists the receiver's roles.
+ * The combinations that the walks should reach, as a table: message type, then ballot order, then receiver roles. For
+ * example, `'pre-vote-reply': { newer: ['follower'] }` means that a follower should receive a pre-vote reply whose
+ * ballot is newer than its own.
  */
 type ExpectedCombinations = {
   readonly [type in MessageType]?: { readonly [order in keyof typeof ballotOrders]?: readonly ReceiverRole[] };

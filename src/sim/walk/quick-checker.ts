@@ -63,7 +63,7 @@ export class QuickChecker {
   readonly #answeredBeforeRead = new Map<string, Slot>();
   /** Maps a replica's disk id to the first slot that the replica has not yet reported as applied. */
   readonly #appliedByDisk = new Map<string, Slot>();
-  /** End of the answered slots: one above the highest slot of an answered command. */
+  /** The highest slot that holds an answered command, plus one. */
   #answeredBelow = 0 as Slot;
   /** End of the decided slots: one above the highest decided slot. */
   slots = 0;
@@ -318,10 +318,11 @@ export class QuickChecker {
 
   /**
    * Records who may vote, and the size of a quorum. In a replicated log, also checks that the nodes agree on the
-   * members. This checker can count a log's votes only for the first configuration, so a change turns counting off.
+   * members.
    */
   #checkConfiguration({ number, members, quorums }: MemberConfiguration): FindingInStep | null {
     if (!this.isBroadcast) {
+      // This checker can count a log's votes only in the first configuration. Stop counting once the members change.
       if (number > 0) this.#voters = null;
       const disks = members.map(({ disk }) => disk).join(' ');
       const known = this.#configurations.get(number) ?? disks;

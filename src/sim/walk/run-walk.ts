@@ -120,10 +120,10 @@ function runLogWalk(options: WalkRunOptions, written: LogSettings, random: Rando
   };
   for (const manualProcess of manualProcesses.slice(0, manualProcesses.length - duplicateNodes.length))
     walk.cluster.startProcess(manualProcess);
-  // We keep copies of the messages that the nodes send at startup, and deliver the copies much later. By then the
-  // receiver's disk may have been wiped, and the receiver could mistake an old message for a new one. Only standalone
-  // nodes run this risk. In other clusters, each message carries the receiver's disk id, so a wiped receiver rejects
-  // old messages.
+  // Test that a node with a wiped disk does not mistake an old message for a new one: keep copies of the startup
+  // messages, and deliver the copies much later.
+  // Only standalone nodes need this test. In other clusters, each message carries the receiver's disk id, so a wiped
+  // receiver rejects old messages.
   if (isStandalone) walk.delayedMessages.push(...walk.cluster.inFlightMessages);
   walk.deliverAll();
   // If a replica is in `duplicateNodes`, its second process starts only now, after the log exists. If the two processes
@@ -246,8 +246,8 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     ? random.between(0, stepsAfterSituationMax)
     : most;
   for (let count = 0; count < strokes && !walk.isOver; count++) makeBroadcastStep(broadcastWalk);
-  // If the walk has bootstrapped a second cluster, we do not require progress: a proposer left over from the first
-  // cluster can block the second.
+  // `hasStartedNewRun` means that the nodes bootstrapped a second cluster during this walk. We then skip the liveness
+  // check, because a proposer left over from the first cluster can keep the second from making progress.
   const isFirstRun = !broadcastWalk.hasStartedNewRun;
   if (isLosing && !walk.isOver && walk.chanceOneIn(2)) underreplicateConfigurations(broadcastWalk);
   const gone =
@@ -324,11 +324,12 @@ const quiescenceDurationMs = 250;
 const quiescenceCheckIntervalMs = 50;
 
 /**
- * Runs until all nodes are quiescent. Returns null on success. On a timeout, returns a description of the unfinished
- * work.
- * - `ask`: sends more client requests at the start.
- * - `gone`: the nodes that stay down. If there are any, a random subset of the other nodes is restarted.
- * - `lacks`: an extra condition. The run continues as long as `lacks` reports something missing.
+ * Heals the network and runs until all nodes are quiescent. Returns null on success. On a timeout, returns a
+ * description of the unfinished work.
+ *
+ * @param ask Sends more client requests at the start.
+ * @param gone The nodes that stay down.
+ * @param lacks Reports any other unfinished work. The run continues until `lacks` returns null.
  */
 function runUntilQuiescent(
   walk: RandomWalk,
@@ -343,6 +344,7 @@ function runUntilQuiescent(
   const restartsOneIn = gone.length === 0 ? null : walk.pick([1, 2, 1000]);
   const living = cluster.manualProcesses.filter((manualProcess) => !gone.includes(manualProcess));
   for (const manualProcess of living) {
+    // When we test the loss of nodes, also restart some survivors at random. The cluster must recover from both.
     if (restartsOneIn !== null && walk.chanceOneIn(restartsOneIn)) cluster.stopProcess(manualProcess);
     if (manualProcess.runner === null) cluster.startProcess(manualProcess);
     cluster.syncDisk(manualProcess);

@@ -45,8 +45,8 @@ export type ManualWorld = {
   /** Pending timers, in the order in which they were set. Timers of processes that have exited are removed. */
   readonly timers: PendingTimer[];
   /**
-   * Nodes whose disks sync only when the scenario says so. If such a node is waiting for a sync, the value is its
-   * incarnation number. Otherwise the value is null.
+   * The keys are the nodes whose disks sync only when the scenario says so. Each key maps to the node's incarnation
+   * number while the node waits for a sync, and to null otherwise.
    */
   readonly heldDisks: Map<NodeId, number | null>;
   /** Faults that apply when a message is delivered. */
@@ -72,8 +72,8 @@ const firstInjectedStep = 1_000_000;
 export const isInjectedMessage = ({ step }: MessageKey): boolean => step >= firstInjectedStep;
 
 /**
- * Whether this message, if a node sends it to itself, goes through the network instead of arriving at once. A scenario
- * can then choose when the message arrives.
+ * A message that a node sends to itself normally arrives at once. If this function returns true, the message goes
+ * through the network instead, so that a scenario can choose when it arrives.
  */
 const isSentToSelf = (message: Message): boolean => hasDecree(message) && message.type !== 'request';
 
@@ -147,8 +147,9 @@ export function bootstrapCluster(world: ManualWorld): void {
     removeItem(world.inFlight, next);
     deliverDatagram(world.nodes, next, null);
   }
-  // A sole initial member first asks the non-members whether a cluster exists. This function delivers messages only
-  // between members, so the member gets no answer. We fire its timer until it stops waiting.
+  // Special case: the cluster has only one initial member. Before that member creates the cluster, it asks the other
+  // nodes whether a cluster already exists. The loop above did not deliver those questions, so no answer will come.
+  // Fire the member's resend timer until the member stops waiting.
   const isAsking = ({ node, timer }: PendingTimer): boolean => timer.type === 'join-resend' && members.has(node);
   for (let next = world.timers.find(isAsking); members.size === 1 && next !== undefined; ) {
     removeItem(world.timers, next);

@@ -142,7 +142,8 @@ export function createProcess(sharedSettings: SharedSettings, options: ProcessOp
       ...(joinSends === undefined
         ? {}
         : { joinsMessages: () => true, afterReceived: (call) => options.afterReceived(call) }),
-      // We need not simulate torn writes, because a real node discards a partly written batch when it restarts.
+      // A simulated crash never leaves a half-written batch on disk. A real crash can, but the node discards that batch
+      // when it restarts, so the result is the same.
       crash: (crash) => options.crash(crash),
     },
   });

@@ -261,9 +261,8 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 }
 
 /**
- * Returns the footer hint for the `]` key in the "Questions" section. Each question about Paxos comes with example
- * runs, and some of them show what happens when the nodes break a rule. The key opens the next example with a broken
- * rule, or else the next question.
+ * Returns the footer hint for the `]` key while an example from the "Questions" section is open. The hint says where
+ * the key leads: to the next question, or to an example run in which the nodes break one Paxos rule.
  */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];

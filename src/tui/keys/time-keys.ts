@@ -100,8 +100,8 @@ export const timeKeys: KeySection = {
       hint: 'stop or run',
       currentHint(_state, { clockState, viewedEvent }) {
         if (clockState !== null) return clockState === 'running' ? 'stop' : 'run';
-        // With real processes, the footer labels the `s` key "freeze". While the screen is frozen or shows a past
-        // event, the footer leaves this key out. The E key leads back to the present.
+        // A run of real processes has no clock to stop, so this key only freezes the screen. If the screen is already
+        // frozen or shows a past event, there is nothing to freeze, and we hide the hint.
         return viewedEvent === null ? 'freeze' : '';
       },
       label:
@@ -188,7 +188,8 @@ const withShownEvent = (state: State, atEvent: number | null): State => ({
 });
 
 export function returnToPresent(state: State): Transition {
-  // A guide's text follows to the end of the run. A lecture stays at its step, so that a stray key does not lose it.
+  // If a guide is open, move it to its last step, so that its text matches the end of the run. A lecture is the
+  // exception: one stray key press should not make the lecturer lose their place.
   const { guide } = state;
   const atEnd = guide === null || guide.isLecture ? guide : { ...guide, index: guide.steps.length - 1 };
   return transitionTo(withShownEvent({ ...state, guide: atEnd }, null));
@@ -219,7 +220,10 @@ function toggleClock(state: State, facts: RunFacts): Transition {
   return transitionTo(withShownEvent(state, state.atEvent === null ? facts.events.total : null));
 }
 
-/** Pauses playback, or starts it at the past event being viewed. From the present, starts at the first event. */
+/**
+ * Pauses or starts playback. Playback starts at the past event that the user is viewing. If the user is viewing the
+ * present, playback starts at the first event.
+ */
 function togglePlayback(state: State, facts: RunFacts): Transition {
   if (state.playbackSpeed !== null) return transitionTo({ ...state, playbackSpeed: null });
   const { state: there, commands } = goToEvent(state, facts, state.atEvent ?? facts.events.first);

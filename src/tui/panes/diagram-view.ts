@@ -48,8 +48,8 @@ const skippedPaintsMax = 6;
 const initialEventCount = 1_000;
 const initialDiagramRowsMin = 100;
 /**
- * When events arrive too fast, the diagram skips some. The skipped events are filled in once the diagram has kept up
- * for this many frames.
+ * When events arrive too fast, the diagram skips some. After this many frames in a row without skipping, the diagram
+ * goes back and adds the skipped events.
  */
 const calmPaintsBeforeCatchUp = 12;
 
@@ -79,8 +79,8 @@ export class DiagramView {
   #isFlood = false;
   #calmPaints = 0;
   /**
-   * Lets `#isQuiet` detect new activity. `atMs` is the time of the last clock tick. `newest` is the newest line id plus
-   * the newest message id at that tick; the sum changes whenever a line or a message arrives.
+   * A snapshot from the last clock tick, which `#isQuiet` compares with the present. `atMs` is the time of the tick.
+   * `newest` is a number that changes whenever an event log line or a message arrives (the sum of their latest ids).
    */
   #tick = { atMs: 0, newest: 0 };
   #state: State | null = null;
@@ -168,11 +168,9 @@ export class DiagramView {
     }
   }
 
-  /**
-   * Whether no event log line and no message arrived since the previous clock tick. Only the first call in each tick
-   * checks this; further calls return false.
-   */
+  /** Whether the event log and the message list are both unchanged since the previous clock tick. */
   #isQuiet({ nowMs }: State): boolean {
+    // Check only once per tick. Further calls in the same tick return false.
     if (nowMs === this.#tick.atMs) return false;
     const { log, messages } = this.#sources;
     const newest = (log.lines.at(-1)?.id ?? 0) + (messages.messages.at(-1)?.id ?? 0);
@@ -286,8 +284,8 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // We hide messages to nodes that are not involved in the violation. But if a row has no event log lines, hiding its
-  // messages would leave the row empty, so we keep them.
+  // Hide messages to nodes that are not involved in the violation. The exception is a row that consists only of
+  // messages (it has no event log lines), since hiding them would leave the row empty.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';

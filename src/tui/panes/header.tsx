@@ -217,12 +217,10 @@ function isVerdictLate({ verdict, elapsedMs }: RunFacts): boolean {
 /** Minimum width of the screen at which the description of an event usually fits into one row. */
 const wideHeaderColumnsMin = 120;
 
-/**
- * Number of extra header rows: 1 if an important sentence does not fit into one row. On a narrow screen, always 1 while
- * the user views a past event, so that the layout does not jump from event to event.
- */
+/** Returns 1 if the header needs a second row, because an important sentence does not fit into one. */
 export function extraHeaderRows(state: State, facts: RunFacts): 0 | 1 {
   const { text, isUrgent } = headerSentence(state, facts);
+  // On a narrow screen, every past event gets the second row. Otherwise the layout would jump from event to event.
   const isStepping = facts.viewedEvent !== null && state.columns < wideHeaderColumnsMin;
   return isStepping || ((isUrgent || facts.viewedEvent !== null) && widthOf(text) > state.columns - 1) ? 1 : 0;
 }
@@ -240,7 +238,8 @@ function fitWholeClauses(text: string, width: number): string {
 /** Whether the first election is still in progress: there is no leader yet, although all nodes are up. */
 function isElecting(facts: RunFacts): boolean {
   const { cluster, verdict, elapsedMs } = facts;
-  // The checker may lag behind the node table. Keep showing "Electing" until both know of a leader.
+  // The checker may notice a new leader later than the node table does. Keep showing "Electing" until the checker, too,
+  // stops reporting that there is no leader.
   const hasLeader =
     cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader') && !isObstacle(verdict.stuck, 'noWinner');
   if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
@@ -271,7 +270,8 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   const { verdict, endReason, cluster } = facts;
   const violation = verdict.violations[state.evidence?.index ?? 0];
   if (violation !== undefined) {
-    // While the user steps through a run, this line normally describes the current event. So label the violation.
+    // While the user steps through a run, the header normally describes the current event. The violation's text could
+    // be mistaken for that description, so we put a label such as "First violation: " in front.
     const isStepping = facts.viewedEvent !== null && state.evidence === null;
     // A violation of agreement is listed before earlier ones (`sortAgreementFirst`).
     const mayBeLater = violation.property === 'agreement' && verdict.violationCount > 1;
@@ -286,8 +286,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
       isUrgent: true,
     };
   }
-  // Reaching the end of a recording is normal. So for a recording, show "Stopped" only if reading stopped before the
-  // end of the file.
+  // When a run ends, the header warns "Stopped: ...". A recording that was read to its end needs no warning.
   const isReadWhole = (facts.readShare?.() ?? 1) >= 1;
   if (endReason !== null && (facts.kind !== 'recorded' || !isReadWhole))
     return { text: `Stopped: ${endReason}`, look: looks.warn, isUrgent: true };

@@ -54,8 +54,8 @@ export function isScreenTooSmall(columns: number, rows: number): boolean {
 }
 
 /**
- * Divides the screen among its parts. If room is short, nodes shrink from a table row to a small cell. The `voterCount`
- * nodes that run the protocol (see `prefersWholeRow`) shrink last.
+ * Divides the screen among its parts. If room is short, a node gets a small cell instead of a whole table row. Nodes
+ * that run the protocol keep their rows longest. `voterCount` is the number of those nodes (see `prefersWholeRow`).
  */
 export function screenLayoutOf(options: {
   readonly columns: number;

@@ -84,9 +84,9 @@ export class PastView {
     const viewedEvent = describeMoment(moment, moment.cluster, true);
     return {
       ...moment,
-      // The user is viewing a past event, so we normally list only the violations up to that event. But while a
-      // violation is open, we list all violations of the run. The screen numbers the violations, and the numbers must
-      // not change when the user jumps back in time.
+      // At a past event, we normally list only the violations up to that event. But while the user is inspecting a
+      // violation, we list all violations of the run. Otherwise their numbers on the screen could change when the user
+      // jumps back in time.
       ...(state.evidence !== null || state.overlay?.type === 'violation'
         ? { verdict: { ...judge.verdict(), stuck: moment.verdict.stuck } }
         : {}),
@@ -148,7 +148,7 @@ function describeMoment(place: ShownMoment, cluster: ClusterView, isPast: boolea
   if (record === null) {
     return { event, atMs: 0, nodeLabel: '', text: 'nothing has happened yet', hasNoLogLine: true, isPast };
   }
-  // `eventLog` is the event log as of this event, so its last lines are the ones that describe this event.
+  // `eventLog` ends at the event being viewed, so its last lines describe that event.
   const lines = eventLog.lines.slice(Math.min(eventLog.lines.length, firstLineId - eventLog.dropped));
   const label = (node: NodeId): string => cluster.nodes.get(node)?.label ?? `n${node}`;
   const { atMs } = record;

@@ -191,7 +191,8 @@ export function updateSlots(window: ListWindow<ListedSlot>, state: State, facts:
   const length = lastSlot === null ? 0 : lastSlot - firstSlot + 1;
   const slots = Array.from({ length }, (_, index) => ({ id: firstSlot + index }));
   const words = state.eventLog.filter.toLowerCase();
-  // The text of a slot changes with its state, so each new record may change which slots the filter shows.
+  // The window filters its slots again only when its key changes. Any new record can change a slot's text, and so
+  // whether the slot matches the filter. That is why the key includes the number of events.
   const key = words === '' ? '' : `${facts.events.total} ${words}`;
   window.update(slots, `${state.atEvent} ${key}`, ({ id }) => words === '' || slotHasWords(id, words, facts));
 }

@@ -17,8 +17,8 @@ export type Column = {
   readonly grows?: boolean;
   readonly alignRight?: boolean;
   /**
-   * Whether the column applies only to clients or learners. Such a column is hidden while those nodes are shown as
-   * small cells instead of table rows.
+   * Whether only clients or learners have a value in this column. On a crowded screen, those nodes get no table rows,
+   * so the column is hidden.
    */
   readonly isForClientsOrLearners?: boolean;
   /** Returns the text of the cell. `width` is the width of the column. */
@@ -101,8 +101,8 @@ export const stateColumn = (wordOf: FormatCell): ColumnContent =>
   );
 
 /**
- * A column that combines the state and the most serious fault, for screens too narrow to show them separately. If both
- * do not fit, a running node shows only its fault.
+ * A column that shows a node's state followed by its most serious fault. It is for screens too narrow for two columns.
+ * If the combined text is too long and the node is up, the column shows only the fault.
  */
 export const stateAndFaultColumn = (wordOf: FormatCell): ColumnContent =>
   stateColumn((node, facts, width) => {

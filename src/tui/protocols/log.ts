@@ -145,12 +145,7 @@ export const logScreen: ProtocolScreen = {
   },
 };
 
-/**
- * Returns the text of the state column, such as "up" or "catching up".
- *
- * A node may be catching up while its election timer is counting down. The countdown matters more, but the table shows
- * a countdown only in place of the text "up". So we return "up" for such a node.
- */
+/** Returns the text of the state column, such as "up" or "catching up". */
 function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   const { replica, processState } = node;
   if (processState !== 'up' || replica === null) return processState;
@@ -161,6 +156,8 @@ function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   }
   if (replica.state === 'scouting') return 'preparing';
   const isFetching = replica.isCatchingUp && slotsBehind(replica, logViewOf(facts)) > 0;
+  // An election countdown matters more than "catching up". The table replaces only the text "up" with a countdown, so
+  // return "up" while the election timer runs.
   return isFetching && electionWaits(node, facts).length === 0 ? 'catching up' : 'up';
 }
 

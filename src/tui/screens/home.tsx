@@ -217,8 +217,8 @@ export function homeLines(home: Home, rows: number): readonly HomeLine[] {
 }
 
 /**
- * Lines for the search results, the best first. A line names its section only if the line above is from another
- * section.
+ * Returns the lines for the search results, the best first. When consecutive results are from the same section, only
+ * the first one shows the section's name.
  */
 const searchResultLines = (shown: readonly HomeEntry[], chosen: HomeEntry | undefined): readonly HomeLine[] =>
   shown.map((entry, index) => ({

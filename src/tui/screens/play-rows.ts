@@ -159,9 +159,9 @@ function playNodeDetailText(friend: PlayNode): string {
       'not proposing a value'
     );
   const { promisedBy, acceptedBy, proposalsInPromises, value, phase } = ballotProgress;
-  // Names the value that the node may propose, and the nodes that replied. The ballot and the number of replies are
-  // already in the node list.
+  // Whether Paxos forces the node to propose a different value than the one it wants.
   const isBound = value !== '' && requestedValue !== null && requestedValue !== value;
+  // The text names the value and the nodes that replied. It omits the ballot, which the node list already shows.
   return [
     ...(phase === 'backing off' ? ['given up'] : []),
     ...(isBound

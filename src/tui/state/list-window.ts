@@ -26,7 +26,7 @@ export const firstVisibleLine = (lineCount: number, rows: number, from: number, 
 
 export type WindowPage<Item> = {
   readonly items: readonly Item[];
-  /** The next newer items, shown only if `items` leaves rows of the page empty. */
+  /** The items that come after `items` in the list. They fill any rows of the page that `items` leaves empty. */
   readonly itemsBelow: readonly Item[];
   /** Number of matching items, not counting those that the list has dropped. */
   readonly matchCount: number;
@@ -53,8 +53,9 @@ export class ListWindow<Item extends { readonly id: number }> {
   /** Matching items that are too old to be in the list. A background search of the whole run finds them. */
   #older: readonly Item[] | null = null;
   /**
-   * Matching items that the list has dropped since the background search for `#older` began. That search does not cover
-   * them, so without this array there would be a gap between `#older` and the list.
+   * Matching items that were still in the list when the background search began, but have been dropped since. Neither
+   * the search nor the list has them, so we keep them here. From oldest to newest, the window shows `#older`, `#aged`
+   * and `#matching`.
    */
   #aged: Item[] = [];
   #key = '';
@@ -78,12 +79,13 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Reads the items that were appended since the last call. `matches` is the filter; pass a new `key` whenever the
-   * filter changes.
+   * Reads the items that were appended to the list since the last call.
    *
-   * `items` holds only the newest items. The caller may search the rest of the run in the background, and pass the
-   * results as `older`. Pass null if there is no such search. `older` is compared by reference, so pass a new array
-   * when its content changes.
+   * @param items The list. It holds only the newest items of the run.
+   * @param key Identifies the filter. Pass a new key whenever the filter changes.
+   * @param matches The filter.
+   * @param older Matches that a background search found in the rest of the run, or null if there is no such search. The
+   *   array is compared by reference, so pass a new one when its content changes.
    */
   update(
     items: readonly Item[],
@@ -93,8 +95,9 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // `#aged` is valid only for one filter and one background search. So we clear it if the filter has changed, if
-    // there is no search, or if a new search has begun. A new search starts by passing a new, empty array as `older`.
+    // `#aged` holds the matches that the list dropped during the current background search. Clear it if the filter has
+    // changed, or if that search is over or was replaced. (A caller starts a new search by passing a new, empty
+    // `older`.)
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {
@@ -186,8 +189,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   findNext(hits: (item: Item) => boolean, direction: Direction): boolean {
     const items = this.#paused?.items ?? this.#all;
     const start = (this.#paused?.pageEnd ?? items.length) - 1;
-    // The search normally starts next to the last visible item. But if the user has not scrolled yet, an upward search
-    // starts at that item itself.
+    // The search normally skips the last visible item. But if the user has not scrolled yet, an upward search includes
+    // that item.
     let index = this.#paused === null && direction === -1 ? start : start + direction;
     while (index >= 0 && index < items.length) {
       const item = items[index];

@@ -71,8 +71,8 @@ export type ShownEntries = {
  * - Any other text is searched word by word, and the best entries come first.
  * - If that search finds nothing, we suggest the first group of the "Questions" section.
  *
- * While entries are still loading, the best entry may be missing, and a word-by-word search would show weak matches. So
- * during that time, a filter of several words matches only names and titles that contain the whole phrase.
+ * While entries are still loading, a filter of several words must appear as a whole phrase in a name or title. A
+ * word-by-word search would show weak matches just because the best entry has not loaded yet.
  */
 export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const ordered = sectionNames.flatMap((name) => entries.filter(({ section }) => section === name));
@@ -185,8 +185,8 @@ export type HomeTarget =
    */
   | { readonly type: 'step'; readonly name: string; readonly film?: string }
   /**
-   * An entry of the "Questions" section, which opens an example run. `withoutRule` selects the Paxos rule that the
-   * nodes break in that run, by its position in the question's list of rules (from 1). 0 means none.
+   * An entry of the "Questions" section, which opens an example run. If `withoutRule` is 0, the nodes follow all Paxos
+   * rules. If it is 1, they break the first rule that the question lists; if it is 2, the second; and so on.
    */
   | { readonly type: 'question'; readonly number: number; readonly withoutRule: number }
   /** A lecture. `file` is a path, or the name of a shipped lecture. Steps count from 0. */

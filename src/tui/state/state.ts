@@ -155,13 +155,11 @@ export type UndoableChange = { readonly undoneText?: string } & (
   | { readonly type: 'pause' | 'end'; readonly text: string; readonly node: NodeId }
 );
 
-/**
- * Changes to the network faults that the dashboard has requested, but that the trace may not show yet. For example, the
- * network has the faults A, and the user asks for B and then for C. Then `previousFaultSettings` is A, and
- * `expectedFaults` is [B, C].
- */
+/** Changes to the network faults that the dashboard has requested, but that the trace may not show yet. */
 export type PendingFaults = {
+  /** The settings that were in effect before the first pending request. */
   readonly previousFaultSettings: FaultSettings | null;
+  /** The faults that the network should have after each pending request, oldest request first. */
   readonly expectedFaults: readonly NetworkFaults[];
   readonly expiresAtMs: number;
 };

@@ -16,8 +16,8 @@ import {
 import { challenges, defaultFilm, logTourSteps, type TourScreenState, type TourStep, tourSteps } from './tour-steps.js';
 
 /**
- * The three sequences of guided steps. With `hasOneLine`, the home screen lists a sequence as a single entry. That
- * entry opens the step where the student stopped.
+ * The three tracks, each a sequence of guided steps. If a track's `hasOneLine` is true, the home screen lists the whole
+ * track as one entry, which opens the step where the student stopped.
  */
 const tourTracks = [
   { title: 'Tour', steps: tourSteps, hasOneLine: true },
@@ -102,8 +102,7 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
  * Returns the next or previous step of the tour.
  *
  * The tour tells a story in which friends use Paxos to agree on a film. The student proposes a film in the first step,
- * and later steps reuse that film. If the student picks a film that another friend will propose (`otherFilms`), later
- * steps ignore the pick.
+ * and later steps reuse that film.
  */
 export function nextStepTarget(
   running: Extract<HomeTarget, { type: 'step' }>,
@@ -112,6 +111,7 @@ export function nextStepTarget(
 ): Extract<HomeTarget, { type: 'step' }> {
   const chosen = playState?.friends.find(({ name }) => name === 'Amy')?.requestedValue ?? null;
   const isFirst = running.name === tourSteps[0]?.name || running.name === '1';
+  // Do not reuse the student's film if another friend will propose the same one in a later step.
   const film = isFirst && chosen !== null && !otherFilms.includes(chosen) ? chosen : running.film;
   return { type: 'step', name: adjacentStep(running.name, direction), ...(film === undefined ? {} : { film }) };
 }

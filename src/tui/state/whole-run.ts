@@ -72,7 +72,10 @@ async function* searchBackwards<Item>(
   }
 }
 
-/** Reads batches with `tell`, and passes each to `take`. Stops and resolves to false if `take` returns false. */
+/**
+ * Reads the items from `event` to `end` in batches, and passes each batch to `take`. `tell` is the function that
+ * produces the batches. Stops early and resolves to false if `take` returns false.
+ */
 export async function readForwards<Item>(
   look: RunSearch,
   tell: ReadItems<Item>,
@@ -82,8 +85,8 @@ export async function readForwards<Item>(
 ): Promise<boolean> {
   let told = 0;
   return processInSlices(look, tell(event, end), (items) => {
-    // To estimate the progress, we assume one batch per event. A search through messages can produce more batches than
-    // that, so we cap the progress at 1.
+    // Estimate the progress as the batches read so far, divided by the number of events. An event usually yields one
+    // batch. In a search through messages it can yield more, so we cap the progress at 1.
     look.onProgress(Math.min(1, ++told / Math.max(1, end - event)));
     return take(items);
   });

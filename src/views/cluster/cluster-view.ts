@@ -266,8 +266,8 @@ class ClusterFold implements UpdatableClusterView {
 }
 
 /**
- * For each protocol whose nodes run a user's own program: the function that updates the node table from a step. Such a
- * program is a black box, so a step contains only what can be observed from outside.
+ * Functions that update the node table from one step of a user's own program, by protocol. The program is a black box,
+ * so its steps contain only what can be observed from outside.
  */
 const hostedStepFoldByProtocol: { readonly [Name in Protocol]?: typeof foldHostedStep } = {
   guests: foldHostedStep,

@@ -120,7 +120,8 @@ export function notLearnedReason(view: ClusterView): string | null {
   if (learnedValues === null)
     return 'this check applies only to an atomic broadcast, but this cluster runs another protocol';
   const nodes = [...view.nodes.values()];
-  // We wait for every node except clients that the preset does not list. Those submit only what a user types.
+  // Whether the check must wait for this node to start. A client that was added outside the preset submits only what a
+  // user types, so we do not wait for it.
   const isAwaited = ({ node, roles }: NodeView): boolean =>
     !roles.includes('client') || view.preset?.clients.some((client) => client.node === node) === true;
   const late = nodes.filter((node) => node.processState === 'later' && isAwaited(node));

@@ -63,7 +63,10 @@ export const broadcastCells = {
   lag: ['lag', (node, run) => countText(learnerLag(node, run) || null)],
 } as const satisfies { readonly [name: string]: NodeCell };
 
-/** The cell that a client of single-decree Paxos has in place of the ballot, the promise and the accepted proposal. */
+/**
+ * Shows what a client of single-decree Paxos requests, such as "wants A to be chosen". A client's row has this cell
+ * where other rows have the ballot, the promise and the accepted proposal.
+ */
 export const clientRequestCell: NodeCell = ['request', requestText];
 export const clientProgressCell: NodeCell = ['', clientProgressText];
 export const hostedProgramCells: readonly [NodeCell, NodeCell] = [
@@ -185,10 +188,7 @@ function lagText(node: NodeView, facts: ShownRun): string {
  */
 const answerLengthMax = 400;
 
-/**
- * Returns a text such as "16 pending, 1,204 answered, last answer ok". Leaves out the number of answers, and "0
- * pending", if that makes room for the whole answer.
- */
+/** Returns a text such as "16 pending, 1,204 answered, last answer ok". */
 function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number.POSITIVE_INFINITY): string {
   if (client === null) return '';
   if (client.invokedOperations === 0) return 'no requests yet';
@@ -201,14 +201,15 @@ function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number
   if (client.answeredOperations === 0) return counts;
   const last = `last answer ${answer.slice(0, answerLengthMax)}`;
   const whole = `${counts}, ${last}`;
+  // If the text is too wide, try it without "1,204 answered". In that shorter form, also omit "0 pending".
   return [whole, open === 0 ? last : `${pending}, ${last}`].find(({ length }) => length < width) ?? whole;
 }
 
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
 
 /**
- * Returns a text such as "1/2 done": 1 of 2 operations was answered, and `word` is "done". From 1,000 operations on,
- * the total is left out: "1,204 done". The numbers come first, so that truncation spares them.
+ * Returns the answered and the total number of operations, followed by `word`: "1/2 done". From 1,000 operations on,
+ * the total is left out: "1,204 done". The numbers come first, so that they stay visible if the text is cut off.
  */
 function answeredShareText({ answeredOperations, invokedOperations }: LogClientView, word: string): string {
   if (invokedOperations === 0) return '';
@@ -267,9 +268,9 @@ function answeredCountText({ hostedNode, client }: NodeView): string {
 }
 
 /**
- * Returns the short text that the node table shows for a user's program or its client. The text is the number of
- * answered requests; a small cell has no room for the total. Before the first request, the text is the number of
- * received messages.
+ * Returns the short text that the node table shows for a user's program or its client. A small cell has room for only
+ * one number, so we show how many requests were answered. Before the first request, we show how many messages the node
+ * has received.
  */
 function hostedCellText(node: NodeView): string {
   return answeredCountText(node).split(' ')[0] || `${formatThousands(node.receivedMessages)} in`;

@@ -105,15 +105,15 @@ export function applyEvent(node: MutableNode, event: StepEvent, decree: Decree):
 }
 
 /**
- * Updates the node's promised ballot and accepted proposal from a `promise` or `accepted` message that it sends. This
- * matters only for deliberately broken nodes. For a correct node, `applyEvent` has already set both fields.
+ * Updates the node's promised ballot and accepted proposal when the node sends a `promise` or `accepted` message.
  *
- * A broken node may also answer a ballot that is lower than its promise. Such an answer does not change what the node
- * has stored, so we ignore it.
+ * A correct node writes to disk before it answers, so `applyEvent` has already made this update. A deliberately broken
+ * node may skip the write, and then the message is our only source.
  */
 export function applySentAnswer(node: MutableNode, message: Message, decree: Decree): void {
   if ((message.type !== 'promise' && message.type !== 'accepted') || message.decree !== decree) return;
   const ballot = message.type === 'promise' ? message.ballot : message.proposal.ballot;
+  // A broken node may promise ballot 5 and then answer ballot 3. That answer does not change what it has stored.
   if (node.promisedBallot !== null && compareBallots(ballot, node.promisedBallot) < 0) return;
   node.promisedBallot = ballot;
   if (message.type === 'accepted') node.acceptedProposal = message.proposal;

@@ -61,8 +61,8 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
 }
 
 /**
- * Counts the learners and clients, and how many of them know the decision. Both counts cover only live nodes, unless
- * all are dead, as at the end of a recording.
+ * Counts the live learners and clients, and how many of them know the decision. If none is alive, as at the end of a
+ * recording, counts the dead ones instead.
  */
 function countDecidedNodes(cluster: ClusterView): { readonly decidedCount: number; readonly totalCount: number } {
   if (cluster.decisionReceiversCount > 0)
@@ -107,8 +107,9 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  // An acceptor that loses its data also forgets that the cluster exists. A quorum of such acceptors could form a
-  // second cluster and decide other values (split brain). We warn when that quorum is only one acceptor short.
+  // Warn if one more acceptor losing its data could cause a split brain. An acceptor that loses its data forgets that
+  // the cluster exists. If enough acceptors forget to make up a quorum, they can form a second cluster and decide other
+  // values.
   const noSpare = cluster.preset?.storage === 'disk' ? "don't erase acceptor disks" : "don't restart any acceptor";
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
@@ -150,8 +151,8 @@ function courseOutcome(run: ShownRun): readonly Outcome[] {
 // acceptors make up a quorum, they could start a second, independent broadcast and decide other values.
 
 /**
- * Returns how many more acceptors of an atomic broadcast can lose their disks without risking a split brain (see
- * `couldStartSecondBroadcast`). Null if the number is unknown, and for other protocols.
+ * Returns the number of further acceptor disks that an atomic broadcast can safely lose. Losing more risks a split
+ * brain (see `couldStartSecondBroadcast`). Returns null if the number is unknown, and for other protocols.
  */
 export function tolerableAcceptorFailures(cluster: ClusterView): number | null {
   const unconfigured = acceptorsWithoutConfiguration(cluster);

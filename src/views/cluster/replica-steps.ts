@@ -127,7 +127,10 @@ export class LogClusterFold implements LogClusterView {
     }
   }
 
-  /** Proposals change nothing here: the row is updated when the leader accepts its own proposal. */
+  /**
+   * Updates a replica's row in the node table from one event. There is no case for 'propose', because the leader also
+   * accepts its own proposal, and that event updates the row.
+   */
   #foldEvent(node: MutableNode, replica: MutableReplica, event: ReportedEvent): void {
     switch (event.type) {
       case 'booted':
@@ -187,8 +190,8 @@ export class LogClusterFold implements LogClusterView {
         for (const configuration of event.configurations) this.#configure(replica, configuration);
         break;
       case 'blocked':
-        // A 'blocked' effect has two uses. If it has the field `leaving` or `change`, a membership change is waiting.
-        // Otherwise the node's startup is waiting, and only that case belongs in `nodesBlockingStart`.
+        // Record which nodes this node is waiting for at startup. A membership change can also report 'blocked'. That
+        // event has the field `leaving` or `change`, and we ignore it here.
         if (event.leaving === undefined && event.change === undefined) replica.nodesBlockingStart = event.nodes;
         break;
       case 'send':

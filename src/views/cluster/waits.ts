@@ -50,8 +50,9 @@ const isSameTimer = (one: Timer, other: Timer): boolean =>
   one === other || (one.type === other.type && JSON.stringify(one) === JSON.stringify(other));
 
 /**
- * Whether this is a periodic resend timer. When such a timer fires, the node resends only messages that have been
- * unanswered for a full period. A new message may thus wait up to two periods, and its countdown must allow for that.
+ * Whether this is a periodic resend timer. When the timer fires, the node resends only messages that have been
+ * unanswered for a full period. So a message sent just after one firing is too young at the next, and is resent at the
+ * one after that. Its countdown must allow for up to two periods.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';
@@ -161,12 +162,13 @@ export const formatWaitTime = (leftMs: number): string =>
 
 /**
  * Formats a countdown, such as "retries in 6 s". If that text is longer than `lengthMax`, returns a short form such as
- * "wait 6s". "asks in 6 s" becomes "in 6 s", since the client's row already contains "asks".
+ * "wait 6s".
  */
 export function waitText({ timer, words, leftMs }: CurrentWait, lengthMax: number): string {
   const [time, seconds] = [formatWaitTime(leftMs), `${Math.ceil(leftMs / 1_000)}s`];
   const retry = /retry|resend/.test(timer.type) ? [`retry ${seconds}`] : [];
   const fitting = [`${words} ${time}`, ...retry].find(({ length }) => length <= lengthMax);
+  // A client's row already contains the word "asks", so its countdown can shrink to "in 6 s".
   return fitting ?? (words === 'asks in' ? `in ${time}` : `wait ${seconds}`);
 }
 

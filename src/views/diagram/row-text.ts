@@ -68,8 +68,8 @@ const actingNodeNamesMax = 4;
 
 /**
  * Returns the names of the acting nodes, which go in front of the row's sentence; empty for cluster-wide events.
- * - If the sentence starts with a verb, the names are its subject. Verbs are always singular, so several nodes are
- *   written as "each of l1 and l2".
+ * - If the sentence starts with a verb, the names are its subject: "each of l1 and l2 learns ...". We add "each of"
+ *   because the sentence was written for a single node.
  * - If the sentence already has a subject, the names are just a label: "l1 and l2:".
  */
 export function actingNodeNames(
@@ -90,8 +90,10 @@ export function actingNodeNames(
 }
 
 /**
- * Matches a sentence that starts with a verb, or a line that a program printed ("| ..."). The lookahead excludes nouns
- * that look like verbs because they end in "s", such as the value "apples" in "apples is chosen".
+ * Matches a sentence that starts with a verb, or a line that a program printed ("| ...").
+ *
+ * We take a first word that ends in "s", such as "sends", to be a verb. The lookahead rules out nouns that end in "s",
+ * as in "slots 1 to 3" or "apples is chosen".
  */
 const leadingVerbPattern = /^(?!slots |members |\S+ (?:is|was) )(?:(?:[a-z-]+s|cannot|must|will|no longer)\b|\|)/;
 
@@ -168,9 +170,10 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * Adds phrases for the sent messages, such as "promises 1.r0", to a diagram row's description `told`. The phrases
- * normally go first. If the row already reports something important (`isNews`), we add only the replies to clients, at
- * the end.
+ * `told` holds the phrases that describe a diagram row. This function puts phrases for the sent messages in front of
+ * them, such as "promises 1.r0".
+ *
+ * If the row already reports something important (`isNews`), only replies to clients get a phrase, and it goes last.
  */
 function addSentMessages(
   messages: readonly MessageView[],

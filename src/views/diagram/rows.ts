@@ -173,9 +173,10 @@ export class DiagramRows {
   }
 
   /**
-   * Finds an earlier row to merge `row` into: one in which other nodes did the same thing. Merging moves `row` upwards,
-   * which must not put an effect above its cause. So the search stops where the node of `row` last acted or received a
-   * message.
+   * Finds an earlier row in which other nodes did the same thing, so that `row` can be merged into it.
+   *
+   * Merging moves `row` up in the diagram. A node's action must stay below its possible causes: the node's earlier
+   * actions, and the messages that it received. So the search stops at the first row that has one of those.
    */
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;

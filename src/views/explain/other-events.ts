@@ -243,7 +243,8 @@ export function explainLostMessages(lost: readonly ManuallyMovedMessage[], namin
     const copies = lost.filter(({ message }) => message.type === type);
     const from = nodeNames(naming, new Set(copies.map((copy) => copy.from)));
     const to = nodeNames(naming, new Set(copies.map((copy) => copy.to)));
-    // After a `drop` command, the Story has just said that this message is lost. So we begin with the consequence.
+    // Skip "the message is lost", and say only what follows from the loss. After a `drop` command, the text just above
+    // this explanation has already reported the loss.
     if (copies.length === 1 && (type === 'prepare' || type === 'accept')) {
       return `${to} never gets ${from}'s ${messageNoun(type)}, and so cannot answer it.`;
     }

@@ -58,8 +58,8 @@ export type NodeFaultExample = {
   /** Example arguments for the command `crash` that are valid in this cluster. */
   readonly crashArguments: string;
   /**
-   * Example arguments for a crash in the middle of a disk write. They never name a client, since clients do not write
-   * to disk.
+   * Example arguments for a `crash` command that strikes in the middle of a disk write. The example node is never a
+   * client, since clients do not write to disk.
    */
   readonly tornWriteArguments: string;
 };

@@ -53,8 +53,13 @@ const burstLossDefaults = { leaveRatio: 0.25, lossRatio: 1 };
 const delayMaxMs = 60_000;
 
 /**
- * Parses a fault command. `crashOf` returns valid arguments for `crash`, such as "a3 before-persist accept", which
- * error messages show as an example. `mend` gives the cut that it ends; `spare` and `honest` give an inactive fault.
+ * Parses a fault command that the user typed.
+ *
+ * Some commands end a fault. For "mend", the result is the link cut that should end. For "spare" and "honest", the
+ * result is a node fault that is switched off.
+ *
+ * @param crashOf Returns valid arguments for the "crash" command, such as "a3 before-persist accept". Error messages
+ *   show them as an example.
  */
 export function parseFault(text: string, names: NamedNodes, crashOf: (node: NodeId) => string): ParseResult<Fault> {
   const [verb = '', ...words] = toArrowSyntax(splitFaultWords(text));

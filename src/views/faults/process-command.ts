@@ -26,9 +26,14 @@ const forms: readonly (readonly [verb: string, option: string, action: ProcessAc
 export const processVerbs: readonly string[] = [...new Set(forms.map(([verb]) => verb))];
 
 /**
- * Parses a command, if it means one of the `actions` that the caller can carry out; `limit` explains why the others are
- * refused. Returns null for any other command, including a planned crash such as "crash a2 torn accept". Words after
- * an option are ignored, as in version 0.1.0. A refusal has no capital letter and no full stop.
+ * Parses a command that controls a node's process, such as "kill a2" or "restart a2 wiped". Returns null if the words
+ * are another kind of command. A planned crash, such as "crash a2 torn accept", is another kind.
+ *
+ * Words after the option ("wiped") are ignored, for compatibility with version 0.1.0. Error messages are sentence
+ * fragments, without a capital letter or a full stop.
+ *
+ * @param actions The actions that the caller supports. A command for any other action gets an error.
+ * @param limit The reason to give in that error.
  */
 export function parseProcessCommand<Action extends ProcessAction>(
   [verb, name, option = '', ...more]: readonly string[],

@@ -64,7 +64,8 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
       return info(`is asked to propose ${input.value}${where}`);
     }
     case 'act':
-      return null; // Only nodes that run a user's own program get an 'act' input. See hosted-sentences.ts.
+      // Only a user's own program gets an 'act' input, and hosted-sentences.ts describes those steps.
+      return null;
     case 'open-decree':
       return debug(`opens decree ${input.decree}`);
     case 'load':
@@ -221,8 +222,8 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
   const quorum = `has a quorum of promises for ${ballotText(ballot)}${names}`;
   const { adoptedFrom } = effect;
   if (adoptedFrom === null) {
-    // The proposer adopted no value. Normally this means that no promise reported one, but a deliberately broken
-    // proposer may have ignored the report.
+    // The proposer uses its own value. That is correct only if no promise reported an accepted value. A deliberately
+    // broken proposer may ignore an accepted value, so check the promises.
     const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
     const own = `proposes its own value, ${value}`;
     if (reporter === undefined || !report) return `${quorum}: no promise reports a value, so it ${own}`;
@@ -365,9 +366,9 @@ function promiseSentence(
 }
 
 /**
- * Whether the node is resending this `promise` or `accepted`. A correct node writes its promise or vote to disk in the
- * step that first sends the message. So a step without that write is normally a resend. But a broken node may skip the
- * write, so we also ask `voteTracker` whether the node has sent the message before.
+ * Whether the node is resending this `promise` or `accepted`. Two things must hold:
+ * - The step does not write the promise or vote to disk. A correct node writes it when it first sends the message.
+ * - `voteTracker`, if there is one, has seen the message before. We need this because a broken node may skip the write.
  */
 const isRepeatedVote = (
   written: 'promised' | 'accepted',

@@ -40,9 +40,10 @@ export const isPrepareInput = (input: Input): boolean =>
   input.type === 'message' && input.message.type === 'slot-prepare';
 
 /**
- * Returns `text` at level info the first time, and at level debug when it is repeated. `key` names the subject of the
- * sentence, and `detail` is the part that may change. A sentence is a repeat if `detail` is the same as in the last
- * sentence with this `key`.
+ * Makes a sentence from `text`. The sentence has the level info the first time, and the level debug when it repeats.
+ *
+ * @param key Identifies the subject, such as "node 3 waits". Only sentences with the same key count as repeats.
+ * @param detail The part that may change, such as whom the node waits for. After a change, the level is info again.
  */
 export const infoOnce = (logTracker: LogTracker, text: string, key: string, detail?: string): Sentence =>
   logTracker.isFirstMention(key, detail) ? info(text) : debug(text);

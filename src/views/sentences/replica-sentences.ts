@@ -202,7 +202,8 @@ function clientReplySentence(
   if (userOperation === null) return debug(`gets the answer "${shortOperation(plainResult(result))}"`);
   const { operation, atMs } = userOperation;
   const [quoted, after] = [`"${shortOperation(operation)}"`, `after ${(record.atMs - atMs).toFixed(1)} ms`];
-  // A chat history, or an answer of the user's own app, can look like a failure without being one.
+  // Do not look for a failure in free text, such as a chat history or an answer of the user's own app. Free text may
+  // happen to read like an error message.
   const { app } = logTracker.settings;
   const isFreeText = app === 'custom' || (app === 'chat' && operation.startsWith('history'));
   const reason = isFreeText ? null : failureReason(result);

@@ -1,9 +1,9 @@
 /** Copies the state of a view, so that the original and its copy continue independently. */
 
 /**
- * Copies the fields of `original` into the first argument. Arrays, maps and sets are cloned. So is any object that has
- * a `fork()` method. All other objects are assumed to be immutable, and are shared. If a class mutates such an object,
- * the class must clone it itself.
+ * Copies the fields of `original` into the first argument. Arrays, maps, sets and objects with a `fork()` method are
+ * cloned. All other objects are shared between the original and the copy. So a class that mutates a shared object needs
+ * its own code to clone that object.
  */
 export function forkInto<View extends object>(fork: View, original: View): View {
   for (const [name, value] of Object.entries(original)) fork[name as keyof View] = copyOf(value) as View[keyof View];

@@ -69,8 +69,9 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Whether a client may exit on its own once it has sent its last value, as students' programs do. After such an
-     * exit, we still expect the client's unacknowledged values to be learned.
+     * Whether a client may exit on its own after sending its last value, as students' programs do. If false, we stop
+     * expecting a client's unacknowledged values to be learned when the client exits. If true, we still expect them
+     * after the client exits on its own.
      */
     private readonly mayEnd = false,
   ) {
@@ -192,8 +193,8 @@ export class LearnedValuesFold implements LearnedValuesView {
     for (const [index, value] of lines.entries()) {
       const line = from + index - this.first;
       if (line < 0) continue; // A restarted learner reprints output from before the trace began.
-      // `order` is the learners' common output, and can only grow at its end. If the trace lacks some earlier lines, we
-      // cannot place this line, so we stop.
+      // `order` holds the lines that the learners have printed so far, and cannot have gaps. This line would leave a
+      // gap, because the trace lacks the lines before it. So ignore this line and the rest of `lines`.
       if (line > this.order.length) return;
       if (line === this.order.length) {
         this.order.add(value);

@@ -34,9 +34,11 @@ export class MessageIndex<Message extends IndexedMessage> {
   add({ id, key }: Message): void {
     const { firstIdByStep } = this.#incarnationOf(key);
     const first = firstIdByStep.get(key.step);
-    // We store the id of each step's first message. Messages of one step have consecutive ids, so the message with
-    // `key.part` 3 has an id of at most `first + 3`. (The id is lower if the list omits a message that the node sent to
-    // itself.) A higher id means that the trace contains the same step a second time. We then index the later copy.
+    // Store the id of each step's first message. If the trace contains the same step twice, the later copy wins.
+    //
+    // We recognise a second copy by its high ids. The messages of one step have consecutive ids, so within one copy, a
+    // message is at most `key.part` ids after the first. (It can be fewer: the list omits messages that a node sends to
+    // itself.)
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 

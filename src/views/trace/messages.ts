@@ -265,9 +265,10 @@ class MessageFold implements MessagesView {
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const isSettled = message.endedAtMs !== null;
-  // The network may duplicate a message. Once one copy has arrived or been lost, we ignore the other copy's outcome. A
-  // message in the state 'duplicated' keeps that state when it is delivered, so that the user still sees the fault.
+  // The network may duplicate a message. Once one copy has arrived or been lost, ignore whether the other copy arrives,
+  // is lost, is delayed or is held.
   if (isSettled && (outcome.isFinal || outcome.state === 'delayed' || outcome.state === 'held')) return;
+  // A duplicated message stays 'duplicated' after delivery, so that the user still sees the fault.
   if (!(outcome.state === 'delivered' && message.state === 'duplicated')) message.state = outcome.state;
   if (outcome.isFinal) message.endedAtMs = outcome.atMs;
   if (outcome.stateDetail !== '') message.stateDetail = outcome.stateDetail;

@@ -56,8 +56,10 @@ class TimeSamples {
 type SpreadingValue = {
   readonly acknowledgedAtMs: number;
   /**
-   * The start time of the latest read that did not return this value, but never earlier than `acknowledgedAtMs`. We
-   * report the difference between the two fields as the time that the value took to reach all nodes.
+   * The last time at which some node was seen to lack the value. It starts as `acknowledgedAtMs`. Each later read that
+   * misses the value moves it forward to the start of that read.
+   *
+   * We report `lackedAtMs - acknowledgedAtMs` as the time that the value took to reach all nodes.
    */
   lackedAtMs: number;
   readonly shownBy: Set<NodeId>;

@@ -206,8 +206,8 @@ class SlotsFold implements UpdatableSlotsView {
     const known = this.slots.get(slot) ?? emptySlotView(decreeNumber(slot), atMs);
     const changed = change(known);
     this.slots.set(slot, changed);
-    // `last` is the highest slot with a proposal or a decision. We also store an entry for the future slot at which a
-    // new configuration will take effect. That slot is still empty, so it must not move `last`.
+    // `last` is the highest slot with a proposal or a decision. A slot can have an entry here without either: a
+    // membership change creates an entry for the future slot in which it takes effect.
     const isOpen = changed.proposals.length > 0 || changed.decision !== null;
     if (slot > this.last && isOpen) this.last = slot;
     if (this.last - this.first >= this.slotsMax * 1.25) this.#dropOldest();

@@ -11,7 +11,9 @@ import type { ProtocolEvent, StepRecord } from '../../schema/trace.js';
 /** The subject of a vote or decision: one proposal of a single decree, or slots of a log. */
 type DecreeOrSlots = { decree: Decree; proposal: Proposal } | { decree: null };
 
-/** An event that a node persists. `decree` is null in a log, where rounds and promises cover all slots. */
+/**
+ * An event that a node writes to disk. In Multi-Paxos, a round or a promise covers all slots, so its `decree` is null.
+ */
 export type DiskEvent = Readonly<
   | { type: 'began-round'; decree: Decree | null; round: number }
   | { type: 'promised'; decree: Decree | null; ballot: Ballot }
@@ -31,11 +33,12 @@ export type StepEvent =
   /** The node won a ring election, or completed phase 1 for a log. */
   | Readonly<{ type: 'became-leader' } & ({ ballot: null; election: number } | { ballot: Ballot })>
   /**
-   * The node knows that `proposal` is chosen. `counted` is true if the node counted a quorum of votes itself, and
-   * `asProposer` is true if it did so as the proposer of a single decree.
+   * The node knows that `proposal` is chosen.
+   * - `counted`: the node counted a quorum of votes itself, instead of being told the decision.
+   * - `asProposer`: the node counted the votes in its role as a proposer in single-decree Paxos.
    */
   | Readonly<{ type: 'learned'; decree: Decree; proposal: Proposal; counted: boolean; asProposer: boolean }>
-  /** All other effects, such as `propose`, `preempted` and `applied`, have one form only and are their own events. */
+  /** All other effects, such as `propose` and `applied`, need no translation. The effect itself serves as the event. */
   | Exclude<Effect, { type: 'persist' | 'elected' | 'adopted' | 'chosen' | 'decide' }>;
 
 /** Returns the event of one effect. Takes constant time, so every view can call it for every effect. */
@@ -98,12 +101,17 @@ function readRecord(record: PersistRecord): DiskEvent {
 }
 
 /**
- * An event at any trace level. At the level `decisions`, a node reports facts instead of its steps: `booted` stands for
- * the content of its disk, and proposals and votes have digests instead of values.
+ * An event at any trace level. At the level `decisions`, a node does not report its steps, but only short summaries
+ * (`ProtocolEvent`). Those add two kinds of event:
+ * - `booted`, which summarises what the node found on its disk at startup.
+ * - Proposals and votes that carry digests instead of full values.
  */
 export type ReportedEvent = StepEvent | Extract<ProtocolEvent, { type: 'booted' } | { digests: unknown }>;
 
-/** Returns the event of a fact, so that a view needs one switch for steps and facts. */
+/**
+ * Converts a summary from the trace level `decisions` to the event format that `readEffect` produces for full steps. A
+ * view can then handle both trace levels with the same code.
+ */
 export function readFact(fact: ProtocolEvent): ReportedEvent {
   switch (fact.type) {
     case 'promised':

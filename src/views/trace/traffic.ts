@@ -35,8 +35,8 @@ export type TrafficView = {
   /** Returns the message count and response times. Measured only if users' own programs run as the nodes; else null. */
   cost(): RunCost | null;
   /**
-   * Whether a fault has been injected so far. If not, the screen warns "no faults or delays so far". The warning is
-   * meant only for runs of users' own programs, so in all other runs this field is always true.
+   * False if the screen should warn "no faults or delays so far". That is the case when users' own programs run as the
+   * nodes, and no fault has been injected yet. Other runs never get the warning, so for them this field is always true.
    */
   readonly hadFaults: boolean;
 };

@@ -51,9 +51,7 @@ export type TurningPoints = {
   fold(record: TraceRecord): void;
   /** The turning points and the votes as plain data, so that a checkpoint can store them on disk. */
   readonly savedState: SavedTurningPoints;
-  /**
-   * Returns an independent copy. To get a copy of an earlier state instead, pass that state's `savedState` as `kept`.
-   */
+  /** Returns an independent copy. If `kept` is given, the copy starts from that earlier `savedState` instead. */
   fork(kept?: SavedTurningPoints): TurningPoints;
 };
 

@@ -37,7 +37,10 @@ export function shortOperation(operation: string): string {
 export const resultWords = (result: string): string =>
   result.startsWith('not done: ') ? result : shortOperation(result);
 
-/** Shows the result that a client gets. An error that we can reword is shown whole, in the plain wording. */
+/**
+ * Formats the result that a client gets. If the result is an error for which `plainResult` has a clearer wording,
+ * returns that wording without shortening it.
+ */
 function receivedResultWords(result: string): string {
   const plain = /^not (?:done|understood): /.test(result) ? plainResult(result) : result;
   return plain === result ? resultWords(result) : plain;

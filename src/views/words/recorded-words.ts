@@ -1,10 +1,10 @@
 /**
- * Two kinds of strings in the protocol code must never change:
- * - results of the state machine, which must be identical on all replicas
- * - reasons for ignoring a message, which a replay compares with the recording
+ * Translates fixed strings of the protocol code into clearer wording, just before they are displayed. Strings that are
+ * not listed here are shown unchanged.
  *
- * So we cannot improve their wording at the source. Instead, this file translates them just before they are displayed.
- * Strings that are not listed here are shown unchanged.
+ * We cannot reword these strings at the source, because they must never change:
+ * - Results of the state machine must be identical on all replicas.
+ * - Reasons for ignoring a message must match the recording during a replay.
  */
 
 /** A regular expression that matches a whole string, and the text to show instead. Rewording must be idempotent. */

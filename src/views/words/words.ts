@@ -54,7 +54,8 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
   const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} the whole log`;
-  // A node in both lists is added again with a new disk, so its old member cannot be kept running.
+  // A node can be in both `leaving` and `lacking`: it is being removed, and added again with a new disk. Its old disk
+  // is gone, so it makes no sense to ask the user to keep that node running.
   const needed = leaving.filter((name) => !lacking.includes(name));
   const removed = `the old ${needed.length === 1 ? 'member' : 'members'} ${formatList(needed)}`;
   const advice = needed.length === 0 ? '' : `. Until then, keep ${removed} running`;
