@@ -2,7 +2,11 @@
 import { expect, test } from 'vitest';
 import { createMachine } from '../../src/paxos/machine.js';
 import { addReports, emptyReport, runSeed } from '../../src/sim/seeds/seeds.js';
-import { createCoverageCounter, singleDecreeCoverageGoals } from '../../src/sim/seeds/coverage-goals.js';
+import {
+  describeCoverageGoal,
+  createCoverageCounter,
+  singleDecreeCoverageGoals,
+} from '../../src/sim/seeds/coverage-goals.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from './judged.js';
 
@@ -25,4 +29,10 @@ test('a run without faults or competing proposers reaches no coverage goal excep
   const coverageGoals = createCoverageCounter();
   runPreset({ preset, seed: 6, createMachine, onRecord: (record) => coverageGoals.fold(record) });
   expect(Object.keys(coverageGoals.counts()).filter((name) => name !== 'a message reordered')).toEqual([]);
+});
+
+test('the report describes a combination of a walk as an event', () => {
+  expect(describeCoverageGoal('slot-accept of an older ballot at a leader')).toBe(
+    'a leader that received the message "accept" with a ballot lower than its own',
+  );
 });

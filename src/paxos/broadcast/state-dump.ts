@@ -126,7 +126,7 @@ export function pendingWorkOfProposer({ leadership }: Proposer): readonly string
     [decidedAbove.size > 0, `${decidedAbove.size} decided slots wait for an earlier slot to be decided`],
     [
       proposalsToAdopt.size > 0,
-      `in ${proposalsToAdopt.size} slots, it has not yet proposed the value that acceptors reported in phase 1`,
+      `it has yet to propose the values that acceptors reported for ${proposalsToAdopt.size} slots`,
     ],
     [queue.valueCount !== 0, `${queue.valueCount} values are still queued`],
     [queue.characterCount !== 0, `the size of its value queue should be 0, but is ${queue.characterCount}`],
@@ -154,7 +154,7 @@ export function pendingWorkOfAcceptor({
     ],
     [
       persistedDecidedBelow !== decidedBelow,
-      `it knows of ${decidedBelow} decided slots, but the count on its disk is ${persistedDecidedBelow}`,
+      `it knows that ${decidedBelow} slots are decided, but has saved this for only ${persistedDecidedBelow}`,
     ],
   ]);
 }

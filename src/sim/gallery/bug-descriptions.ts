@@ -84,7 +84,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
     'promise-monotone',
     'Bug: a node that lost its disk continues to vote, as if it had never promised anything.',
     'Paxos Made Live (2007), section 5.1, describes this problem and a cure. A replica that lost its disk does ' +
-      'not vote until a new slot is decided. Work on that slot must have begun after the loss.',
+      'not vote at first. It waits until it has watched the others decide one new slot, from start to finish.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
@@ -232,9 +232,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Only one replica knows the decision for a slot. Bug: a restart makes this replica report the slot as ' +
-      'deleted. So the new leader does not propose in that slot, but waits for the decision. If the replica now ' +
-      'crashes, the leader waits forever.',
+    'Replicas delete only decided slots, so a new leader never proposes in a deleted slot. Bug: a restarted ' +
+      'replica reports a slot as deleted, although no other replica knows the decision. If this replica crashes, ' +
+      'the leader waits forever for the decision.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -266,15 +266,14 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'An old leader learns that its proposal for a slot lost to another value. Bug: it keeps leading, and ' +
-      'announces "the slot is decided" without naming the value. So a follower that accepted the losing proposal ' +
-      'executes it.',
+    'An old leader proposed x for a slot, but learns that y was chosen. Bug: it keeps leading, and announces ' +
+      '"the slot is decided" without naming the value. So a follower that accepted x executes x instead of y.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'An old leader loads a snapshot, which hides that its proposal for a slot lost. Bug: it keeps leading, and ' +
-      'announces "the slot is decided" without naming the value. So a follower that accepted the losing proposal ' +
-      'executes it.',
+    'An old leader proposed x for a slot, but y was chosen. The leader never sees y, because it catches up from a ' +
+      'snapshot. Bug: it keeps leading, and announces "the slot is decided" without naming the value. So a ' +
+      'follower that accepted x executes x instead of y.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
@@ -397,9 +396,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer asks the acceptors which ballots are already used. Only a newly added acceptor reports ' +
-      'the last ballot of this proposer. Bug: the proposer ignores that acceptor, and uses the same ballot again ' +
-      'for a different value.',
+      'Bug: when a restarted proposer picks its next ballot, it ignores what a newly added acceptor has promised. ' +
+      'So it may use an old ballot again, for a different value.',
     known: null,
   },
   'counts-votes-without-digest': {

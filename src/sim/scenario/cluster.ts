@@ -249,7 +249,7 @@ const isLogCluster = (words: readonly string[]): boolean => words.some((word) =>
 
 const logClusterUsage =
   `expected an option such as replicas=3, clients=2 or app=kv. The apps are ${formatList(appNames)}. ` +
-  'docs/scenarios.md explains all options';
+  'The other options are joiners, window, batch, snapshot-every, skip-slot and quorums (see docs/scenarios.md)';
 
 type LogClusterOptions = {
   replicas: number;

@@ -293,11 +293,9 @@ function timerCommand(
       )[nth - 1];
       if (timer === undefined) {
         const set = formatList(own.map((pending) => `"${formatTimer(pending.timer, cluster.ballotText)}"`));
-        const timers =
-          own.length === 0
-            ? `${name} has no timer running`
-            : `${name} has only the timer${own.length === 1 ? '' : 's'} ${set}`;
-        return requestRejected(`no timer of ${name} matches "${words.join(' ')}"; ${timers}`);
+        if (own.length === 0) return requestRejected(`${name} has no timer running`);
+        const choice = own.length === 1 ? 'Its only timer is called' : 'Its timers are called';
+        return requestRejected(`${name} has no timer "${words.join(' ')}". ${choice} ${set}`);
       }
       expirePendingTimer(cluster.world, timer);
     }

@@ -223,7 +223,10 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     ', or that number with the id of its disk, such as',
   ],
   [/(?:, or that number with the id of its disk, such as|\. To name its disk too, add the disk id, as in) \S+$/, ''],
-  ['To make it a new member, use "members', 'Replace the old member with the new one: "members'],
+  [
+    ' and may have forgotten its promises. To make it a new member, use',
+    ', so it must leave the cluster and join again. Do both in one command:',
+  ],
   [/ until enough of (.+) answer; after this change/, ' until more nodes answer ($1 are silent); after this change'],
   [
     '; after this change, too few members would be reachable for a quorum',

@@ -10,6 +10,7 @@ import type { FaultRule, FaultSettings } from '../../faults/settings.js';
 import type { Preset } from '../../schema/preset.js';
 import type { DeliveryFaultRecord, ProcessEvent, StepRecord, TraceRecord } from '../../schema/trace.js';
 import type { Message } from '../../paxos/message.js';
+import { describeCombination } from '../walk/message-combinations.js';
 import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import { memberIdStride } from '../../paxos/members.js';
 import { getOrAdd } from '../../paxos/update.js';
@@ -253,7 +254,7 @@ const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGo
   ['a datagram refused by a new disk', 'a message that a node refused because the node had lost its disk'],
   ['a pre-emption', 'a proposer that gave up its ballot because of a higher ballot'],
   ['a restarted acceptor that answered', 'an acceptor that promised or voted after a restart'],
-  ['a dead neighbour passed over', 'an election that went on without a node that did not answer'],
+  ['a dead neighbour passed over', 'a startup election that skipped a silent node'],
   ['a duel', 'two competing proposers that each had to give up a ballot'],
   ['a late promise', 'a promise that arrived after its proposer had started a newer ballot'],
   ['a value adopted', 'a proposer that had to propose a value reported in a promise'],
@@ -284,7 +285,8 @@ const coverageGoalDescriptions: ReadonlyMap<string, string> = new Map<CoverageGo
 ]);
 
 /** Returns the text for a coverage goal in the printed report: its description if it has one, otherwise its name. */
-export const describeCoverageGoal = (name: string): string => coverageGoalDescriptions.get(name) ?? name;
+export const describeCoverageGoal = (name: string): string =>
+  coverageGoalDescriptions.get(name) ?? describeCombination(name) ?? name;
 
 /** Returns the goals for runs of this preset. */
 export const coverageGoalsOf = ({ configuration }: Pick<Preset, 'configuration'>): readonly CoverageGoal[] =>

@@ -66,12 +66,10 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
     }
     const cutOff = far.length === 0 ? '' : `${processNamesOf(far)} ${far.length === 1 ? 'is' : 'are'} cut off. `;
     const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
-    const reached = isToFew ? `. This list reaches ${receivers}` : '';
+    const reached = isToFew ? `. If ${node.name} sends a new list of members, ${receivers} can receive it` : '';
     const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
     const start = isStarted ? `${each.name} ${how}. Then ` : '';
-    walk.stepDescriptions.push(
-      `${cutOff}${start}${node.name} tries to get the cluster to agree on a list of voting acceptors${reached}`,
-    );
+    walk.stepDescriptions.push(`${cutOff}${start}${node.name} looks for acceptors to add to the cluster${reached}`);
   }
 }
 

@@ -105,8 +105,7 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
     `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. ` +
-      `${behind.name} must ignore any answer, because it would come from the log that existed ` +
-      'before the disks were lost',
+      `${behind.name} must not copy decisions from the old log`,
   );
   return true;
 }
@@ -151,8 +150,8 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   walk.deliverAll();
   walk.stepDescriptions.push(
     `${next.name} becomes the leader. The old leader ${node.name} gets a read from ${reader.name}. Then ` +
-      `${node.name} receives delayed replies to an old heartbeat. These replies do not prove ` +
-      `that ${node.name} still leads`,
+      `${node.name} receives delayed replies to an old heartbeat. ${node.name} must not answer the read, ` +
+      'because its data may be outdated',
   );
   return true;
 }

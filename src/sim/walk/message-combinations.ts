@@ -12,6 +12,7 @@ import type { MemberConfiguration } from '../../paxos/members.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { type PaxosProtocol, paxosProtocolOf } from '../../paxos/configuration.js';
 import type { Preset } from '../../schema/preset.js';
+import { messageName } from '../../views/words/message-words.js';
 
 const receiverRoles = ['newcomer', 'follower', 'candidate', 'leader', 'learner', 'client'] as const;
 type ReceiverRole = (typeof receiverRoles)[number];
@@ -128,6 +129,28 @@ function combinationNameOf(code: number): string {
   const rest = Math.floor(code / ballotOrderTexts.length);
   const role = receiverRoles[rest % receiverRoles.length] ?? '';
   return `${messageTypes[Math.floor(rest / receiverRoles.length)]}${order} at a ${role}`;
+}
+
+const ballotOrderDescriptions: { readonly [text: string]: string } = {
+  [ballotOrders.none]: ', with no ballots to compare',
+  [ballotOrders.older]: ' with a ballot lower than its own',
+  [ballotOrders.same]: ' with a ballot equal to its own',
+  [ballotOrders.newer]: ' with a ballot higher than its own',
+};
+
+/**
+ * Describes a combination for the printed report. Its name cannot change, since JSON reports use the name as a key.
+ * Returns null if `name` is not the name of a combination.
+ */
+export function describeCombination(name: string): string | null {
+  const [, typeName, order = '', role] = /^(\S+)(.*) at a (\w+)$/.exec(name) ?? [];
+  const type = messageTypes.find((known) => known === typeName);
+  const ballot = ballotOrderDescriptions[order];
+  if (type === undefined || ballot === undefined) return null;
+  const hasSeveralOrders = Object.values(combinationsByProtocol).some(
+    (expected) => Object.keys(expected[type] ?? {}).length > 1,
+  );
+  return `a ${role} that received the message "${messageName(type)}"${order !== '' || hasSeveralOrders ? ballot : ''}`;
 }
 
 /** Returns the highest ballot in a message. */

@@ -126,7 +126,9 @@ function shortenActions(actions: readonly string[]): readonly string[] {
     if (rests.length <= similarActionsMax) return rests.map((rest) => kind + rest);
     // If an action itself contains a list, show only the first action and a count. A list of lists would be unreadable.
     const isOfLists = rests.some((rest) => rest.includes(', '));
-    return isOfLists ? [kind + first, `and ${rests.length - 1} similar events`] : [kind + formatFirstValues(rests)];
+    return isOfLists
+      ? [kind + first, `${rests.length - 1} similar events are not shown`]
+      : [kind + formatFirstValues(rests)];
   });
 }
 

@@ -66,7 +66,8 @@ export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, n
     case 'refused': {
       const from = record.message === null ? 'somebody unknown' : naming.label(record.message.from);
       const self = naming.label(record.node);
-      return [`${self} ignores a message from ${from}: ${refusalText(record, from, self)}.`];
+      const hasLostDisk = statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true;
+      return [`${self} ignores a message from ${from}: ${refusalText(record, from, self, hasLostDisk)}.`];
     }
     case 'decree':
       return [
@@ -137,11 +138,11 @@ function explainStep(step: StepToExplain): string[] {
   }
 }
 
-function refusalText(record: RefusedDatagramRecord, from: string, self: string): string {
+function refusalText(record: RefusedDatagramRecord, from: string, self: string, hasLostDisk: boolean): string {
   if (record.reason === 'not the disk of that seat')
     return `${from}'s disk was lost, so ${from} may have forgotten promises and must not vote or propose`;
-  if (record.reason !== 'not for this disk') return datagramRefusalWords(record);
-  return `the message is meant for another node, or ${from} does not know that ${self} has a new disk`;
+  if (record.reason !== 'not for this disk' || !hasLostDisk) return datagramRefusalWords(record);
+  return `${self}'s disk was lost, so ${self} now counts as a new node. The message is meant for the old ${self}`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {

@@ -24,7 +24,7 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
   const self = step.label(record.node);
   const sender = step.label(from);
   const tally = statusBefore.progressByProposer.get(record.node);
-  const bound = `Even so, ${sender} must go on rejecting ballots below ${step.ballotText(ballot)}.`;
+  const bound = `${sender} must still keep the promise, and reject ballots below ${step.ballotText(ballot)}.`;
   if (tally === undefined) return [`${self} has no ballot in progress, and so ignores this promise.`];
   if (!isSameBallot(ballot, tally.ballot)) {
     const now = step.ballotText(tally.ballot);
@@ -69,8 +69,8 @@ function explainPromiseCount(
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
     const proof =
-      'Any two quorums overlap, so a promise would report a value chosen in a lower ballot. No promise reports a ' +
-      `vote, so no ballot below ${step.ballotText(ballot)} has chosen a value`;
+      `No promise reports a vote, so no ballot below ${step.ballotText(ballot)} has chosen a value. ` +
+      `${self} cannot have missed a chosen value, because any two quorums overlap`;
     const why = ` ${self} started this ballot only to learn whether a value is chosen. ${proof}.`;
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
@@ -184,7 +184,8 @@ function explainUnlearnedChoice(
   if (statusBefore.isChosen(proposal.value))
     return ` ${proposal.value} is already chosen, but ${self} has not received enough votes to know that.`;
   const never = statusBefore.isPaxosIntact
-    ? ` in a higher ballot. Its voters now reject ballot ${ballotText(proposal.ballot)}, which can never get a quorum`
+    ? ` in a higher ballot. Ballot ${ballotText(proposal.ballot)} can never get a quorum, ` +
+      'because too many acceptors now reject it'
     : '';
   return ` ${self} does not know that ${chosenValuesText(statusBefore)} already chosen${never}.`;
 }
@@ -294,12 +295,11 @@ export function explainAccept(
   const ballot = step.ballotText(proposal.ballot);
   const rejection = findSentMessage(step.record, 'rejected');
   if (rejection !== null) {
-    const rival = step.label(rejection.promised.node);
     const why = `${self} has promised ballot ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
     return [
       `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
-      `${rival} relies on ${self}'s promise, and might propose a different value. If acceptors broke their ` +
-        `promises, both ${proposal.value} and that value could be chosen.`,
+      `If acceptors broke their promises, two values could be chosen: ${proposal.value} in ballot ${ballot}, and ` +
+        `another value in ballot ${step.ballotText(rejection.promised)}.`,
     ];
   }
   const isVote = hasEvent(step.record, 'accepted');

@@ -43,7 +43,9 @@ export const faultUsage: readonly string[] = [
 
 /** Explains the numbers in a line of `faultUsage`. The text is empty if the line needs no explanation. */
 export const faultUsageNote = (usage: string): string =>
-  usage.startsWith('burst ') ? 'at each message, a burst of losses starts with a 5% chance, or ends with 25%' : '';
+  usage.startsWith('burst ')
+    ? 'each message has a 5% chance to start a burst of losses, and a 25% chance to end ("leave") it'
+    : '';
 
 /**
  * Defaults for burst loss: a burst drops every message, and has a 25% chance to end at each message. So an average
@@ -175,7 +177,7 @@ function parseCut(verb: string, words: readonly string[], names: NamedNodes): Pa
     return requestRejected(
       verb === 'cut'
         ? '"cut" stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".'
-        : '"mend" cannot repair a link for only one message type. Write "mend FROM -> TO".',
+        : '"mend" takes no message type, because it repairs the whole link. Write "mend FROM -> TO".',
     );
   const fault = parseLinkFault({ kind: 'loss', ratio: 1 }, words, names);
   if (fault.ok && coversAllLinks(fault.value.affectedLinks))

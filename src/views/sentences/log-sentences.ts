@@ -253,7 +253,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     sentences.push(info(`${fills}, so that later slots can be executed${whySafe}`));
   }
   if (fillers.length > 0) {
-    const why = logTracker.lacksRule ? '' : ', to reach the slot where the membership change takes effect';
+    const why = logTracker.lacksRule ? '' : ', so that the membership change takes effect sooner';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
@@ -359,7 +359,7 @@ export function blockedSentence(
     const operation = shortOperation(change);
     return info(
       labels.length === 0
-        ? `stops delaying "${operation}": enough nodes now answer to form a quorum after this change`
+        ? `stops delaying "${operation}", because enough nodes answer now`
         : memberChangeBlockedText(operation, labels),
     );
   }

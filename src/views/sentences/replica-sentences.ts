@@ -201,12 +201,15 @@ function clientReplySentence(
   const userOperation = logTracker.userOperation(record.node, sequence);
   if (userOperation === null) return debug(`gets the answer "${shortOperation(plainResult(result))}"`);
   const { operation, atMs } = userOperation;
-  const [quoted, after] = [`"${shortOperation(operation)}"`, `after ${(record.atMs - atMs).toFixed(1)} ms`];
-  // Do not look for a failure in free text, such as a chat history or an answer of the user's own app. Free text may
-  // happen to read like an error message.
+  const quote = operation.includes('"') ? "'" : '"';
+  const quoted = `${quote}${shortOperation(operation)}${quote}`;
+  const after = `after ${(record.atMs - atMs).toFixed(1)} ms`;
+  // A chat history, or an answer of the user's own app, can look like a failure without being one.
   const { app } = logTracker.settings;
-  const isFreeText = app === 'custom' || (app === 'chat' && operation.startsWith('history'));
-  const reason = isFreeText ? null : failureReason(result);
+  const isFreeText =
+    app === 'custom' ? !operation.startsWith('members ') : app === 'chat' && operation.startsWith('history');
+  if (isFreeText) return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: ${result}`);
+  const reason = failureReason(result);
   if (reason !== null) return infoUnlessPoll(operation, `learns ${after} that ${quoted} failed: ${reason}`);
   const answer = plainResult(result).replace(/^members ([\d, ]+) (from slot \d+ on)$/, '$2, the members are $1');
   return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: ${answer}`);

@@ -196,7 +196,7 @@ export function runCostLines(
 
 /** Describes the cost in one line, with the median and longest times. */
 export function runCostSentence({ messagesPerRequest, answers, shownByAll }: RunCost): string {
-  const time = ({ medianMs, maxMs }: TimeDistribution): string => `${medianMs} ms (median), ${maxMs} ms at most`;
-  const spread = shownByAll === null ? '' : `. After its answer, a write reached all nodes in ${time(shownByAll)}`;
+  const time = ({ medianMs, maxMs }: TimeDistribution): string => `${medianMs} ms (median; longest ${maxMs} ms)`;
+  const spread = shownByAll === null ? '' : `. Copying a write to all nodes took another ${time(shownByAll)}`;
   return `answering took ${time(answers)}${spread}. Nodes exchanged ${messagesPerRequest} messages per request`;
 }

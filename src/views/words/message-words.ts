@@ -236,7 +236,8 @@ const datagramRefusalTexts: { readonly [Reason in Exclude<DatagramRefusalReason,
   'other configuration': 'the sender and this node were started with different cluster settings',
   'unknown sender': 'the sender is not a known node of this cluster',
   'not for this disk':
-    'the message is meant for another node, or its sender does not know that this node has a new disk',
+    'the message is meant for another node. This can happen after a disk loss, since a node with a new disk counts ' +
+    'as a new node',
   'not the disk of that seat': 'the sender lost its disk and may have forgotten promises, so its votes do not count',
   'other key': "the message is not signed with this cluster's key",
   'earlier start': 'the message is outdated: its sender did not know that this node had restarted',

@@ -24,8 +24,8 @@ const membershipProblems: readonly Rewording[] = [
   ],
   [
     /^node (\d+) is a member with another disk; remove it in the same command$/,
-    'node $1 has a new disk and may have forgotten its promises. ' +
-      'Replace the old member with the new one: "members remove $1 add $1"',
+    'node $1 has a new disk, so it must leave the cluster and join again. ' +
+      'Do both in one command: "members remove $1 add $1"',
   ],
   [/^nobody would be left$/, 'the cluster would have no members left'],
   [
@@ -209,8 +209,8 @@ const ignoredReasons: readonly Rewording[] = [
   [/^a snapshot that cannot be read: (.*)$/, 'the received snapshot cannot be read ($1)'],
   [
     /^replica (\d+) is not a member, so it cannot admit this replica: start a member, or stop all replicas .*$/,
-    'a new replica can join only through a member, but replica $1 is not a member. Make sure that a member is ' +
-      'running. If all members have lost their disks, stop every replica and start again with a new log',
+    'this replica tried to join through replica $1, which is not a member of the cluster. Make sure that a member ' +
+      'is running. If all members have lost their disks, stop every replica and start again with a new log',
   ],
   [
     /^this replica stops, and its disk must not be used again: its log .* replicas (.*) before slot (\d+)$/,

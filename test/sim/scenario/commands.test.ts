@@ -190,7 +190,9 @@ describe('commands for messages and timers', () => {
   test('the timer command fires a timer that is set, and fails for one that is not', () => {
     const said = lastSaid(...prepared, 'timer p0 phase-resend 1.p0');
     expect(said[0]).toMatch(/^p0 handles timer phase-resend 1\.p0/);
-    expect(failure('timer l5 learn-query', 'timer l5 learn-query [2]').reason).toContain('no timer of l5');
+    expect(failure('timer l5 learn-query', 'timer l5 learn-query [2]').reason).toContain(
+      'l5 has no timer "learn-query [2]"',
+    );
   });
 });
 
@@ -283,7 +285,7 @@ describe('an invalid command fails with its line number', () => {
     ['deliver p0 prepare', 'expected "FROM->TO" or "all", got "p0"'],
     ['deliver all from=a9', 'no node is called "a9"'],
     ['drop all', 'no message matches "all"'],
-    ['timer p0 back-off', 'no timer of p0 matches "back-off"; p0 has no timer running'],
+    ['timer p0 back-off', 'p0 has no timer running'],
     ['crash a9', 'no node is called "a9", expected one of p0, p1, '],
     ['crash a2 softly', 'expected "crash a2" or "crash a2 written"'],
     ['propose c6 value=x at=p0', 'expected "propose CLIENT value=VALUE"'],

@@ -178,7 +178,7 @@ describe('the diagram at level info', () => {
       'gets 2 answers, each "ok"',
     );
     const batches = telling(...[1, 2, 3, 4].map((batch) => `submits ${batch}7, ${batch}8 and 7 more`));
-    expect(shortRowSentence(batches, diagramNames)).toBe('submits 17, 18 and 7 more; and 3 similar events');
+    expect(shortRowSentence(batches, diagramNames)).toBe('submits 17, 18 and 7 more; 3 similar events are not shown');
     const calm = telling('gets the answer "ok"', 'requests "get k1"', 'requests "get k2"');
     expect(shortRowSentence(calm, diagramNames)).toBe(rowSentence(calm, diagramNames));
     const named = (text: string, ...nodes: number[]): string =>

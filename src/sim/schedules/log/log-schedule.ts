@@ -109,7 +109,7 @@ function createFinalPhase(seed: number): FinalPhase<LogFaultContext> {
       world.propose(pick(random, clients), memberChange, null);
       const changed = awaitSurvivorRecovery(logFaultContext, survivors);
       if (changed.unfinishedWork !== null)
-        return { ...changed, unfinishedWork: `${changed.unfinishedWork} since the request "${memberChange}"` };
+        return { ...changed, unfinishedWork: `after the request "${memberChange}", ${changed.unfinishedWork}` };
       proposeFromClients(logFaultContext, clients, random);
       return awaitSurvivorRecovery(logFaultContext, survivors);
     },
