@@ -41,10 +41,10 @@ export async function resolveHosts(
   const unknown = named.flatMap(({ host }, id) => (found[id] === null ? [`${host} (replica ${id})`] : []));
   if (unknown.length > 0) note(unknownHostsText(unknown));
   const others = found.filter((address) => address !== null).filter((address) => !isLoopback(address));
-  const ways = await Promise.all(others.map(localAddressTowards));
-  const pathMtuTo = createPathMtuLookup(ways);
+  const outgoingAddresses = await Promise.all(others.map(localAddressTowards));
+  const pathMtuTo = createPathMtuLookup(outgoingAddresses);
   if (found.every(isLoopback)) return { hosts: named, addresses: found, pathMtuTo };
-  const own = found.some(isLoopback) ? (ways[0] ?? anyAddress) : anyAddress;
+  const own = found.some(isLoopback) ? (outgoingAddresses[0] ?? anyAddress) : anyAddress;
   const isOwnName = ({ host }: HostPort, id: number): boolean => isIP(host) === 0 && isLoopback(found[id] ?? null);
   return {
     hosts: named.map((place, id) => (isOwnName(place, id) ? { ...place, host: own } : place)),
@@ -61,10 +61,11 @@ const udpHeaderBytes = 28;
  * Returns a function that gives the maximum datagram size for a destination address.
  *
  * Some networks drop IP fragments, so a datagram to another host must fit the MTU. We use one MTU for all other hosts:
- * the smallest among our outgoing network interfaces. `ways` holds the local IP addresses of those interfaces.
+ * the smallest among our outgoing network interfaces.
+ * `outgoingAddresses` holds the local IP addresses of those interfaces.
  */
-export function createPathMtuLookup(ways: readonly string[]): HostAddresses['pathMtuTo'] {
-  const frameBytes = Math.min(ethernetMtu, ...ways.map(interfaceMtu)) - udpHeaderBytes;
+export function createPathMtuLookup(outgoingAddresses: readonly string[]): HostAddresses['pathMtuTo'] {
+  const frameBytes = Math.min(ethernetMtu, ...outgoingAddresses.map(interfaceMtu)) - udpHeaderBytes;
   const ownAddresses = new Set(localAddresses());
   return (address) =>
     address === null || isLoopback(address) || ownAddresses.has(address) ? datagramBytesMax : frameBytes;

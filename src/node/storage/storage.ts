@@ -43,22 +43,22 @@ export type LyingDisk = Storage & { setLying(lies: boolean): void };
 export function createLyingDisk(disk: Storage): LyingDisk {
   let lies = false;
   /** Records that we reported as durable while lying, but have not written to the real disk. */
-  let owed: PersistRecord[] = [];
-  /** True while the records from `owed` are being written to the real disk. */
-  let isPaying = false;
+  let unwritten: PersistRecord[] = [];
+  /** True while the records from `unwritten` are being written to the real disk. */
+  let isCatchingUp = false;
   /**
-   * An `append` call that has to wait because `isPaying` is true. At most one call can be waiting, since the node lets
-   * each `append` finish before it starts the next.
+   * An `append` call that has to wait because `isCatchingUp` is true. At most one call can be waiting, since the node
+   * lets each `append` finish before it starts the next.
    */
   let waiting: (() => void) | null = null;
 
-  const pay = (): void => {
-    if (owed.length === 0 || isPaying) return;
-    const debts = owed;
-    owed = [];
-    isPaying = true;
-    disk.append(debts, () => {
-      isPaying = false;
+  const catchUp = (): void => {
+    if (unwritten.length === 0 || isCatchingUp) return;
+    const batch = unwritten;
+    unwritten = [];
+    isCatchingUp = true;
+    disk.append(batch, () => {
+      isCatchingUp = false;
       const next = waiting;
       waiting = null;
       next?.();
@@ -66,12 +66,12 @@ export function createLyingDisk(disk: Storage): LyingDisk {
   };
 
   const append: Storage['append'] = (records, durable) => {
-    if (isPaying) waiting = () => append(records, durable);
+    if (isCatchingUp) waiting = () => append(records, durable);
     else if (lies) {
       const writing = diskWriteOf(records);
-      // The simulated fault is on, so we report success without writing. We keep the records in `owed`, and write them
-      // when the fault ends. A checkpoint replaces all earlier records, so `owed` stays short.
-      owed = writing.replacesAllRecords ? [...records] : [...owed, ...records];
+      // The simulated fault is on, so we report success without writing. We keep the records in `unwritten`, and write
+      // them when the fault ends. A checkpoint replaces all earlier records, so `unwritten` stays short.
+      unwritten = writing.replacesAllRecords ? [...records] : [...unwritten, ...records];
       durable({ records: records.length, durationUs: 0 });
     } else disk.append(records, durable);
   };
@@ -83,12 +83,12 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     writeTornBatch: (records) => {
       // Skip the torn (half-written) batch in two cases:
       // - The disk is only pretending to write (`lies`), so nothing may reach the real disk.
-      // - The records held back while lying are being written (`isPaying`). The torn batch would go to the same offset.
-      if (!lies && !isPaying) disk.writeTornBatch(records);
+      // - The `unwritten` records are being written (`isCatchingUp`). The torn batch would go to the same offset.
+      if (!lies && !isCatchingUp) disk.writeTornBatch(records);
     },
     setLying(next) {
       lies = next;
-      if (!lies) pay();
+      if (!lies) catchUp();
     },
   };
 }
