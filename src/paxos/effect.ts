@@ -237,11 +237,12 @@ export type NonCheckpointRecord =
    * Replicated log: an initial member stores the first configuration. A node that joined later stores the
    * configurations that it received.
    *
-   * Atomic broadcast: an acceptor stores `[active, latest]`.
+   * Atomic broadcast: an acceptor stores `[active, latest]` or just `[latest]`.
    * - `active` is the newest configuration that is on the disks of a quorum, as far as this acceptor knows.
    * - `latest` is the newest configuration on this acceptor's own disk.
    *
-   * A broadcast record may also be just `[latest]`, as it always is in version 0.1.0. `active` then stays unchanged.
+   * If a record has no `active`, a restarting acceptor keeps the one from an earlier record. Version 0.1.0 never stored
+   * `active`.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**

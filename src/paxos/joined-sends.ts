@@ -18,8 +18,8 @@ type SendPosition = { readonly effects: Effect[]; readonly index: number; readon
 /**
  * Merges messages that have the same type and receivers. Modifies `steps`.
  *
- * If steps 1 and 3 each send a message, step 3 sends the merged one. Step 1 must not, because the checker would then
- * see step 1 send data that only step 3 produces.
+ * If steps 1 and 3 each send a message, step 3 sends the merged one. If step 1 sent it, the checker would see data
+ * leave the node before step 3 has produced that data.
  *
  * Merged messages stay within `wholeBytesMax`, the largest datagram that IP does not split into fragments. We avoid
  * fragments because losing one of them loses the whole datagram.
@@ -100,8 +100,8 @@ function payloadBytes(message: LogMessage): number {
 }
 
 /**
- * Returns the largest payload of a merged message that is sure to fit in one datagram. For `slot-accept`, the limit is
- * in bytes. For all other messages it is in characters, because `payloadBytes` counts characters for them.
+ * Returns the largest payload of a merged message that is sure to fit in one datagram. Despite the names, this function
+ * and `payloadBytes` count bytes only for `slot-accept`. For client requests and replies, both count characters.
  */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;

@@ -3,21 +3,20 @@
  * id. A cluster can gain members, but must never lose one. Acceptors that start with empty disks can form a new
  * cluster; the code calls the life of one cluster a "run".
  *
- * Quorums. A quorum is always a majority of the maximum number of acceptors (`acceptorsMax`). If that maximum is 5, a
- * quorum is 3, even with only 3 members. So any two quorums intersect, even across configurations, as long as no disk
- * is lost.
+ * A quorum is always a majority of the maximum number of acceptors (`acceptorsMax`). If that maximum is 5, a quorum is
+ * 3, even with only 3 members. So any two quorums intersect, even across configurations, as long as no disk is lost.
  *
- * Changing the configuration. Each configuration has a number, which works like a ballot. A proposer takes two steps
- * before it can use a new configuration C:
+ * Each configuration has a number, which works like a ballot. A proposer takes two steps before it uses a new
+ * configuration C:
  *
- * 1. Propose: the proposer asks the acceptors to persist C. An acceptor refuses if it has persisted an equal or higher
- *    number. Once a quorum of C's members has persisted C, C is "active". Until then, C has no effect.
- * 2. Announce: the proposer tells the acceptors that C is active, and waits until a quorum has persisted that fact. An
- *    acceptor refuses if it has persisted a higher number.
+ * 1. Propose: the proposer asks the acceptors to persist C. An acceptor agrees only if C's number is higher than any
+ *    that it has persisted. C is "active" once a quorum of its members has agreed. Until then, C has no effect.
+ * 2. Announce: the acceptors cannot see that C became active, so the proposer tells them. It waits until a quorum has
+ *    persisted that fact. An acceptor refuses if it has meanwhile persisted a higher number.
  *
- * Why no member is lost. Suppose that C is {1, 2, 3, 4}, and a proposer with outdated knowledge later proposes {1, 2,
- * 3}. An acceptor refuses any proposal that drops a member of its active configuration. Since C was announced, every
- * quorum includes an acceptor that knows that C is active. So {1, 2, 3} cannot get a quorum.
+ * Step 2 keeps members from being lost. Suppose that C is {1, 2, 3, 4}, and a proposer with outdated knowledge later
+ * proposes {1, 2, 3}. An acceptor that knows that C is active refuses, because member 4 is missing. After step 2, every
+ * quorum includes one of these acceptors. So {1, 2, 3} cannot become active.
  */
 import type { NodeId } from '../ballot.js';
 import type { MemberConfiguration } from '../members.js';
@@ -57,11 +56,13 @@ export const keepsMembers = (after: Configuration, before: Configuration): boole
 
 /**
  * Whether two configurations can belong to the same run. A run is the life of one cluster; a fresh start with empty
- * disks begins a new run. Returns true in either of two cases:
+ * disks begins a new run.
  *
- * - No node is listed with two different disk ids.
- * - The configurations share a quorum of members with the same disk ids, which different runs never do. This case is
- *   needed because a configuration that never became active may list another disk for a node, even within one run.
+ * If no node has different disk ids in the two configurations, we return true.
+ *
+ * If a node does, the runs may still be the same. For example, the node was listed in a configuration that never became
+ * active, and then joined with a new disk. So we count the members that have the same disk id in both configurations. A
+ * quorum of them proves that the run is the same, because two runs never share a quorum.
  */
 export const isSameRun = (one: Configuration, other: Configuration): boolean =>
   !haveConflictingDisks(one, other) ||

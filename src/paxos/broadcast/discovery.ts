@@ -79,8 +79,8 @@ export function handleAcceptorStatus(
   if (proposer.configuration !== null) proposeConfiguration(proposer);
   if (!isFromMember(proposer, from, disk)) return;
   recordActiveAcceptor(proposer, from, status, effects);
-  // This status answers none of our probes, and shows that the acceptor does not know that the configuration is active.
-  // The leader announces that fact with an extra probe.
+  // The acceptor has not heard that the configuration is active, so the leader tells it with an extra probe. Answers to
+  // our own probes (`answeredProbe` is 0 or more) trigger no extra probe.
   if (proposer.leadership?.type === 'leader' && answeredProbe < 0 && !status.isActive) probeEarly(proposer, effects);
   if (status.hearsLeader && proposer.leadership === null) followLeader(proposer, status.promised, effects);
   campaignIfNeeded(proposer, effects);
@@ -237,8 +237,8 @@ function campaignIfNeeded(proposer: Proposer, effects: Effect[]): void {
 
 // The functions below choose the next configuration. They try to make every running acceptor a member.
 //
-// The exception is a member that comes back with a different disk. It has forgotten its promises and must not vote.
-// Only a listed pair of node id and disk id may vote, so the configuration keeps the old disk id.
+// An acceptor that comes back with a new disk has forgotten its promises, and must not vote. If that acceptor is a
+// member, the next configuration keeps listing its old disk id. Votes from the new disk then do not count.
 //
 // A bad choice here cannot violate safety: the acceptors refuse an unsafe configuration (see configurations.ts).
 
@@ -260,9 +260,8 @@ function nextConfiguration(proposer: Proposer, answers: ReportsByAcceptor): Next
   });
   if (persistedConfigurations.length < quorum) return proposedConfiguration;
   const last = Math.max(base?.number ?? -1, ...persistedConfigurations.map((persisted) => persisted?.number ?? -1));
-  // Keep the latest active configuration (`base`) if both conditions hold:
-  // - `base` already has all the members that we want.
-  // - No acceptor has reported a proposal with a higher number on its disk. Such an acceptor would refuse `base`.
+  // `base` is the latest active configuration. We keep it if it already has all the members that we want, and no
+  // acceptor has reported a higher number. An acceptor that has persisted a higher number would refuse `base`.
   if (base !== null && base.members.length === members.length && base.number === last) {
     return configuration !== null && isSameConfiguration(configuration, base)
       ? null

@@ -67,8 +67,9 @@ export function startCampaign(proposer: Proposer, statuses: readonly AcceptorSta
   // Phase 1 can skip the decisions that every quorum knows, because those can always be fetched. For example, if 3 of 5
   // acceptors know all decisions below slot 100, every quorum includes one of them. Phase 1 then starts at slot 100.
   const firstSlot = known[acceptorsMax - quorum] ?? (0 as Slot);
-  // All slots from `firstSlot` on must be proposed again. If lagging acceptors hold `firstSlot` far back, that is a lot
-  // of work. So we wait for as long as they keep catching up.
+  // The new leader must propose all slots from `firstSlot` on again. That is a lot of work if some acceptors lag far
+  // behind. So we postpone the campaign while they catch up, which raises `firstSlot`. If `firstSlot` has not risen
+  // since we last postponed, we stop waiting.
   if ((known[0] ?? firstSlot) - firstSlot > reportedSlotsMax && firstSlot > proposer.postponedCampaignSlot) {
     proposer.postponedCampaignSlot = firstSlot;
     proposer.backOffUntilProbe = proposer.probeCount + 1;

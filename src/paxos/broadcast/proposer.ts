@@ -64,9 +64,9 @@ export type Proposer = {
   /** This proposer does not campaign until `probeCount` reaches this number. */
   backOffUntilProbe: number;
   /**
-   * The first slot of the campaign that this proposer last postponed; initially -1. A proposer postpones its campaign
-   * while lagging acceptors catch up, because phase 1 can then begin at a later slot. If the next attempt would begin
-   * no later than this slot, the acceptors are making no progress, and the proposer stops waiting.
+   * Lets a proposer see whether lagging acceptors are catching up while it postpones its campaign. At each
+   * postponement, `startCampaign` stores here the slot at which phase 1 would have begun; initially -1. If the next
+   * attempt finds no higher slot, the acceptors are making no progress, and the proposer stops waiting.
    */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
@@ -320,8 +320,10 @@ export function probeAcceptors(proposer: Proposer, effects: Effect[]): void {
 }
 
 /**
- * Sends an extra probe, at most once per tick of the `acceptor-probe` or `lead` timer. The limit prevents an endless
- * loop. Answers go to all proposers, so an answer to proposer A can make B probe, whose answer makes A probe again.
+ * Sends an extra probe, at most once per tick of the `acceptor-probe` or `lead` timer.
+ *
+ * The limit prevents an endless loop between two proposers. Acceptors send each answer to all proposers. So the answer
+ * to A's probe can make B probe, and the answer to B's probe can make A probe again.
  */
 export function probeEarly(proposer: Proposer, effects: Effect[]): void {
   if (proposer.hasProbedEarly) return;

@@ -120,9 +120,11 @@ const resendsBeforeForwarding = 5;
 /** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
 /**
- * A proposer stops forwarding a client's values to the leader once the client has not resent for this many probe
- * intervals. Stopping is the only way to find out whether the client can reach the leader directly again: while we
- * forward, the client gets its answers either way.
+ * How long a proposer keeps forwarding a client's values to the leader after the client's last resend, in probe
+ * intervals.
+ *
+ * While we forward, the client gets its answers, so we cannot tell whether it still needs our help. We find out by
+ * stopping. If the client is still cut off from the leader, it resends its values again, and we resume forwarding.
  */
 const forwardingProbesMax = 100;
 /**

@@ -39,10 +39,10 @@ export const backOffProbes = 3;
 /**
  * The most that one slow answer can add to a proposer's estimate of the round-trip time, in probe intervals.
  *
- * A proposer uses the estimate to tell recent answers to its probes from stale ones. Without this limit, one very late
- * answer would raise the estimate so far that all stale answers would look recent. With the limit, an answer that is
- * 100 intervals late raises an estimate of 2 only to 22, and so counts as stale itself. On a network that really is
- * slow, many answers are late, so the estimate still gets there step by step.
+ * A proposer treats an answer to its probe as stale if the answer took longer than the estimate. Suppose that the
+ * estimate is 2, and one answer takes 100 intervals. Without this limit, the estimate would jump to 100, and stale
+ * answers would look recent. With the limit, the estimate rises only to 22. If the network really is that slow, more
+ * slow answers follow, and raise the estimate to 42, 62 and so on.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */

@@ -41,10 +41,11 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * Detects control characters (codes below 32) in an ASCII text: bit 0x40 is set exactly if the text has none.
+   * The bitwise AND of `code | (code << 1)` over all character codes. It tells whether an ASCII text is free of control
+   * characters (codes below 32).
    *
-   * Each code from 32 to 127 has bit 0x20 or bit 0x40 set, and a control character has neither. So `code | (code << 1)`
-   * has bit 0x40 set unless `code` is a control character. This field is the AND of that expression over the text.
+   * For a code from 32 to 127, `code | (code << 1)` has bit 0x40 set. For a code below 32, it does not. So a single
+   * control character clears bit 0x40 of this field.
    */
   readonly andedCharacterBits: number;
 };

@@ -113,9 +113,10 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
-  // A non-member starts no pre-vote, because it cannot be elected. The exception is a suspended leader: one that
-  // stepped down for lack of replies. Even if a membership change has removed it, a suspended leader may resume with
-  // its old ballot, which needs no election (`resumeIfUnopposed`). Its pre-vote asks whether another leader exists.
+  // A pre-vote asks whether another leader exists. Two kinds of replicas need to know:
+  // - A member, before it campaigns.
+  // - A leader that stepped down for lack of replies, before it resumes with its old ballot (`resumeIfUnopposed`).
+  //   Resuming needs no election, so it works even if a membership change has removed this replica.
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -229,7 +230,7 @@ function startScout(replica: Replica, ballot: Ballot, effects: Effect[]): Scout 
 export function sendPrepare(replica: Replica, scout: Scout, attempt: number, effects: Effect[]): boolean {
   const asked = new Set<NodeId>();
   for (const configuration of currentAndLaterConfigurations(replica)) {
-    // A leader skips this configuration if a quorum of its members has already promised.
+    // Once a quorum of this configuration has promised, a leader need not ask the remaining members for promises.
     if (
       replica.leader !== null &&
       hasPromisesFor(scout, configuration, maxSlot(configuration.from, replica.leader.nextSlot))

@@ -63,7 +63,7 @@ function replayRecord(replica: Replica, record: PersistRecord): void {
       // A snapshot may have restored the membership already.
       if (!hasMembers(replica))
         replica.membership = createMembership(replica.logSettings.window, record.configurations);
-      // We need the initial configuration in either case, to check whether a peer has the same log as we do.
+      // Even after a snapshot, we need the initial configuration to check whether a peer has the same log as we do.
       recordInitialConfiguration(replica, record.configurations);
       break;
     case 'log-snapshot':

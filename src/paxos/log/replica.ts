@@ -449,8 +449,8 @@ function handleLeaderHeartbeat(
   const { acceptor, learner, snapshots } = replica;
   learner.peersDecidedBelow = maxSlot(learner.peersDecidedBelow, decided);
   if (!ownsBallot(replica, from, disk, ballot)) {
-    // We cannot confirm that the sender may use this ballot: it may have lost its disk since it created the ballot, for
-    // example. So we do not follow the sender as leader. We may still catch up from it, because decisions are final.
+    // We cannot confirm that this ballot belongs to the sender and its current disk (see `ownsBallot`). So we do not
+    // follow the sender as leader. We may still catch up from it, because decisions are final.
     requestCatchUpIfBehind(replica, from, effects);
     return;
   }
@@ -541,7 +541,8 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
 /**
  * Whether this replica needs the configurations in a `join-reply`. It does in two cases:
  * - It has not received any configurations yet (`membership` is null).
- * - It still lacks configuration 0, which it needs to apply the log from the start, and the reply contains that one.
+ * - It cannot apply slots yet, because it has neither configuration 0 nor a snapshot (see `hasMembers`). The reply must
+ *   then contain configuration 0.
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

@@ -348,8 +348,8 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * Limits the growth of `ResultRing`: the ring grows only while it has at most this many places per stored result. In a
- * sparser ring, a new result whose place is already taken goes into `#outliers`.
+ * Limits the growth of `ResultRing`. The ring normally grows when a new result's place is already taken. But a ring
+ * that is less than 1/4 full does not grow, and the result goes into `#outliers` instead. This constant is the 4.
  */
 const ringLengthPerResult = 4;
 

@@ -263,9 +263,9 @@ export type Leader = {
   /** A copy of `ackedRound` from the previous run of `checkQuorum`; null before the first run. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /**
-   * Set if the last `checkQuorum` found that the leader lacks a quorum of promises; otherwise null. That can happen
-   * after a membership change, until the new members have promised. The value is the `number` of the configuration that
-   * lacks the promises. If the next check finds the same configuration still without a quorum, the leader steps down.
+   * The `number` of the current configuration, if the last `checkQuorum` found that too few of its members had
+   * promised; otherwise null. Promises can be missing after a membership change, until the new members have answered
+   * the prepare. The leader steps down if the next check finds the same configuration still short of promises.
    */
   unpromisedConfigurationNumber: number | null;
   /** The learner's `appliedBelow` at the previous run of `checkQuorum`; null before the first run. */
@@ -370,8 +370,9 @@ export type ExecutedCommand = {
  */
 type RedirectedClients = {
   /**
-   * How many times the catch-up timer has fired. We use these ticks to measure how long a client keeps coming back.
-   * Counting redirects would not work, because a client may send many requests before our first redirect reaches it.
+   * A coarse clock: the number of times that the catch-up timer has fired. It measures how long a client keeps sending
+   * us requests despite our redirects. Counting the redirects would not work, because a client may send many requests
+   * before our first redirect reaches it.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */

@@ -17,10 +17,10 @@ export type App<State> = {
   execute(state: State, operation: string): string;
   /**
    * An optional, faster `execute` that reads the operation in place, from `start` to `end` of `text`. Returns null if
-   * the caller must use `execute` instead.
+   * the caller must use `execute` instead. `text` must be printable ASCII without double quotes.
    *
-   * `text` must be printable ASCII without double quotes. A stored substring keeps all of `text` in memory, so an app
-   * may keep such substrings in its state only until the next `save`.
+   * The app may store substrings of `text` in its state, but its next `save` must replace them with copies. `text` can
+   * be a large batch of commands, and V8 cannot free it while a substring of it is in use.
    */
   executeSlice?(state: State, text: string, start: number, end: number): string | null;
   /** Whether the operation only reads, so that it needs no slot. */

@@ -275,8 +275,9 @@ function handleTimer(node: SingleDecreeNode, timer: Timer): Effect[] {
 const isInactiveDecree = (node: SingleDecreeNode, decree: Decree): boolean => decree <= node.decree - activeDecreesMax;
 
 /**
- * Handles a timer of an old decree (see `isInactiveDecree`), which must not cause traffic forever.
- * - A proposer's timer is saved until some node asks for the decision. If a node has asked recently, it runs at once.
+ * Handles a timer of an old decree, one that is not among the latest `activeDecreesMax`. An old decree must not cause
+ * traffic forever.
+ * - A proposer's timer runs if a node has recently asked for the decision. Otherwise we save the timer until one asks.
  * - Every other timer is dropped.
  */
 function postponeTimer({ proposer }: SingleDecreeNode, timer: SingleDecreeTimer): Effect[] {

@@ -49,8 +49,9 @@ type ProposerState = {
    */
   postponedTimers: readonly ProposerTimer[];
   /**
-   * How many more retries the proposer may make for an old decree (see `isInactiveDecree`). At 0, its retry timers wait
-   * in `postponedTimers`. Each query or request for the decree allows `timersAfterQueryMax` retries again.
+   * How many more retry timers may run for this decree once it is no longer among the latest `activeDecreesMax`. At 0,
+   * further timers wait in `postponedTimers`. A query or request for the decree resets the count to
+   * `timersAfterQueryMax`.
    */
   timersBeforePostponing: number;
   decided: Proposal | null;

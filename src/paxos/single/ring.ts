@@ -21,7 +21,7 @@ export type RingElection = {
   readonly nodes: readonly NodeId[];
   election: number;
   /**
-   * This node's part in the current election. The colours are the traditional names in the ring election.
+   * This node's part in the current election:
    * - idle: the node has not taken part yet.
    * - red: the node is a candidate. It has sent its own token around the ring.
    * - black: the node has passed on the token of a candidate with a higher id.
@@ -140,8 +140,8 @@ function forwardToken(ring: RingElection, token: Token): Effect[] {
 }
 
 function winElection(ring: RingElection): Effect[] {
-  // Our own token has returned. An idle node has sent no token since it last started, so this token dates from before a
-  // restart and does not count.
+  // Our own token has returned. If we are idle, we do not remember sending a token in this election. The token then
+  // dates from before a restart, and does not count.
   if (ring.candidateState === 'idle') return [];
   return [{ type: 'elected', election: ring.election }];
 }

@@ -36,13 +36,14 @@ export const startMessageSendsMax = 6;
 /** Number of times that a decision is sent to one node. After that the node has to ask for it. */
 export const decisionSendsMax = 6;
 /**
- * How often one node must ask for a decision before an idle proposer runs a ballot to find out whether a value was
- * chosen. Each of these ballots doubles the number of queries that the next one needs.
+ * After one node has asked this many times for a decision, an idle proposer runs a ballot to find out whether a value
+ * was chosen. The threshold then doubles: the second ballot takes 8 queries, and the third takes 16.
  */
 export const queriesBeforeBallot = 4;
 /**
- * The doubling stops at this number. A node that lacks the decision asks at least every 3 seconds (`learnQuery`), so 16
- * queries take less than a minute if none is lost.
+ * The most queries that an idle proposer waits for before it runs a ballot (see `queriesBeforeBallot`). A node that
+ * lacks the decision asks at least every 3 seconds (`learnQuery`), so 16 queries take less than a minute if none is
+ * lost.
  */
 export const queriesBeforeBallotMax = 16;
 /** Number of times that a request is sent to one proposer before the client switches to the next. */

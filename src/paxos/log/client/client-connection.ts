@@ -7,7 +7,7 @@ import { type Effect, send, setTimer } from '../../effect.js';
 import type { TimerWait } from '../../settings/timing.js';
 import { batchLengthMax, createCommandFormatter } from '../../encoding/command.js';
 
-/** The interval between two ticks of the resend timer. It grows with each attempt. */
+/** The interval between two ticks of the resend timer. It grows after `roundsBeforeBroadcast` unanswered rounds. */
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
 /** The client resends an operation after this many ticks. After only one, the result could still be on its way. */
 const ticksBeforeResend = 2;

@@ -160,8 +160,8 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // Shows users which members have not answered the seed node's probes. This timer does so only from the second round
-  // of probes on. During the first round, `handleBootstrapEmpty` updates the list as the answers arrive.
+  // The seed node probes the initial members in rounds. If it is past the first round and still waiting, we show users
+  // which members have not answered. During the first round, `handleBootstrapEmpty` shows that list.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -364,9 +364,11 @@ export function handleLogIdentity(
  * Whether a peer has the same log as we do, or null if we cannot tell. In one log, configurations with the same
  * `number` have the same members. So we compare the configurations that both we and the peer have.
  *
- * There may be none to compare, because a disk from version 0.1.0 may lack early configurations. We then return null,
- * and the replica ignores the peer. The exception is a peer whose configurations are all newer than ours. We may need
- * that peer to catch up, so we trust it and return true.
+ * The two lists may have no number in common, because a disk from version 0.1.0 may lack early configurations. The
+ * result then depends on who is ahead:
+ * - If all of the peer's configurations are newer than ours, we return true without proof. Otherwise we might never get
+ *   the decisions that we lack.
+ * - In any other case we return null, and the replica ignores the peer.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -407,7 +409,7 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 
 /**
  * Whether this replica may take its first list of members from this `join-reply`. An initial member that was started by
- * hand accepts the reply only if the reply lists its own sender as a member.
+ * hand accepts a reply only from a member. The configurations in the reply show whether the sender is one.
  *
  * The reason: a user may wipe the disks of members r0, r1 and r2 to begin a new log, but leave non-member r3 running.
  * r3 still has the old log. The old log can never decide another slot, because its votes must come from the disks that

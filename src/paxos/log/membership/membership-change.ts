@@ -53,12 +53,15 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     (followerOf(leader, member)?.nonce ?? 0) >= (heartbeatNonce ?? Infinity) &&
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
-  // Only one membership change may run at a time: a second one could depend on members that the first one removes. The
-  // check is slow, so we run it only before the wait for heartbeat replies and once that wait is over.
+  // Only one membership change may run at a time: a second one could depend on members that the first one removes.
+  //
+  // A change waits here until heartbeat replies show that the new members are running. `hasChangeInProgress` is slow,
+  // so we call it at the start and at the end of that wait, but not in between.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
-  // With a window of 1 slot, a waiting change blocks all commands. So we use the lower limit and give up sooner.
+  // While the change waits for heartbeat replies, members may miss more heartbeats than usual. But if only one slot may
+  // be in flight (`window` is 1), the wait blocks all commands. We then keep the usual limit, to give up sooner.
   const missedMax =
     heartbeatNonce === null || replica.logSettings.window === 1 ? missedHeartbeatsMax : missedHeartbeatsMaxInChange;
   if (lacksActiveMembers(leader, after, command, missedMax, effects)) return null;
@@ -215,8 +218,8 @@ export function completeChanges(replica: Replica, leader: Leader, effects: Effec
 }
 
 /**
- * Returns the new members that the leader is still waiting for. A member is up to date once it has applied all slots <
- * `below`. The wait ends, and the list is empty, once the up-to-date members form both a phase-1 and a phase-2 quorum.
+ * Returns the new members that have not yet applied all slots before slot `below`. The leader need not wait for all of
+ * them: the list is empty once the up-to-date members form both a phase-1 and a phase-2 quorum.
  */
 function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot): readonly NodeId[] {
   const newest = membership === null ? null : newestConfiguration(membership);

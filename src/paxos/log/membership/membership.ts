@@ -154,8 +154,8 @@ function nextConfiguration(
 /**
  * Returns the quorum sizes for a new configuration with `size` members. The first rule that applies wins:
  * 1. If the number of members is unchanged, keep the quorums of `base`.
- * 2. If the cluster's initial quorums fit `size` exactly, use them. For example, quorums of 4 and 2 fit 5 members: they
- *    overlap in just one member, because 4 + 2 = 5 + 1.
+ * 2. Use the cluster's initial quorums if they add up to `size + 1`, which is just enough to make them overlap. For
+ *    example, a cluster that began with quorums of 4 and 2 uses them again when it returns to 5 members.
  * 3. Use majorities.
  */
 function quorumsFor({ initialQuorums }: Membership, base: MemberConfiguration, size: number): QuorumSizes {

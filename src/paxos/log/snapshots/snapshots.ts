@@ -199,9 +199,10 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // The `checkpoint` record replaces everything on the disk, so it must keep the decisions that lie beyond the
-  // snapshot. Usually there are none. But a replica that restarts with a shorter snapshot interval may take a snapshot
-  // at slot 50 while it replays decisions up to slot 80. Without this loop, it could lose the decisions from 50 to 80.
+  // The `checkpoint` record replaces everything on the disk, so it must keep the persisted decisions that lie beyond
+  // the snapshot. Usually there are none. But a replica that restarts with a shorter snapshot interval may take a
+  // snapshot at slot 50 while it replays decisions up to slot 80. Without this loop, it could lose the decisions from
+  // 50 to 80.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -213,11 +214,11 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
 }
 
 /**
- * Whether a restart can restore this decision from the replica's vote (its accepted value) on disk. The vote's ballot
- * must be at least the decision's ballot, because all proposals from that ballot on have the decided value.
+ * Whether a restart can restore this decision from the replica's vote (its accepted value) on disk.
  *
- * A vote at a lower ballot may have the decided value, too, but that can still change. A late accept could overwrite
- * the vote with another value, and a restart would mistake that value for the decision.
+ * Suppose that the slot was decided in ballot 3. A vote in ballot 3 or higher is enough, because all proposals from
+ * ballot 3 on have the decided value. A vote in ballot 1 is not enough, even if it has the same value. A late accept
+ * from ballot 2 could overwrite that vote with another value, which a restart would mistake for the decision.
  */
 export function isRecoverableFromVote({ accepted }: Acceptor, slot: Slot, decided: Proposal): boolean {
   const vote = accepted.get(slot);
@@ -277,10 +278,11 @@ export function recoverCompactedBelow({ acceptor }: Replica): void {
 // Dropping a slot never breaks safety: a promise says which slots were dropped, and no leader proposes in them. The
 // risk is to liveness: if all members dropped a decision, no replica could learn it any more.
 //
-// So an acceptor drops a slot only once enough members have that slot in a snapshot on disk. The members without such a
-// snapshot must be too few to form a phase-1 quorum. With 5 members and majorities, 3 snapshots are enough.
+// So an acceptor drops a slot only once enough members have a snapshot on disk that covers the slot. "Enough" means
+// that every phase-1 quorum includes one of these members: 3 of 5, if quorums are majorities.
 //
-// This rule never needs more members than a phase-2 quorum has. So a cluster that can decide can also compact.
+// A cluster that can decide can also compact. Deciding takes a phase-2 quorum, and the snapshots of those members are
+// enough, because a phase-2 quorum overlaps every phase-1 quorum.
 
 /**
  * Records that replica `from` has a snapshot of all slots below `durable` on its disk. Then compacts the log if
@@ -332,9 +334,9 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 /**
  * Returns the slot below which the log may be compacted.
  *
- * A future leader that lacks the compacted slots must get a snapshot from one of the members that elected it. Any
- * phase-1 quorum could elect that leader. So we compact a slot only if every phase-1 quorum has a member with that slot
- * in a snapshot on disk. We check the current configuration and all later ones.
+ * A future leader may lack the compacted slots. It must then be able to fetch a snapshot from one of the members that
+ * elected it. For example, if any 3 of 5 members can elect a leader, at most 2 members may lack the snapshot on disk.
+ * We check this for the current configuration and all later ones.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>
@@ -354,7 +356,7 @@ function quorumDurableBelow(reports: DurableSnapshots, { members, quorums }: Mem
 
 // Divergence check. `historyHash` covers all applied values, so replicas that have applied the same slots must have the
 // same hash. Each replica sends its hash to all others whenever it takes a snapshot. A replica stops if it is outvoted:
-// if it has hash A for a slot and two peers report B, for example. A tie does not stop it.
+// more hashes for a slot differ from its own than match it. Its own hash counts as a match, and a tie does not stop it.
 
 const stateHashSlotsMax = 8;
 
