@@ -89,14 +89,14 @@ export function undecidedReason(
 }
 
 /**
- * Returns the outcome of the expectation for a recording that was cut short.
+ * Returns the outcome of the expectation for a recording that was cut short. The outcome is 'unknown' if the missing
+ * part of the run might still have met the expectation.
  *
- * `last` is the normal result at the end of the recording. We return it if the expectation held, or failed for a reason
- * other than the deadline. Otherwise we return 'unknown', since the missing part of the run might have met the
- * expectation.
+ * `last` is the normal result at the end of the recording. `inTime` is the result that we get if we ignore the
+ * deadline.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
-  // `inTime` is evaluated as if the deadline had not passed, so its 'failed' is never a timeout.
+  // A success is final. So is a failure that has nothing to do with the deadline.
   if (last.state === 'held' || inTime.state === 'failed') return last;
   return { state: 'unknown', text: `the recording ends too early. At its end, ${inTime.text}` };
 }
@@ -195,8 +195,8 @@ class LogAnswerTracker {
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
   /**
-   * For each replica, the step that sent its latest answer to a client. We learn of this step from the client's trace.
-   * If the replica's own trace has not reached that step yet, our view of the replica is out of date (see `#isLate`).
+   * For each replica, the latest answer that a client has reported receiving from it. A client's report can reach us
+   * before the replica's own. `#isLate` uses this map to notice that our view of the replica is out of date.
    */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;

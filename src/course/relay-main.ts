@@ -29,10 +29,11 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Receives the messages that the program sends to its own role, for example from a proposer to all proposers.
+   * Receives the messages that the program sends to its own role, for example from a proposer to all proposers. Stays
+   * null if one of the `inheritedSockets` already does this job.
    *
-   * This socket shares the program's port, and is null until the program is listening. The program must bind first:
-   * unless it enables port sharing, it cannot bind a port that we already hold.
+   * This socket shares the program's port, so we open it only once the program is listening. The program must bind
+   * first: unless it enables port sharing, it cannot bind a port that we already hold.
    */
   ownRoleSocket: Socket | null;
   /** The source address of the program's latest datagram. Unicast replies to the program go there. */
@@ -307,7 +308,8 @@ type UdpListener = {
  *
  * `reusePort` is not always available:
  * - On macOS, Node.js refuses the option, so we leave it off.
- * - Node.js before 22.12 lacks the option, so a Perl script opens the sockets instead (`inheritedSockets`).
+ * - Node.js before 22.12 lacks the option. So with any version, we prefer sockets that a Perl script has opened
+ *   (`inheritedSockets`).
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 

@@ -61,8 +61,8 @@ const udpHeaderBytes = 28;
  * Returns a function that gives the maximum datagram size for a destination address.
  *
  * Some networks drop IP fragments, so a datagram to another host must fit the MTU. We use one MTU for all other hosts:
- * the smallest among our outgoing network interfaces.
- * `outgoingAddresses` holds the local IP addresses of those interfaces.
+ * the smallest among our outgoing network interfaces, and at most `ethernetMtu`. `outgoingAddresses` holds the local IP
+ * addresses of those interfaces.
  */
 export function createPathMtuLookup(outgoingAddresses: readonly string[]): HostAddresses['pathMtuTo'] {
   const frameBytes = Math.min(ethernetMtu, ...outgoingAddresses.map(interfaceMtu)) - udpHeaderBytes;

@@ -89,8 +89,6 @@ function replicaIdHint(own: number, hosts: readonly string[], { addresses }: Hos
 //
 // Suppose that the configuration file puts replica 1 on host A, and the user starts replica 1 on host B. The process on
 // host B then asks host A: "are you running replica 1?" If host A answers, the process on host B is a duplicate.
-// Suppose that the configuration file puts replica 1 on host A, and the user starts replica 1 on host B. The process on
-// host B then asks host A whether replica 1 is already running there.
 
 type NotifyingSocket = Pick<SealedSocket, 'notify'>;
 type DuplicateIdMessage = {

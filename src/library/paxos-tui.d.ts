@@ -144,7 +144,7 @@ export interface ConnectOptions extends RequestOptions {
   readonly key?: string;
   /**
    * The application that the replicas run. If a replica runs on this host, the application is detected automatically.
-   * Otherwise the default is `chat`.
+   * Otherwise you must set this option, unless the application is `chat`.
    */
   readonly app?: 'kv' | 'chat' | 'bank' | 'register' | 'custom';
 }

@@ -207,7 +207,9 @@ export class ConfigurationChecker {
   }
 }
 
-/** Returns the members of the first configuration that `other` lacks. A member is a node together with its disk. */
+/**
+ * Returns the `members` that are missing from `other`. A node that has a different disk in `other` counts as missing.
+ */
 const membersMissingIn = ({ members }: MemberConfiguration, other: MemberConfiguration): readonly Member[] =>
   members.filter(({ node, disk }) => {
     // Release 0.1.0 wrote `noDisk` in place of some disk ids, so that value matches any disk.

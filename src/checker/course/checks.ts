@@ -363,8 +363,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
-  // `hasOthers` is true if a learned value was never proposed, or a proposed value was never learned. This check then
-  // fails, but leaves the list of those values to checks 2 and 3.
+  // This check also fails if a value was learned but never proposed, or proposed but never learned (`hasOthers`). We do
+  // not list those values here, because `checkOnlyProposed` and `checkAllLearned` already list them.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const rule = 'each value must be learned as often as it was proposed';
   const others = `${rule}, but some values are extra or missing (see check 2 and check 3)`;

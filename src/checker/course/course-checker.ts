@@ -18,8 +18,10 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * Like `submittedCount`, but without the submissions made during the current loss of quorum. Acceptors cannot decide
-   * those submissions until the quorum is back. So a learner may print the value at most `countWithQuorum` times.
+   * How many times a learner may print this submitted value. Normally equal to `submittedCount`.
+   *
+   * While too few acceptors are running for a quorum, nothing new can be decided. So a submission made during that time
+   * is added here only when the quorum is back.
    */
   countWithQuorum: number;
 };

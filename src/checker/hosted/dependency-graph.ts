@@ -68,9 +68,11 @@ export class DependencyGraph {
    * Finds a path of dependencies that contradicts real time: the path leads from T1 to T2, but T2 was answered before
    * T1 began. Returns the edges of the path, or null.
    *
-   * In effect, this finds a cycle with exactly one real-time edge ("was answered before the other began"). Cycles with
-   * more such edges need no search, since they can always be shortened. Of two real-time edges, take the one with the
-   * earlier answer. That answer precedes the targets of both edges, so the cycle can skip ahead to the second target.
+   * It is enough to compare the two ends of one path. To see why, write `->` for a path and `<` for "was answered
+   * before the other began". Suppose that two paths contradict real time together: `A -> B < C -> D < A`.
+   * - If B was answered before D, then `B < A`. So the path `A -> B` is a contradiction by itself.
+   * - Otherwise `D < C`. So the path `C -> D` is a contradiction by itself.
+   * A cycle of three or more paths can be shortened in the same way.
    *
    * If the dependencies alone form a cycle, this search may miss a path, but `findCycle` then reports that cycle.
    */
@@ -80,7 +82,8 @@ export class DependencyGraph {
     // that time is before T began, a path from T contradicts real time.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
-    // `finished` lists successors first, so one pass is enough.
+    // We compute T's entry in `earliest` from the entries of T's successors. `finished` lists the successors before T,
+    // so their entries are ready by then.
     for (const state of finished) {
       this.#forEachNext(state, rule, (next) => {
         const reached = Math.min(earliest[next] ?? 0, answeredAt[next >> 1] ?? 0);
@@ -140,8 +143,8 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Starts a depth-first search at each transaction that we have not visited yet. A search state is the number 2 *
-    // transaction index + `memory` bit. Every path begins with `memory` 0, so only even states are roots.
+    // Starts a depth-first search at each transaction that we have not visited yet. Transaction i has two search
+    // states, 2i and 2i + 1, one for each value of the `memory` bit of `PathRule`. A search always starts in state 2i.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

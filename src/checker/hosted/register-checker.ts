@@ -296,8 +296,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // We walk backwards and look for the latest place to cut. `earliest` is the oldest write that the operations from
-  // index `at` onward have read.
+  // We walk backwards through the history, and look for the latest operation (`at`) before which we can cut it. Along
+  // the way we note which write each read saw. `earliest` is the oldest of these writes.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -307,8 +307,10 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
     if (isKnown && (earliest === null || wroteAt < earliest.wroteAt))
       earliest = { wroteAt, value: span.observedValue ?? '' };
     const isCalm = span.from <= pendingFrom && (lastEnds[at - 1] ?? 0) < span.from;
-    // We can cut just before `at` if no operation is running there (`isCalm`) and `earliest` lies before the cut. Its
-    // value was written before the cut and read after the cut, so the register held that value in between.
+    // We can cut the history just before operation `at` if both of these hold:
+    // - No operation is running at that moment (`isCalm`).
+    // - We know the register's value at that moment. For example, if 5 was written before the cut and is read after the
+    //   cut, the value is 5. `earliest` is that write of 5.
     if (!isCalm || earliest === null || earliest.wroteAt >= at) continue;
     const relevant = concurrentAccesses(spans, at, earliest.wroteAt);
     if (relevant !== null) return relevant;
@@ -390,9 +392,9 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether the result of operation `one` may depend on the given write.
+ * Whether the result of an operation (the first argument) may depend on a write (the second argument).
  *
- * A failed `cas` does not show which value it saw. If it expected 1, a write of any other value may have made it fail.
+ * A failed `cas` does not show which value it saw. If it expected 5, a write of any other value may have made it fail.
  * We rule out a write only if its value was certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {

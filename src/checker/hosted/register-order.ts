@@ -167,8 +167,13 @@ function orderChains(
 }
 
 /**
- * Returns two times for a chain: when the last of its writes and reads began, and when the first of them ended.
- * `orderChains` compares chains by these times. Returns null if the order within the chain contradicts real time.
+ * Summarizes the timing of a `ValueChain`, such as 1 -> 2 -> 3. Looks at all writes and reads of these values, and
+ * returns their latest start time and their earliest end time.
+ *
+ * `orderChains` needs just these two times: chain A must precede chain B if any operation of A ended before any
+ * operation of B began.
+ *
+ * Returns null if the chain itself contradicts real time, for example if a read of 1 began after a read of 2 ended.
  */
 function boundsOf(
   valueChain: ValueChain,
@@ -189,11 +194,13 @@ function boundsOf(
 }
 
 /**
- * Checks whether `order` explains every failed `cas` in `refused`. To explain a failure, we need a position in `order`,
- * during the `cas`, at which the register did not hold the expected value.
+ * Checks that a proposed `order` of the register's values fits every failed `cas` in `refused`. For example, a `cas`
+ * that expected 5 fits if the register held another value at some moment during the `cas`.
  *
- * Returns null if all failures are explained. Otherwise returns a `cas` for which the caller should assume a cause of
- * failure before it tries again. `decided` holds the `cas` operations that already have an assumed cause.
+ * Returns null if every `cas` fits. Otherwise returns one `cas` to backtrack on: the caller guesses why that `cas`
+ * failed (see `assumptionsFor`), and builds a new order from the guess.
+ *
+ * `decided` holds the `cas` operations for which the caller has already made a guess.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -212,8 +219,9 @@ function firstUnplacedAccess(
     const after = steps.findIndex(({ span }) => span.from > access.until);
     const end = after < 0 ? steps.length : after;
     const position = steps.findIndex(({ value }, at) => at >= first && at < end && value !== access.failedCasExpected);
-    // If this `cas` has an assumed cause and still finds no position, we may have placed an earlier `cas` too late. So
-    // we return an earlier `cas` that has no assumed cause yet, if there is one.
+    // If the `cas` fits nowhere in the order, we normally return it, so that the caller guesses why it failed. But the
+    // caller guesses only once for each `cas`. If that guess is already made, the obstacle may be an earlier `cas`:
+    // ours must come after it, which can leave no room. So we return an earlier `cas` that has no guess yet, if any.
     if (position < 0)
       return decided.has(access) ? (earlier.find(([other]) => !decided.has(other))?.[0] ?? access) : access;
     positions.set(access, position);
@@ -266,9 +274,11 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // An unanswered write may have changed the register and so made the `cas` fail. The candidates form two groups:
-    // - Writes of a value that no failed `cas` expected. They are interchangeable, so we try only the `first`.
-    // - Writes of a value that some failed `cas` expected (`told`). They are not interchangeable, so we try each one.
+    // The `cas` may have failed because an unanswered write changed the register. We must guess which write it was.
+    //
+    // Usually the written value does not matter, so we try only the earliest write (`first`). The value does matter if
+    // some failed `cas` expected it: a write of 5 cannot explain the failure of a `cas` that expected 5. So we try each
+    // of those writes (`told`) separately.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

@@ -83,8 +83,8 @@ const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
 /**
- * Limits the edges that one read adds to the dependency graph. A reader gets an edge to the transaction that overwrote
- * the value. If we cannot tell which writer did so, the reader gets edges to several writers, up to this limit.
+ * In the dependency graph, a reader gets an edge to the transaction that overwrote the value that it read. Sometimes we
+ * cannot tell which of several writers came next. The reader then gets edges to at most this many of them.
  */
 const unorderedWritesMax = 8;
 
@@ -406,9 +406,10 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // A writer that got no answer may have been aborted. So an edge from or to that writer gets the kind `openWrite`.
-      // - `read-uncommitted` ignores these edges. Under that model, a client may have read an aborted write.
-      // - Stronger models follow these edges. Under those models, a write that a client read must have been committed.
+      // An edge gets the kind `openWrite` if one of its writers got no answer. Such an edge is valid only if that
+      // writer committed. We know that a client read the writer's element, but what that proves depends on the model:
+      // - `read-uncommitted` lets clients read aborted writes. The read proves nothing, so we ignore the edge.
+      // - Stronger models let clients read only committed writes. The read proves the commit, so we follow the edge.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -534,8 +535,8 @@ export class TransactionChecker implements WorkloadChecker {
     const what =
       `transactions T1 and T2 disagree about item ${place + 1} of the list at key ${key.name}. ` +
       `T1 read ${first?.element} there, but T2 read ${elements[place]}`;
-    // Even `read-uncommitted` requires all readers to see committed appends in the same order. But that model lets
-    // readers see uncommitted appends, so a difference in those only violates `read-committed` and stronger models.
+    // If the two reads disagree on the order of committed appends, even `read-uncommitted` is violated. Otherwise they
+    // disagree about an uncommitted append. Reading such an append is forbidden from `read-committed` upward.
     report(isCommitted ? 'read-uncommitted' : 'read-committed', key, what, first?.reader ?? reader, reader);
   }
 

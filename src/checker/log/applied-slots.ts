@@ -163,8 +163,8 @@ export class AppliedSlots {
       keepNewest(this.#states, reportedStatesMax);
       return;
     }
-    // A snapshot without a node is one that the checker computed itself from the decided commands. It replaces the
-    // known snapshot as the reference for later comparisons.
+    // `origin.node` is null if the checker computed this snapshot itself, from the decided commands. We prefer the
+    // checker's snapshot to a replica's as the reference for later comparisons.
     if (told.origin.node === null) this.#states.set(slot, told);
     if (known.value.digest === told.value.digest) return;
     // Another version of the program may write the same state differently, so we convert both states to this version's

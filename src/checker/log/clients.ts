@@ -486,12 +486,12 @@ class CommandsWithoutCall {
   }
 }
 
-// `ReadsOfKilledReplicas` checks reads whose replica was killed before it reported the slot at which it served the
-// read. Without the slot, only a weaker check is possible: the answer must have been correct at some moment after the
-// client sent the read.
-
 const noOperations: readonly ClientOperation[] = [];
 
+/**
+ * Checks reads whose replica was killed before it reported the slot at which it served the read. Without the slot, only
+ * a weaker check is possible: the answer must have been correct at some moment after the client sent the read.
+ */
 export class ReadsOfKilledReplicas {
   /** Reads that cannot be judged yet, since too little of the log is known. */
   readonly #waiting = new Set<ClientOperation>();
@@ -515,8 +515,9 @@ export class ReadsOfKilledReplicas {
     const from = before === null ? 0 : Math.ceil(before / 2);
     const wasReadable = this.replay.couldReadReturn(from, operation, answer.result);
     if (wasReadable === true) return 'settled';
-    // No state matches so far, but our replay of the log may be behind. We wait until the log contains an operation
-    // that began after the read was answered. By then, we have replayed every state that the read could have seen.
+    // We have found no state of the app that gives this answer, but our replay of the log may be behind. We wait until
+    // the log contains an operation that began after the read was answered. By then, we have replayed every state that
+    // the read could have seen.
     const isTold = this.realTime.hasOperationAfter(client, answer.origin) && !this.replay.lacksValues();
     if (!isTold && !isOver) {
       this.#waiting.add(asked);

@@ -53,10 +53,10 @@ export class ReportTimes {
   }
 
   /**
-   * Whether all records that the node made up to a given moment have reached us. The record `before` gives the moment.
+   * Whether we have received all of the node's trace records up to the time of `before`.
    *
-   * We assume so once the node's latest record is more than `eventReportDelayMaxMs` past that moment. Returns false if
-   * the clocks are not comparable.
+   * Records reach us with a delay. So we return true only when the node's latest record is newer than `before` by more
+   * than `eventReportDelayMaxMs`. Returns false if the two records have clocks that we cannot compare.
    */
   hasReportedSince(node: NodeId, before: EvidenceRecord): boolean {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;
@@ -255,8 +255,8 @@ export class PendingQuorums {
     // We have seen too few votes for the applied value. Before we report a violation, we wait for the members whose
     // votes may still arrive (`silent`).
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
-    // The value may have been proposed in several ballots, and a late vote in any of them could complete a quorum. So a
-    // member is silent if at least one of these ballots lacks its vote.
+    // The value may have been proposed in several ballots, say 1 and 2. A member that voted in ballot 1 could still
+    // complete a quorum in ballot 2. So we wait for a member until we have its vote in each of these ballots.
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));
     const silent = seated.filter(isSilent);

@@ -138,9 +138,9 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // A disk must not lose a `log-promised` record. `recordBoot` reports most such losses, but it counts a vote as a
-  // promise. So it misses a lost promise for ballot 5 if the disk still has a vote in ballot 5 or higher. `isImplied`
-  // is true when `recordBoot` has seen nothing wrong, so only then do we check the record itself.
+  // The acceptor wrote a `log-promised` record, say for ballot 5, and that record must still be on disk. If the disk
+  // has nothing at ballot 5 or higher, `recordBoot` has already reported the loss. But a vote in ballot 5 or higher
+  // implies the promise (`isImplied`), and so hides the loss from `recordBoot`. We report that case here.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its disk has lost its promise for ballot ${violations.ballotText(before)}`;

@@ -151,9 +151,10 @@ export class LogReplay {
   }
 
   /**
-   * Whether this request ended a session for the second time and got the answer "session ended". A repeated
-   * "end-session" is answered without entering the log. It occurs in recordings of version 0.1.0, which let a user end
-   * a session twice.
+   * Whether the operation is an "end-session" for a session that has already ended, and the result is "session ended".
+   *
+   * Replicas answer such a request without adding it to the log, so the checker must not look for it there. Version
+   * 0.1.0 let a user end a session twice, so its recordings can contain these requests.
    */
   isRepeatedEnd(session: number, operation: string, result: string): boolean {
     return operation === endSessionOperation && result === sessionEndedResult && this.#ended.has(session);

@@ -78,8 +78,8 @@ export class SlotRunChecker {
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
   /**
-   * Kills that we still have to pass to `observeKill`, as a set of incarnations for each node. The news of a kill can
-   * overtake all records of the killed process. We then hold the kill back until we process the first of those records.
+   * For each node, the incarnations whose call to `observeKill` is postponed. We may learn that a process was killed
+   * before we have processed any of its records. The call then waits until we have processed the first record.
    */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */

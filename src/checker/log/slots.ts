@@ -27,8 +27,8 @@ export type Candidate = {
   /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
   lastVote: EvidenceRecord | null;
   /**
-   * The length of `voters` when `lastVote` was cast. More voters can join after the quorum is complete, but a violation
-   * message names only the voters that formed the quorum.
+   * How many of the `voters` formed the quorum; until there is a quorum, all of them. More acceptors may vote later,
+   * but a violation message names only the ones that formed the quorum.
    */
   votesAtLastVote: number;
   /** Whether we have checked that the leader was allowed to propose this value, or found that we cannot check it. */

@@ -368,11 +368,11 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Allows `receiver` to apply slots even if the trace does not show their votes yet. `below` is the first slot that this
- * permission does not cover.
+ * Makes the checker wait for missing votes when `receiver` applies a slot lower than `below`.
  *
- * Causal order normally ensures that we see the votes first: each receiver's record waits for the sender's record. But
- * if the sender's record is lost, the receiver's record cannot wait for it, and may overtake the votes.
+ * Normally the checker sees a slot's votes before any node applies the slot, since it sorts the trace into causal
+ * order. Missing votes are then a violation at once. But `receiver` may have learned the decision from a node whose
+ * trace record is lost. That gap breaks the causal order, so the votes may reach the checker later.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;

@@ -243,7 +243,7 @@ export function judgeReceivedDecision(
 
 // Safe-at (Paxos Made Simple, P2c): to propose a value v, a proposer needs promises from a phase-1 quorum. If these
 // promises list accepted proposals, v must be the value of the proposal with the highest ballot. If they list none, any
-// v is allowed.
+// v is allowed. A proposer that has more promises than it needs may pick any quorum among them.
 //
 // The rule relies on truthful promises, so a promise that hides an accepted proposal is a violation, too.
 

@@ -250,9 +250,9 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // The acceptor sent this message and later restarted with nothing on its disk for this decree. We record
-      // "restarted without a promise", so that `judgeUnreportedBallot` can tell whether the acceptor forgot the
-      // message's ballot.
+      // We are looking at a promise or vote that the acceptor sent before its latest restart. At that restart, its disk
+      // held nothing for this decree. We record the empty disk here, so that the check below reports that the acceptor
+      // has forgotten `ballot`.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });

@@ -241,10 +241,10 @@ export class CausalOrder {
   }
 
   /**
-   * Checks whether the disk of a restarted node may depend on a step that is missing from the trace. Returns:
-   * - the restarted node, if it may have written to its disk without reporting the write
-   * - the node that took a missing step, if that step affected the restarted node before the restart
-   * - null otherwise
+   * A node has restarted with the disk records `recovered`. Some of them may stem from a step that is missing from the
+   * trace. Returns the node that took the missing step, or null if there is no such step. There are two cases:
+   * - The restarted node itself wrote to its disk, and died before it could report the write.
+   * - Before the restart, the node got a message that stems from a missing step. The disk may reflect that message.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -307,15 +307,18 @@ export class CausalOrder {
     return isLost ? null : sender;
   }
 
-  /** Yields the node's earlier incarnations (process lifetimes), newest first. Skips old ones that are finished. */
+  /**
+   * Yields the node's earlier incarnations (process lifetimes), newest first. Leaves out those that overlapped with
+   * `stream`, and stops as soon as the remaining ones cannot have records left to deliver.
+   */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;
     for (let incarnation = stream.incarnation - 1; incarnation >= first; incarnation--) {
       const before = this.#stream(stream.node, incarnation);
       if (stream.concurrentIncarnations.includes(before)) continue;
       yield before;
-      // An incarnation's first record is delivered only after all records of older incarnations. So if `before` has
-      // delivered a record, the older incarnations have no records left.
+      // We can stop if this incarnation has already delivered a record. Its first record had to wait for all records of
+      // older incarnations, so those have none left.
       if (before.nextDeliverySequence > 0) return;
     }
   }

@@ -246,8 +246,8 @@ export type RetryOptions = {
 type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
 
 /**
- * We blame a failure on the machine only if other software kept the machine busy for longer than this. A shorter delay
- * does not trigger the nodes' timeouts, so it cannot explain a failure.
+ * We blame a failure on the machine only if other software kept the machine busy for longer than this. We assume that a
+ * shorter delay does not trigger the nodes' timeouts, and so cannot explain a failure.
  */
 const toleratedBusyMs = 1_500;
 const busyRetriesMax = 3;

@@ -83,8 +83,10 @@ export function createNodeSubmissionKind(
 export function programPaths(bin: string | undefined, submissions: readonly string[]): readonly string[] {
   if (bin === undefined) return submissions;
   const areFolders = submissions.length > 0 && submissions.every(isFolder);
-  // With folders, `bin` names the program in each folder. Otherwise we assume that the shell expanded `--bin *.py` to
-  // `--bin a.py b.py c.py`. Only a.py arrives as `bin`, so we put it back in front of the others.
+  // There are two ways to use --bin:
+  // - `--bin node.py alice/ bob/`: the submissions are folders, and each contains a program node.py.
+  // - `--bin *.py`, which the shell expands to `--bin a.py b.py c.py`. Then `bin` is a.py, `submissions` has b.py and
+  //   c.py, and all three are programs to grade.
   return areFolders ? submissions.map((folder) => join(folder, bin)) : [bin, ...submissions];
 }
 

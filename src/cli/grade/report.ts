@@ -30,8 +30,8 @@ export const countPassed = ({ results }: Grade): number =>
   [...results.values()].filter(({ state }) => state === 'passed').length;
 
 /**
- * For a submission that did not pass all tests: whether a busy machine is the only reason. The caller must rule out a
- * submission that passed all tests, for which this function also returns true.
+ * Whether each of a submission's tests either passed or got no result because the machine was too busy. A submission
+ * that passed every test also meets this condition, so check for that case first.
  */
 export const isInconclusive = ({ problem, results }: Grade): boolean =>
   problem === null && [...results.values()].every(({ state }) => state === 'passed' || state === 'too busy');

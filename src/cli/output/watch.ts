@@ -96,10 +96,11 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // The recording was cut off, perhaps during the final shutdown. That can make a successful run look unfinished.
-      // `inTime` tells whether the run really failed. Passing time 0 ignores deadlines, since none has passed by then.
+      // The recording was cut off, so we do not count a missed deadline as a failure. To ignore deadlines, we ask for
+      // the state of the expectation at time 0, when no deadline has passed yet.
       const inTime = expectation.state(0);
-      // If the run had succeeded before the shutdown and has not failed since, use the result from before the shutdown.
+      // A cut during the final shutdown can make a successful run look unfinished. So we use the result from before the
+      // shutdown if it was a success and nothing has failed since.
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
     },
@@ -133,7 +134,7 @@ export function watchSession(
   return watch;
 }
 
-/** Keeps the earlier result, unless there is none or only the new result meets the expectation. */
+/** Picks the result that meets the expectation. If both do or neither does, picks `before` (unless it is null). */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 

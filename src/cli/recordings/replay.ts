@@ -102,8 +102,9 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // If we are still holding records when the recording ends, the last request to stop nodes was the final shutdown.
-    // The exception is a truncated recording, where the run may have gone on after the cut.
+    // `#held` buffers the records since the latest request to stop nodes, and becomes null if the run clearly goes on.
+    // So if the recording ends while `#held` is not null, that request began the final shutdown. We cannot conclude
+    // this from a truncated recording, since the run may have gone on after the cut.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

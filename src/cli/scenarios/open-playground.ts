@@ -208,8 +208,8 @@ export async function openBrokenVersion(text: string, installation: Installation
 function brokenVersionSteps(script: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const previews = script.steps.flatMap(({ comment, eventCount }, index) => {
     const event = script.steps[index - 1]?.eventCount ?? eventCount;
-    // The file's opening comment names the rule and the bug, which the guide has already done. Keep only its last
-    // paragraph, which describes the first commands.
+    // From the file's opening comment, we keep only the last paragraph, which describes the first commands. The other
+    // paragraphs introduce the bug, and the guide has its own introduction.
     return (index === 0 ? comment.slice(-1) : comment).map((text) => ({ event, text }));
   });
   const steps = script.steps.map((step) => ({ ...step, comment: [] }));

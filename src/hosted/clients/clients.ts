@@ -77,9 +77,10 @@ export class HostedClient {
   readonly #queue: QueuedRequest[] = [];
   readonly #timeouts: TimeoutOptions | null;
   /**
-   * The id of the last request that timed out. Used to detect a program that prints each answer only when its next
-   * input arrives: the answer to this id then shows up during our next request. The id is 0 if `#handleTimeout` saw no
-   * sign of that bug.
+   * Helps to detect a common bug: the program prints each answer only when its next input arrives. With that bug,
+   * request 7 times out, and its answer arrives after we send request 8.
+   *
+   * After a timeout that looks like this bug, the field holds the request's id (here 7). Otherwise it is 0.
    */
   #timedOutMessageId = 0;
   #messages = 0;

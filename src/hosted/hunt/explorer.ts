@@ -17,8 +17,8 @@ type ExplorerOptions = Pick<HostedRunPlan, 'seed' | 'workload' | 'workloadSizes'
 type KnownBeginning = Pick<SchedulePlan, 'requestSeed' | 'beginning'> & { readonly schedule: number };
 
 /**
- * A schedule may reuse a prefix of an earlier schedule, but must go back at least this many schedules. For example,
- * schedule 20 may build on any schedule up to number 4.
+ * A new schedule may reuse a prefix of an earlier one, but not of a very recent one. With a distance of 16, schedule 20
+ * may build only on schedules up to number 4.
  *
  * Schedules 5 to 19 may still be running in parallel, and finish in any order. If schedule 20 depended on them, the
  * same seed would not always give the same search.

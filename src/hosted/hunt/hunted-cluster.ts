@@ -354,8 +354,8 @@ export class HuntedCluster {
   async #deliver({ from, to, envelope }: InFlight): Promise<void> {
     const service = this.#services.get(to);
     const node = this.nodes.find(({ name }) => name === to);
-    // If a node forwards a client's request to a service, `src` may still name the client. We set `src` to the node, so
-    // the service treats the request as the node's own. Changing this would alter how saved schedules replay.
+    // A service must treat each request as coming from the node that sent it, because saved schedules rely on that to
+    // replay correctly. So we overwrite `src`, which may name a client if the node forwarded the client's request.
     if (service !== undefined) this.#send(deliverToService(this.#reporter, { ...envelope, src: from }, service));
     else if (node?.program != null) {
       deliverToProgram(this.#reporter, envelope, node.program);

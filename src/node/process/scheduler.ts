@@ -89,11 +89,13 @@ export function createScheduler(options: {
   };
 
   /**
-   * Postpones each overdue timer by `baseDelayMaxMs`, but only once.
+   * Prevents false timeouts in slow motion, where we hold each incoming message for up to `baseDelayMaxMs`. For
+   * example:
+   * 1. The process stalls. Meanwhile a reply arrives, and then the timer that waits for this reply expires.
+   * 2. The process resumes and reads the reply, which slow motion now holds back.
+   * 3. The overdue timer would fire first, although the reply arrived in time.
    *
-   * This prevents false timeouts in slow motion, where we delay each incoming message by up to `baseDelayMaxMs`. After
-   * the process has stalled, a reply and its overdue timer are handled together. Without the postponement, the timer
-   * would fire while we are still delaying the reply.
+   * So we postpone each overdue timer by `baseDelayMaxMs`. No timer is postponed twice.
    */
   const putOffLateTimers = (): void => {
     if (pace.baseDelayMaxMs === 0) return;

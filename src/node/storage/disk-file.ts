@@ -173,9 +173,10 @@ const diskOfOtherVersion = (offset: number, reason: string): UnreadableDisk => (
 
 /** Whether the write-ahead log has lost batches that were synced. `syncMarker` records how many batches were synced. */
 const lacksSyncedBatches = (end: DiskLogTail, syncMarker: SyncMarker): boolean =>
-  // The marker exists, so at least one batch was synced. No operation empties the log, so an empty log has lost data.
-  // Otherwise compare the counts, but only if the marker describes this log file (same `firstChecksum`). After a crash
-  // during a checkpoint, the marker may still describe the previous file.
+  // Batches are missing in two cases:
+  // - The log is empty. We write a marker only after syncing a batch, and we never empty the log afterwards.
+  // - The log has fewer batches than the marker says. This counts only if the marker describes the same log file (same
+  //   `firstChecksum`). After a crash during a checkpoint, the marker may still describe the previous file.
   end.batchCount === 0 || (end.firstChecksum === syncMarker.firstChecksum && end.batchCount < syncMarker.batchCount);
 
 /**

@@ -81,9 +81,9 @@ export function createLyingDisk(disk: Storage): LyingDisk {
     recoveredRecords: disk.recoveredRecords,
     append,
     writeTornBatch: (records) => {
-      // Skip the torn (half-written) batch in two cases:
-      // - The disk is only pretending to write (`lies`), so nothing may reach the real disk.
-      // - The `unwritten` records are being written (`isCatchingUp`). The torn batch would go to the same offset.
+      // We simulate a crash in mid-write by writing half a batch to the real disk. We must skip that in two cases:
+      // - This disk is only pretending to write (`lies`), so nothing may reach the real disk.
+      // - Another write to the real disk is in progress (`isCatchingUp`). Both writes would go to the same file offset.
       if (!lies && !isCatchingUp) disk.writeTornBatch(records);
     },
     setLying(next) {
