@@ -20,7 +20,7 @@ const cacheFilesMax = 12;
  */
 const cacheSaveDelayMs = 10_000;
 /**
- * We overwrite the cache file only if our cache is at least 10% larger. Several paxos-tui commands share the file, and
+ * We overwrite the cache file only if our cache is more than 10% larger. Several paxos-tui commands share the file, and
  * a command that runs little code should not replace a more complete cache.
  */
 const worthwhileGrowth = 1.1;

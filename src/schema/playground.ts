@@ -60,8 +60,8 @@ export type PlayMessage = {
    */
   readonly deliverSameTypeCommand: string;
   /**
-   * The command that drops all in-flight messages of this message's type. If this message is held at its receiver, the
-   * command drops only this message.
+   * The command that drops all in-flight messages of the same type, such as "drop all prepare". If `isHeld` is true,
+   * this is the same as `dropCommand`.
    */
   readonly dropSameTypeCommand: string;
 };

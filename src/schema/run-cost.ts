@@ -13,7 +13,8 @@ export const runCost = v.object({
   answers: timeDistribution,
   /**
    * How long a write took to become visible at all nodes. The time begins when the write is acknowledged. It ends at
-   * the start of the last read that still missed the write. Null if no write was seen to reach all nodes.
+   * the start of the last read that still missed the write, and is 0 if no later read missed it. The field is null if
+   * no write was seen to reach all nodes.
    */
   shownByAll: v.nullable(timeDistribution),
 });

@@ -85,8 +85,8 @@ export class DecreeIndex {
    * Returns the old events that a caller must read first if it skips the trace up to event `begin`. These are the
    * events with a lasting effect, such as node starts, and the latest event of each running process.
    *
-   * Round `begin` down with `indexedEventBefore` first. For any other `begin`, the index has no entry, and the result
-   * lacks the latest event of each process.
+   * @param begin Must be a result of `indexedEventBefore`. The index records the latest event of each process only at
+   *   those points.
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);

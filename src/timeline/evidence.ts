@@ -23,8 +23,8 @@ const voteTypes: readonly Message['type'][] = ['accepted', 'slot-accepted', 'bro
 /**
  * Whether this step proposes a value in response to a client's request.
  *
- * When we trace a violation back to its causes, we stop at such a step. The client's request has no bearing on whether
- * the proposal is safe.
+ * The evidence for a violation normally includes the sending of the message that caused a step. It leaves out a
+ * client's request, because the request has no bearing on whether the proposal is safe.
  */
 export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   input.type === 'message' &&

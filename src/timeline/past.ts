@@ -256,8 +256,8 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
  * Creates a checkpoint (a copy of the views at `event`) that stores its long lists on disk: the event log lines, the
  * messages and the slots.
  *
- * Each list has thousands of rows. Checkpoints that are close together can share most of those rows in memory.
- * Checkpoints that are far apart cannot, so keeping their lists in memory would cost too much.
+ * We use this for long recordings. Their checkpoints are so far apart that they have few rows in common. In memory,
+ * each checkpoint would need thousands of rows of its own.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

@@ -28,8 +28,9 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 /**
  * Scrolls a pane or searches in it. Returns false if a search finds nothing; the caller then searches the whole run.
  *
- * At a past event, we do not search the message pane at all, and return false. The pane still shows some messages as
- * "in flight" that are lost later. A search for "lost" should find those, and only the whole-run search can.
+ * While the user views a past event, a search in the message pane always returns false, because it could miss matches.
+ * For example, a message is lost at event 20. At event 10, the pane shows it as "in flight", so only the search of the
+ * whole run finds it under "lost".
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;

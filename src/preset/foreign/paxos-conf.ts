@@ -40,10 +40,7 @@ export const isPaxosConf = (text: string): boolean =>
 /** Parses the file. Blank lines and comments with # are skipped. */
 export function readPaxosConf(text: string): PaxosConfResult {
   const all = text.split(/\r?\n/).map((whole, index): ConfLine => ({ words: splitLine(whole), lineNumber: index + 1 }));
-  /**
-   * The first word of each line. The loop below reads a near miss such as `Clients` as `clients`. But if the file also
-   * has a line that begins with `clients`, the near miss is ignored.
-   */
+  /** The first word of each line, exactly as it is spelled in the file. */
   const exact = new Set(all.map(({ words: [word] }) => word));
   const lines = new Map<ConfKey, ConfLine>();
   const passedOver: Mistake[] = [];
@@ -52,6 +49,8 @@ export function readPaxosConf(text: string): PaxosConfResult {
     const [word = ''] = line.words;
     if (word === '') continue;
     const { lineNumber } = line;
+    // We accept `Clients` or `client` for `clients`, unless another line has the exact spelling. In that case, the
+    // misspelled line counts as an unknown setting.
     const loose = groupNames.find((name) => [name, name.slice(0, -1)].includes(word.toLowerCase()));
     const key =
       confKeys.find((known) => known === word) ?? (loose !== undefined && !exact.has(loose) ? loose : undefined);

@@ -349,12 +349,11 @@ export class TimeWindowRecords {
     const recent = (begin < 0 ? this.keptRecords.length : begin) - this.#lookBackLength;
     if (recent <= 0) return;
     const gone = this.keptRecords.slice(0, recent);
+    // Keep the newest of each node's old records. The diagram needs it to sort the records by cause and effect. For
+    // example, B receives a message that A sent in step 5, and we drop step 5. The sort holds back B's record until it
+    // has seen step 5 or a later record of A. If we kept no such record, the sort would wait forever.
     const last = new Map(gone.map((record) => [record.node, record]));
     const left = gone.filter((record) => last.get(record.node) === record || hasLastingEffect(record));
-    // `left` holds the few old records that we keep. Each node's last old record is among them, because the records are
-    // later put in causal order, where the receipt of a message waits for its send. If we drop the record of a send,
-    // the receipt could wait forever. The sender's last old record ends that wait: it shows that the send is in the
-    // past.
     this.keptRecords = [...left.map(withoutCause), ...this.keptRecords.slice(recent)];
   }
 }

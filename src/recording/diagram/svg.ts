@@ -187,8 +187,8 @@ function arrowLineOf(arrow: Arrow, diagram: Diagram, layout: SvgLayout): Line {
   const direction = Math.sign(layout.nodeX(to) - layout.nodeX(from));
   const startX = layout.nodeX(from) + direction * halfBoxWidth(diagram, sentMomentIndex);
   const endX = layout.nodeX(to) - direction * halfBoxWidth(diagram, endMomentIndex);
-  // If the send or the arrival is outside the time window, that end of the arrow has no row of its own. We then put it
-  // about one row above or below the other end.
+  // One end of an arrow may have no row, for example if the send or the arrival is outside the time window. We then put
+  // that end about one row above or below the other end.
   const startY =
     sentMomentIndex === null
       ? Math.max(diagramSizes.top - 12, layout.momentY(endMomentIndex ?? 0) - 44)

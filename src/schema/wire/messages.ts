@@ -67,15 +67,15 @@ const clientToReplica: MessageRoles = { from: ['client'], to: ['replica'] };
 const replicaToClient: MessageRoles = { from: ['replica'], to: ['client'] };
 
 /**
- * What an entry of `messageTable` says about a message type, apart from its encoding and released names (see
- * `LayoutTable`). For each protocol that uses the message, the entry names the roles that send and receive it.
+ * Describes how a message type is used. Each protocol that uses the type has a key, which lists the roles that send and
+ * receive the message. For example, a prepare has `decrees: proposerToAcceptor`. `LayoutTable` adds the encoding.
  */
 type MessageTraits = { readonly [Name in Protocol]?: MessageRoles } & {
   /** Marks background traffic, such as periodic messages and acknowledgements. Diagrams and lists leave it out. */
   readonly isRoutine?: true;
   /**
-   * Whether a message of this type is ignored if its sender has lost its disk, and with it its ballots, promises and
-   * votes. Set for the messages of phases 1 and 2 of single-decree Paxos.
+   * Set for the messages of phases 1 and 2 of single-decree Paxos. The receiver refuses these messages from a node that
+   * has lost its disk, because that node has forgotten its ballots, promises and votes.
    */
   readonly countsAsVote?: true;
   /** The name on the screen and in commands, if it differs from the type. */

@@ -39,12 +39,12 @@ type NodeState = {
 };
 
 /**
- * The disk of a node. The search explores only one of all disks with the same `key`. In a search without crashes, no
- * disk is ever read, so the key is empty.
+ * The disk of a node. `key` sums up what matters about the records:
+ * - the state that the node would have after a restart
+ * - the highest promised ballot and the highest accepted ballot
  *
- * Two disks have the same key if a restart from either gives the same node state, and if they agree on the highest
- * promised and the highest accepted ballot. Later writes cannot tell the two apart: after the same record is appended
- * to both, their keys are still equal.
+ * The search treats disks with equal keys as the same disk. That is safe because their keys stay equal when the same
+ * record is appended to both. A search without crashes never reads a disk, so all its keys are empty.
  */
 type Disk = { readonly records: readonly PersistRecord[]; readonly key: string };
 
@@ -151,8 +151,7 @@ export function createNodeStates(options: Options): NodeStates {
         effects.filter(({ type }) => type === 'persist'),
         ballotText,
       );
-      // `historyAfterStep` also reports the step's violations, but we need only the new history. The search finds those
-      // violations when it runs the same step without a crash. The call below checks the restart for violations.
+      // We can ignore any violations in `told`: the search reports them when it runs the same step without a crash.
       return restarted(state, [...state.disk.records, ...persistedRecordsOf(effects)], told.history);
     },
     crash(number) {

@@ -11,8 +11,9 @@ import type { SingleDecreeNode } from '../../paxos/single/machine.js';
 /**
  * Maps an acceptor's old id to its new id, for symmetry reduction.
  *
- * Proposers and learners must store acceptor ids only in sets, and no other numbers in sets. The renaming relies on
- * this rule to find the ids: it changes every number in a `Set`, and no other number.
+ * The renaming assumes that every number in a `Set` is an acceptor id. So proposers and learners must follow two rules:
+ * - Keep every acceptor id in a `Set`. An id that is stored elsewhere would not be renamed.
+ * - Keep no other numbers in a `Set`. They would be renamed by mistake.
  */
 export type NodeRenaming = (node: NodeId) => NodeId;
 

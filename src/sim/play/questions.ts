@@ -154,10 +154,11 @@ function questionRunOf(
   const { steps } = parseScript(text, played);
   const decisiveStep = steps.findIndex(({ eventCount }) => eventCount > decisiveEvent);
   const setUpStepCount = steps.findIndex(({ command }) => !setsUp.test(command));
-  // Decides when each comment of the scenario is shown. Take a comment that stands above the commands A and B:
-  // - 'after the events' shows the comment once A and B have run, that is, where the next comment begins.
-  // - 'with the events' shows the comment together with A. It drops the scenario's first comment, which only sums up
-  //   the run.
+  // `commentOf` returns the scenario comments to show at each command. Suppose that the scenario reads: comment 1,
+  // command A, command B, comment 2, command C. The result depends on the mode in `comments`:
+  // - 'with the events': comment 1 is shown at A, and comment 2 at C. The comment above the scenario's very first
+  //   command is left out, because it only sums up the run.
+  // - 'after the events': comment 1 is shown at C, when A and B have run. Until then, it waits in `open`.
   let open: readonly string[] = [];
   const commentOf = (comment: readonly string[], index: number): readonly string[] => {
     const decisive = index === decisiveStep ? [decisiveComment] : [];

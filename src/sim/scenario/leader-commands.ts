@@ -30,9 +30,9 @@ export const leaderCommands: { readonly [name: string]: ScenarioCommand } = {
   // `found p1 with a1,a2` bootstraps an atomic broadcast: p1 makes a1 and a2 the voting acceptors.
   found: (scenario, cluster, words) =>
     electionCommand(scenario, cluster, words, ({ bootstrap }, election) => bootstrap(election)),
-  // `campaign r2 with r1` makes r2 win the pre-vote and send its prepares, which stay in flight. A replica grants a
-  // pre-vote only while it has no leader, so the command first fires r1's election timeout. In an atomic broadcast, the
-  // candidate campaigns as soon as it has an active configuration.
+  // `campaign r2 with r1` makes r2 start phase 1. Its prepares stay in flight. The command first fires r1's timers
+  // until r1 forgets its current leader. In a replicated log, r2 then wins a pre-vote. In an atomic broadcast, r2
+  // probes the acceptors instead, and starts phase 1 once it has an active configuration.
   campaign: (scenario, cluster, words) =>
     electionCommand(scenario, cluster, words, (electionSteps, election) => electionSteps.campaign(election)),
   // `lead r2 with r1` goes further than `campaign`: r2 receives the promises and becomes leader, and r1 receives r2's

@@ -32,14 +32,16 @@ const syntaxErrorOf = (app: AppName, operation: string): string =>
   ` gets ${plainResult(startApp(app, null).execute(operation))}`;
 
 /**
- * Maps the wording of earlier releases to the current wording, so that old scenario files still match our output.
+ * A scenario file contains the output that each command should print. Old files have the wording of earlier releases.
+ * This table translates that wording to the current one, so that those files still pass.
  *
- * The entries are applied in order, so a later entry may reword the result of an earlier one. They are also applied to
- * current output, so take care that an entry does not change text that already has the current wording.
+ * When you add an entry:
+ * - Entries are applied in order, so a later entry sees the result of an earlier one.
+ * - Entries are also applied to current output. Make sure that yours leaves the current wording unchanged.
  *
- * Rewording a verdict, the reason for a refusal, or the output of the command `obstacle` usually needs no entry. In
- * those sentences we compare only the node names, numbers and values (see `factsOf`). Only a sentence that has none of
- * these is compared word for word.
+ * You usually need no entry to reword a verdict, the reason for a refusal, or the reason why nothing is decided (the
+ * command `obstacle`). There we compare only node names, numbers and values (see `factsOf`). If the sentence has no
+ * name, number or value, we compare its words, and you do need an entry.
  */
 const replacedTexts: readonly (readonly [released: string | RegExp, current: string])[] = [
   // Processes, disks and messages:
@@ -300,11 +302,10 @@ export function comparableAnswerLine(line: string, command: string, { protocol, 
 }
 
 /**
- * Puts "=" before the value in a sentence, so that `factsOf` finds the value. For example, "accepts x in ballot 2.p0"
- * becomes "accepts = x in ballot 2.p0".
+ * Puts "=" before the value in a current sentence: "accepts x in ballot 2.p0" becomes "accepts = x in ballot 2.p0".
  *
- * `factsOf` takes the word after an "=" as a value. That suits the sentences of earlier releases, which wrote the same
- * proposal as "2.p0 = x".
+ * Earlier releases wrote this proposal as "2.p0 = x". With the added "=", `factsOf` finds the value in the same place
+ * in both wordings: after the "=".
  */
 const withMarkedValues = (sentence: string): string =>
   sentence.replace(/\b(?:proposes|accepts|accepted|treats) (?!nothing,)(?=.+ in ballot \d)/g, '$&= ');

@@ -83,10 +83,10 @@ export function runPreset({ preset, seed, createMachine, onRecord, untilMs = 0 }
     slots = Math.max(slots, countAppliedSlots(record));
     onRecord(record);
   });
+  // A preset has two paces: `pace` for the dashboard, and `headlessPace` for runs without one, like this run.
   const paceName = preset.headlessPace ?? 'full';
-  // A preset has two paces: `pace` for the dashboard, and `headlessPace` for runs like this one. The trace must show
-  // the pace that we really use, so we overwrite `pace` in the `run` record. The second argument is the unchanged
-  // record, from which the trace's hash is computed.
+  // The trace must show the pace that we really use, so we overwrite `pace` in the `run` record. Only the trace's hash
+  // is computed from the unchanged record, which `fold` takes as its second argument.
   const take = (record: TraceRecord): void =>
     recordConsumer.fold(
       record.kind === 'run' ? { ...record, preset: { ...record.preset, pace: paceName } } : record,

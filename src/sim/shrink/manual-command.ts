@@ -133,8 +133,8 @@ export function renameAction(action: ManualAction, names: Renaming): ManualActio
 
 /** Applies a `Renaming` to the message of a script command: replaces the message's decree, ballots and value. */
 function renameMessage(message: Message, { ballot, value, decree }: Renaming): Message {
-  // In a message of a replicated log, we replace only the ballot. The replay uses the result to find a matching message
-  // in flight, and a log message can match even if its values differ.
+  // In a message of a replicated log, we rename the ballot but leave the values unchanged. The replay only needs to
+  // find this message among those in flight, and it can do that even if the values differ.
   if (isLogMessage(message)) return 'ballot' in message ? { ...message, ballot: ballot(message.ballot) } : message;
   if (!('decree' in message)) return message;
   const renamed = { ...message, decree: decree(message.decree) };

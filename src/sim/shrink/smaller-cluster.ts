@@ -134,8 +134,9 @@ const withMergedCommands = (script: ShrinkScript, stays: NodeId, leaving: readon
 });
 
 /**
- * Tries to remove each learner in turn, and returns one script for each attempt. The votes (`accepted` messages) that
- * the removed learner received go to the proposer of their ballot instead, since proposers count votes too.
+ * Returns one script for each learner, with that learner removed. The only learner of a cluster is never removed. The
+ * votes (`accepted` messages) that the removed learner received go to the proposer of their ballot instead, since
+ * proposers count votes too.
  */
 function withVotesToProposers(script: ShrinkScript, learners: readonly NodeId[]): readonly ShrinkScript[] {
   if (learners.length < 2) return [];

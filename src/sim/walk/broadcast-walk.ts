@@ -277,11 +277,11 @@ const startNewRun: BroadcastWalkStep = (broadcastWalk) => {
   if (!broadcastWalk.mayStartNewRun || broadcastWalk.hasStartedNewRun || ups.length === 0) return null;
   const leader = pickLeader(broadcastWalk);
   const ballotOf = (node: ManualProcess): string => JSON.stringify(walk.statusOf(node)?.ballot ?? null);
-  // The wiped nodes will bootstrap a new cluster. We want the old leader to disturb that cluster with its prepares, so
-  // the leader keeps its disk.
+  // The wiped nodes will bootstrap a new cluster. We want to test that prepares from the old cluster do it no harm. So
+  // we spare the disk of the old leader, and usually the disks of a minority of the acceptors.
   const others = acceptors.filter((node) => ballotOf(node) !== ballotOf(leader));
-  // Usually a minority of the acceptors keep their disks too. We take them from `others`, which have not promised the
-  // leader's ballot, so that the leader keeps resending its prepare to them.
+  // We spare acceptors that have not promised the leader's ballot. The leader resends its prepare as long as their
+  // promises are missing, so old prepares keep arriving while the new cluster runs.
   const left = walk.chanceOneIn(4) ? [] : others.slice(0, Math.floor((acceptors.length - 1) / 2));
   return startNewRunExcept(broadcastWalk, [leader, ...left]);
 };
@@ -372,9 +372,9 @@ const leadAfterNewRun: RareSituation = (broadcastWalk) => {
  */
 const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   const { walk, proposers } = broadcastWalk;
-  // The leader will add the acceptors in `late`, and we want their replies to arrive first whenever all acceptors are
-  // reachable. Replies arrive in the order of `broadcastWalk.acceptors`. We take `late` from the end of the reversed
-  // list, which is the front of the original one.
+  // The leader will add the acceptors in `late`. Their replies should arrive first whenever all acceptors are
+  // reachable. Replies arrive in the order of `broadcastWalk.acceptors`, so `late` must come from the front of that
+  // list. With a0, a1 and a2, `late` is [a0], and the acceptor that misses the change (`behind`) is a2.
   const acceptors = broadcastWalk.acceptors.toReversed();
   const leader = walk.pick(proposers);
   const quorum = Math.floor(acceptors.length / 2) + 1;

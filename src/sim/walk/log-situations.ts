@@ -157,13 +157,13 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
 }
 
 /**
- * Tests that a pending read stays correct while the members and the quorum sizes change. The leader is elected with
- * only two promises. We then bring it into a state where a read is pending, and those two promises may be too few for a
- * phase-1 quorum:
- * 1. We set the phase-1 quorum to 2. The leader is elected by itself and one other member, `leaver`.
- * 2. We ask the leader to remove `leaver` and to set the phase-1 quorum to 1.
+ * Tests that a pending read stays correct while the members and the quorum sizes change. With five members:
+ * 1. We lower the phase-1 quorum to 2. The leader is elected with two promises: its own, and that of `leaver`.
+ * 2. We ask the leader to remove `leaver`, and to lower the phase-1 quorum to 1.
  * 3. The leader receives a read before that change completes.
- * 4. While the read is still pending, we add `leaver` again with its old disk, and restore the usual quorums.
+ * 4. While the read is still pending, we add `leaver` again with its old disk, and restore the usual quorum of 3.
+ *
+ * The leader now has a pending read, but only two promises where a quorum needs three.
  */
 function removeAndAddMember(logWalk: LogWalk): boolean {
   const { walk, logSettings, replicas, clients } = logWalk;
@@ -172,8 +172,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const [node, leaver, ...others] = members;
   const [reader] = clients;
   if (node === undefined || leaver === undefined || reader === undefined) return false;
-  // This situation needs at least five members, with one process for each. `members` lists processes, so it is longer
-  // than the configured list if the test runs a member twice.
+  // This situation needs at least five members. Some walks start two processes with the same node id, and we skip those
+  // walks. `members` has one entry per process, so it is then longer than `logSettings.members`.
   if (members.length > logSettings.members.length || members.length < 5) return false;
   /**
    * Makes the client send a request, and delivers all resulting messages except the heartbeat replies. Returns those
@@ -209,10 +209,10 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const removal = tell(walk.pick(clients), `members remove ${leaver.node} quorums 1+${size - 1}`);
   tell(reader, nextOperation(logWalk, 100));
   hear(removal);
-  // `leaver` is now removed, and a read is waiting at the leader. We want to add `leaver` again without letting the
-  // read finish. That is possible because the two need different numbers of heartbeat replies:
-  // - The read needs a reply from some member of every phase-1 quorum. The quorum size is now 1, so all must reply.
-  // - Adding `leaver` with quorums of size `phase1` needs only `phase1` replies, counting the leader's own.
+  // `leaver` is now removed, and a read is waiting at the leader. We want to add `leaver` again while the read keeps
+  // waiting. Both requests wait for heartbeat replies, but the read needs more:
+  // - The read needs replies from all members. With a phase-1 quorum of 1, any silent member could have elected itself.
+  // - The change needs replies from only one of its new quorums: `phase1` members, counting the leader.
   // So we deliver just enough replies for the change.
   const { phase1 } = logSettings.quorums;
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);

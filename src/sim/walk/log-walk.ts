@@ -128,7 +128,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
 /** Makes a replica ask every other replica for decisions. These messages get through even on cut links. */
 export function catchUpFromAll({ walk, replicas }: LogWalk, node: ManualProcess): void {
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
-  // We want the replica to ask even if it seems to be up to date, and it does that only while it has no leader. So we
+  // A replica that has a leader asks for decisions only if it seems to be behind. We want it to ask in any case, so we
   // first fire its election timeout until it forgets its leader.
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(node, 'election-timeout', true);
   for (let turn = 2 * replicas.length; turn > 0; turn--) {
@@ -184,8 +184,9 @@ const changeMembers: LogWalkStep = (logWalk, node) => {
   const { newestConfiguration, membersWithoutDisk, isChanging } = voterTracker;
   if (!changesMembership || newestConfiguration === null) return null;
   const [gone] = membersWithoutDisk;
-  // Sometimes we request a change while another is pending, but only if all members have their disks. The new change
-  // takes effect at an unknown time, so with a lost disk we could not be sure that enough members can vote then.
+  // If a change is already pending, we usually request no second one. We never do while a member has lost its disk:
+  // that member cannot vote, and we cannot predict whether the other members would still form quorums after both
+  // changes.
   if (isChanging && (gone !== undefined || !walk.chanceOneIn(4))) return null;
   if (gone !== undefined) return requestOperation(logWalk, node, `members remove ${gone} add ${gone}`);
   const leaver = walk.pick(newestConfiguration.members).node;
@@ -242,8 +243,8 @@ function decideOnStoppingReplicas(
 }
 
 /**
- * Sets up a leader that will lose the replicas that elected it. The replicas in `gone` are about to stop for good. This
- * function elects one of the other replicas, usually with promises from the replicas in `gone`.
+ * Prepares a test in which the leader outlives its voters. The replicas in `gone` are about to stop for good. Before
+ * they do, this function elects a surviving replica as leader, usually with their promises.
  */
 export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]): void {
   const { walk, replicas } = logWalk;

@@ -324,11 +324,11 @@ const quiescenceDurationMs = 250;
 const quiescenceCheckIntervalMs = 50;
 
 /**
- * Heals the network and runs until all nodes are quiescent. Returns null on success. On a timeout, returns a
- * description of the unfinished work.
+ * Heals the network, starts the nodes that are down, and runs until all nodes are quiescent. On a timeout, returns a
+ * description of the unfinished work. Returns null on success, and also if a safety violation ends the walk first.
  *
  * @param ask Sends more client requests at the start.
- * @param gone The nodes that stay down.
+ * @param gone The nodes to stop for good. They are not started again.
  * @param lacks Reports any other unfinished work. The run continues until `lacks` returns null.
  */
 function runUntilQuiescent(

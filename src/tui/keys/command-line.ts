@@ -357,9 +357,9 @@ function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedComm
   const limit = 'only scenarios understand the word "written". Leave that word out';
   const command = parseProcessCommand(words, ['kill', 'stop', 'pause', 'resume', 'restart', 'wipe'], limit);
   if (command === null) return null;
-  // "crash" can also plan a crash for later, as in "crash a2 torn accept". If the arguments are invalid, return null so
-  // that the parser of planned crashes reports the error: its message lists the valid crash points. The exception is
-  // "crash a2 written", a scenario-only command, which we reject below.
+  // A mistyped "crash" may have been meant as a planned crash, such as "crash a2 torn accept". So we leave it to the
+  // parser of planned crashes, whose error message lists the valid crash points. "crash a2 written" is not mistyped: it
+  // works only in scenarios, and the next line tells the user so.
   if (!command.ok && words[0] === 'crash' && words[2] !== 'written') return null;
   if (!command.ok) return requestRejected(asSentence(command.reason));
   const { action, name } = command.value;

@@ -14,14 +14,14 @@ import {
 } from '../state/state.js';
 import { ask, type KeySection, mayControl, type Permission } from './key-row.js';
 
-// The commands below each send a request about one node. Once the request is accepted, the footer shows the command's
-// `doneText`.
-
 /** Describes how to undo a stop or a kill: by restarting the node. */
 const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): UndoableChange => {
   const undoneText = `Undone: the ${how} of ${label}. The node restarts with the data on its disk.`;
   return { type: 'end', text: `the ${how} of ${label}`, undoneText, node };
 };
+
+// The commands below each send a request about one node. Once the request is accepted, the footer shows the command's
+// `doneText`.
 
 export const stopNode = (node: NodeView): ScreenCommand => ({
   type: 'request',

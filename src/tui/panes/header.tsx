@@ -220,7 +220,8 @@ const wideHeaderColumnsMin = 120;
 /** Returns 1 if the header needs a second row, because an important sentence does not fit into one. */
 export function extraHeaderRows(state: State, facts: RunFacts): 0 | 1 {
   const { text, isUrgent } = headerSentence(state, facts);
-  // On a narrow screen, every past event gets the second row. Otherwise the layout would jump from event to event.
+  // When the user steps through events on a narrow screen, some descriptions need two rows and others only one. We
+  // always reserve two, so that the panes below do not jump up and down.
   const isStepping = facts.viewedEvent !== null && state.columns < wideHeaderColumnsMin;
   return isStepping || ((isUrgent || facts.viewedEvent !== null) && widthOf(text) > state.columns - 1) ? 1 : 0;
 }

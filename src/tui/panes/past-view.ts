@@ -148,7 +148,8 @@ function describeMoment(place: ShownMoment, cluster: ClusterView, isPast: boolea
   if (record === null) {
     return { event, atMs: 0, nodeLabel: '', text: 'nothing has happened yet', hasNoLogLine: true, isPast };
   }
-  // `eventLog` ends at the event being viewed, so its last lines describe that event.
+  // Take the lines that this event added to the event log. They begin at `firstLineId`, and go to the end of
+  // `eventLog`.
   const lines = eventLog.lines.slice(Math.min(eventLog.lines.length, firstLineId - eventLog.dropped));
   const label = (node: NodeId): string => cluster.nodes.get(node)?.label ?? `n${node}`;
   const { atMs } = record;

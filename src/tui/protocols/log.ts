@@ -156,8 +156,8 @@ function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   }
   if (replica.state === 'scouting') return 'preparing';
   const isFetching = replica.isCatchingUp && slotsBehind(replica, logViewOf(facts)) > 0;
-  // An election countdown matters more than "catching up". The table replaces only the text "up" with a countdown, so
-  // return "up" while the election timer runs.
+  // While an election timer runs, the user should see its countdown rather than "catching up". We return "up" in that
+  // case, because `stateColumn` shows a countdown only for a node whose state is "up".
   return isFetching && electionWaits(node, facts).length === 0 ? 'catching up' : 'up';
 }
 

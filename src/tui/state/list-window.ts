@@ -53,9 +53,9 @@ export class ListWindow<Item extends { readonly id: number }> {
   /** Matching items that are too old to be in the list. A background search of the whole run finds them. */
   #older: readonly Item[] | null = null;
   /**
-   * Matching items that were still in the list when the background search began, but have been dropped since. Neither
-   * the search nor the list has them, so we keep them here. From oldest to newest, the window shows `#older`, `#aged`
-   * and `#matching`.
+   * Matching items that fill the gap between `#older` and `#matching`. For example, the list holds items 100 to 200
+   * when the background search begins, so that search covers items 0 to 99. Later, the list drops items 100 to 120. We
+   * keep the matches among them here.
    */
   #aged: Item[] = [];
   #key = '';
@@ -189,8 +189,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   findNext(hits: (item: Item) => boolean, direction: Direction): boolean {
     const items = this.#paused?.items ?? this.#all;
     const start = (this.#paused?.pageEnd ?? items.length) - 1;
-    // The search normally skips the last visible item. But if the user has not scrolled yet, an upward search includes
-    // that item.
+    // Start one item past the last visible one, which may be the previous match. If the user has not scrolled or
+    // searched yet, there is no previous match, so an upward search starts at the last visible item itself.
     let index = this.#paused === null && direction === -1 ? start : start + direction;
     while (index >= 0 && index < items.length) {
       const item = items[index];

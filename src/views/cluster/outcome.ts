@@ -107,9 +107,8 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   const { cluster } = run;
   const { orderedLineCount, submittedCount, unsubmittedCount } = learnedViewOf(run);
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
-  // Warn if one more acceptor losing its data could cause a split brain. An acceptor that loses its data forgets that
-  // the cluster exists. If enough acceptors forget to make up a quorum, they can form a second cluster and decide other
-  // values.
+  // This warning appears when no further acceptor can safely lose its data. An acceptor without data does not know that
+  // the cluster exists. A quorum of such acceptors could form a second cluster and decide other values (split brain).
   const noSpare = cluster.preset?.storage === 'disk' ? "don't erase acceptor disks" : "don't restart any acceptor";
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),

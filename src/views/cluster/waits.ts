@@ -50,9 +50,9 @@ const isSameTimer = (one: Timer, other: Timer): boolean =>
   one === other || (one.type === other.type && JSON.stringify(one) === JSON.stringify(other));
 
 /**
- * Whether this is a periodic resend timer. When the timer fires, the node resends only messages that have been
- * unanswered for a full period. So a message sent just after one firing is too young at the next, and is resent at the
- * one after that. Its countdown must allow for up to two periods.
+ * Whether this is a periodic resend timer. Such a timer resends only messages that have been unanswered for a full
+ * period, so a message can wait up to two periods. For example, the timer fires at 1 s, 2 s and 3 s. A message sent at
+ * 1.1 s is resent at 3 s. The countdown on the screen must allow for that.
  */
 const isTick = ({ type }: Timer): boolean =>
   type === 'operation-retry' || type === 'commander-resend' || type === 'submit-resend';

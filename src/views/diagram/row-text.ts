@@ -172,10 +172,11 @@ function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagr
 }
 
 /**
- * `told` holds the phrases that describe a diagram row. This function puts phrases for the sent messages in front of
- * them, such as "promises 1.r0".
+ * Extends the description of a diagram row with what the node sent, such as "promises 1.r0".
  *
- * If the row already reports something important (`isNews`), only replies to clients get a phrase, and it goes last.
+ * @param told The description so far, as a list of phrases.
+ * @param isNews Whether `told` already reports something important. If true, we mention only the replies to clients,
+ *   after `told`. If false, we mention all messages except routine ones, before `told`.
  */
 function addSentMessages(
   messages: readonly MessageView[],

@@ -69,9 +69,9 @@ export class LearnedValuesFold implements LearnedValuesView {
   constructor(
     { clients, trace = 'steps' }: Pick<Preset, 'clients' | 'trace'>,
     /**
-     * Whether a client may exit on its own after sending its last value, as students' programs do. If false, we stop
-     * expecting a client's unacknowledged values to be learned when the client exits. If true, we still expect them
-     * after the client exits on its own.
+     * Normally, when a client exits, its unacknowledged values no longer have to be learned. But a student's client may
+     * exit on its own right after sending its last value. Pass true for such clients: their values must then still be
+     * learned after such an exit.
      */
     private readonly mayEnd = false,
   ) {

@@ -36,9 +36,8 @@ export class MessageIndex<Message extends IndexedMessage> {
     const first = firstIdByStep.get(key.step);
     // Store the id of each step's first message. If the trace contains the same step twice, the later copy wins.
     //
-    // We recognise a second copy by its high ids. The messages of one step have consecutive ids, so within one copy, a
-    // message is at most `key.part` ids after the first. (It can be fewer: the list omits messages that a node sends to
-    // itself.)
+    // `key.part` numbers the messages of a step from 0. If part 0 has id 50, then part 3 has id 53, or less if the list
+    // omits messages that the node sent to itself. So a part 3 with an id above 53 belongs to a second copy.
     if (first === undefined || id - first > key.part) firstIdByStep.set(key.step, id);
   }
 

@@ -35,8 +35,8 @@ export type TrafficView = {
   /** Returns the message count and response times. Measured only if users' own programs run as the nodes; else null. */
   cost(): RunCost | null;
   /**
-   * False if the screen should warn "no faults or delays so far". That is the case when users' own programs run as the
-   * nodes, and no fault has been injected yet. Other runs never get the warning, so for them this field is always true.
+   * Whether a fault has been injected so far. We track this only when users' own programs run as the nodes. In all
+   * other runs, the field is always true, which turns off the warning "no faults or delays so far".
    */
   readonly hadFaults: boolean;
 };

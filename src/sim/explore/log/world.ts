@@ -325,9 +325,12 @@ function createOutcomeCache(replicas: ReplicaStates, logEnvelopes: LogEnvelopes)
       return number;
     },
     /**
-     * Takes the state id of a replica (`state`), and returns its state id after dropping the replies that replica
-     * `asker` has stopped waiting for. `number` tells us what `asker` is doing: it is the result of `leadershipIdOf`
-     * for `asker`.
+     * Drops the replies that are no longer needed. For example, r1 has sent a promise to r0, but r0 is already leader.
+     * A reply in flight is part of its sender's state, so this method returns the sender's new state id.
+     *
+     * @param state The state id of the sender (r1).
+     * @param asker The receiver (r0).
+     * @param number The receiver's `leadershipIdOf`, which determines the replies that it still waits for.
      */
     withoutUnusedReplies(state: number, asker: number, number: number): number {
       const key = (state * 8 + asker) * logEnvelopesMax + number;

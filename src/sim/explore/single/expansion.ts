@@ -65,12 +65,13 @@ export function createExpansion(options: ExpansionOptions) {
   const { next, applyStep, resetToCurrentState, visitSuccessor } = draft;
 
   /**
-   * Explores three ways to deliver a message to the proposer or learner `to`: the message arrives normally, it arrives
-   * and a duplicate stays in flight, or it arrives and the receiver then crashes.
+   * Explores the ways to deliver a message to the proposer or learner `to`. As far as the bounds allow, the message
+   * arrives normally, or it arrives and a duplicate stays in flight, or it arrives and the receiver then crashes.
    *
-   * - `parcel`: the id of the message's envelope.
-   * - `holder`: the index in the state vector where the message is stored while it is in flight.
-   * - `without`: the value to write at that index in order to remove the message.
+   * @param parcel The id of the message's envelope.
+   * @param place The sender's index among the acceptors, or `missingAcceptorIndex` if the sender is not an acceptor.
+   * @param holder The index of the entry in the state vector that contains the message.
+   * @param without The value of that entry once the message is removed.
    */
   const receive = (to: NodeId, parcel: number, place: number, holder: number, without: number): void => {
     const seat = seatPlaces.get(to);

@@ -1,11 +1,10 @@
 /**
  * The model checker's steps for acceptors.
  *
- * What an acceptor can do next depends only on its state and on the messages in flight to and from it. The type
- * `AcceptorWithLinks` bundles these, and variable names call one such bundle a "column". We compute the possible steps
- * once for each bundle and cache them.
+ * An `AcceptorWithLinks` ("column" in variable names) is an acceptor's state plus the messages in flight to and from
+ * that acceptor. For example, a promise stays there until the proposer receives it.
  *
- * A promise or vote stays in its sender's bundle until a proposer or learner receives it.
+ * The acceptor's possible steps depend on nothing else, so we compute them once per `AcceptorWithLinks` and cache them.
  */
 import type { SingleDecreeBounds } from './bounds.js';
 import {

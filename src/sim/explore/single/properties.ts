@@ -273,9 +273,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
         .filter(isBallotBelow(proposal.ballot));
       const isSafe = (ballot: Ballot): boolean =>
         acceptors.filter((acceptor) => allowsValue(acceptor, ballot, proposal.value)).length >= phase1;
-      // The proposal is safe if no other value can be chosen in any lower ballot. `isSafe` checks this for each lower
-      // ballot that has a vote. For the ballots without a vote, it is enough that a quorum has promised the proposal's
-      // ballot: those acceptors will never vote in a lower ballot, so nothing can be chosen there.
+      // `lower` lists only the ballots in which some acceptor has voted. To cover all other lower ballots, we check
+      // that a quorum has promised the proposal's ballot. That quorum will never vote in a lower ballot.
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);

@@ -291,8 +291,8 @@ function drawHealthyNodes({
     const isServed =
       canFormQuorums(world, serving, (other) => healthyNodes.has(other)) &&
       nodes.some(canShareMembership(healthyNodes, progress));
-    // We also put the node back if a client is going to add it as a member. A node that is down or isolated cannot
-    // join, so that client would wait forever.
+    // If a client is going to add `node` as a member, `node` must stay healthy. A node that is down or isolated cannot
+    // join, so the client would wait forever.
     const canGoOn = isServed && !operations.some((text) => addsMember(text, node));
     if (!canGoOn) healthyNodes.add(node);
   }

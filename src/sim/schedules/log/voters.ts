@@ -30,9 +30,10 @@ export function findVoterWithoutLeader(
 }
 
 /**
- * Returns the newest configuration, and the older ones that are still in use. An older configuration is in use while
- * some member of the newest one has yet to apply a slot that the older one governs. Members that have lost their disks
- * do not count.
+ * Returns the newest configuration, and the older ones that are still in use.
+ *
+ * For example, an old configuration covers slots 0 to 9. It stays in use until every current member has applied slot 9.
+ * The current members are those of the newest configuration, except any that have lost their disks.
  */
 export function configurationsInUse(world: World, progress: LogProgress): readonly MemberConfiguration[] {
   const { configurations } = progress;
