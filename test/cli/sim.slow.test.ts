@@ -107,7 +107,7 @@ describe('one seed', () => {
 
   test('shows its progress, and ctrl-c interrupts it', async () => {
     const file = operationsOf(5_000);
-    const terminal = openInShell(`trap : INT; PAXOS_TUI sim ${file}; echo code $?; read _`, { columns: 90, rows: 10 });
+    const terminal = openInShell(`trap : INT; PAXOS_TUI sim ${file}; echo code $?; read _`, { columns: 90, rows: 24 });
     await terminal.until(/[\d,]+ records, at [\d.]+ s of simulated time/);
     terminal.press('\u0003');
     await terminal.until(/code 130/);
@@ -154,7 +154,7 @@ describe('many seeds', () => {
     const many = await run('sim', 'multicast', '--seeds', `${first}..12`, ...wrong);
     expect(many.code).toBe(3);
     const [, seed = '', why = '', shown = ''] =
-      /^seed (\d+) FAILED\n {2}.* still to be submitted; .*\n {2}why: (.*)\n {2}see it: paxos-tui (.*)\n$/.exec(
+      /^seed (\d+) FAILED\n {2}.* still to be submitted\. .*\n {2}why: (.*)\n {2}see it: paxos-tui (.*)\n$/.exec(
         many.stdout,
       ) ?? [];
     expect(shown).toBe(`sim multicast --seed ${seed} --swarm ${wrong.join(' ')}`);
@@ -176,7 +176,7 @@ describe('many seeds', () => {
   });
 
   test('show their progress, and ctrl-c stops them with a report of the finished seeds', async () => {
-    const terminal = openProgram(['sim', 'run3', '--seeds', '1..1000000'], { columns: 90, rows: 10 });
+    const terminal = openProgram(['sim', 'run3', '--seeds', '1..1000000'], { columns: 90, rows: 24 });
     await terminal.until(/\] [1-9]\d* of 1,000,000 seeds, [\d,]+ s left/);
     terminal.press('\u0003');
     expect(await terminal.exited).toBe(130);
@@ -238,7 +238,7 @@ describe('seeds on many machines', () => {
 
   test('an interrupted run resumes from its report, and runs no seed again', async () => {
     const words = ['sim', 'run3', '--cores', '1', '--repeat-every', '0', '--report', file('on.json')];
-    const terminal = openProgram([...words, '--seeds', '1..100000'], { columns: 90, rows: 10 });
+    const terminal = openProgram([...words, '--seeds', '1..100000'], { columns: 90, rows: 24 });
     await terminal.until(/\] [1-9]\d* of 100,000 seeds/);
     terminal.press('\u0003');
     expect(await terminal.exited).toBe(130);
