@@ -4,11 +4,20 @@
  * unchanged; test/tui/changed-packages.test.ts checks that both draw the same.
  *
  * Each time below is CPU time, in a terminal of 120x36 on two cores: the difference between the medians of builds with
- * and without that one patch. With all patches, the first screen takes 210 ms. A patch must save at least 5 ms.
+ * and without that one patch. A patch must save at least 5 ms.
  */
 import { readFile } from 'node:fs/promises';
 
 const forgetTexts = 'if (cache.size >= 4_096) cache.clear();\n';
+
+/**
+ * Saves 20 ms of the first screen. Three packages create an `Intl.Segmenter` when they load, and the first of them
+ * loads the Unicode tables. Our segmenter loads these tables only if a text needs them.
+ */
+const useOurSegmenter = [
+  /^(const \w+ = )new Intl\.Segmenter\(.*\);$/m,
+  `import { graphemes } from ${JSON.stringify(`${import.meta.dirname}/src/tui/terminal/graphemes.ts`)};\n$1graphemes;`,
+];
 
 /** By file: the text to replace, and its replacement. */
 const changes = {
@@ -58,7 +67,10 @@ const changes = {
       'caches = caches.styledChars.size < 1_024 ? caches : (caches = new OutputCaches());\n    constructor',
     ],
   ],
+  '@alcalzone/ansi-tokenize/build/tokenize.js': [useOurSegmenter],
+  'slice-ansi/tokenize-ansi.js': [useOurSegmenter],
   'string-width/index.js': [
+    useOurSegmenter,
     // Saves 20 ms of the first screen: the table of emoji is loaded at its first use.
     ['= /^\\p{RGI_Emoji}$/v', '= { test: (text) => /^\\p{RGI_Emoji}$/v.test(text) }'],
     // Saves 70 ms of the first screen: our lines, arrows and marks take one column, so they join the ASCII fast path.

@@ -1,6 +1,6 @@
 /** LightSegmenter, which splits text into graphemes and skips Intl.Segmenter for simple text. */
 import { expect, test } from 'vitest';
-import { LightSegmenter } from '../../src/tui/terminal/width.js';
+import { LightSegmenter } from '../../src/tui/terminal/graphemes.js';
 
 const graphemes = new LightSegmenter();
 const lone = [

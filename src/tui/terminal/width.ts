@@ -1,6 +1,7 @@
 /** Cuts, pads and wraps text by its display width, so that no row is wider than the screen. */
 import stringWidth from 'string-width';
 import { printable } from '../../views/words/printable.js';
+import { graphemes } from './graphemes.js';
 
 const asciiPattern = /^[\x20-\x7e]*$/;
 
@@ -117,45 +118,4 @@ function wrapBlock(lines: readonly string[], width: number): readonly string[] {
     const pieces = wrapText(line.trimStart(), width - hang);
     return pieces.map((piece, index) => ' '.repeat(index === 0 ? indent : hang) + piece);
   });
-}
-
-// Splits text into graphemes, which are the characters that a reader sees. `Intl.Segmenter` is slow to load and to use,
-// so most text on the screen is split without it.
-
-type Grapheme = { readonly segment: string; readonly index: number };
-type Graphemes = Iterable<Grapheme> & { containing(index: number): Grapheme | undefined };
-
-/**
- * Matches text in which each UTF-16 code unit is a whole grapheme. U+E000 is included because live-panes.tsx uses it as
- * a placeholder (`paintedRowsPlaceholder`).
- */
-const singleCodeUnitPattern = /^[\n\x1b\x20-\x7e\u00b7\u2013\u2026\u203a\u2190-\u21ff\u2500-\u25fc\u2715\ue000]*$/;
-
-let systemSegmenter: Intl.Segmenter | null = null;
-
-export class LightSegmenter {
-  segment(text: string): Graphemes {
-    if (singleCodeUnitPattern.test(text)) return new SingleCodeUnitText(text);
-    systemSegmenter ??= new Intl.Segmenter();
-    return systemSegmenter.segment(text);
-  }
-}
-
-export const graphemes = new LightSegmenter();
-
-class SingleCodeUnitText implements Graphemes {
-  readonly #text: string;
-
-  constructor(text: string) {
-    this.#text = text;
-  }
-
-  *[Symbol.iterator](): Generator<Grapheme> {
-    for (let index = 0; index < this.#text.length; index++) yield { segment: this.#text.charAt(index), index };
-  }
-
-  containing(index: number): Grapheme | undefined {
-    const segment = this.#text.charAt(index);
-    return segment === '' ? undefined : { segment, index };
-  }
 }
