@@ -57,7 +57,7 @@ test('an invalid list of members is reported without its raw text', () => {
 
 test.each([
   ['ok', null],
-  ['no: Ann is not open', 'there is no account named Ann'],
+  ['no: Ann is not open', 'Ann is not open'],
   ['not done: nobody would be left', 'the cluster would have no members left'],
 ])('the reason for a failure is taken from the result "%s"', (result, reason) => {
   expect(failureReason(result)).toBe(reason);

@@ -73,8 +73,6 @@ const appResults: readonly Rewording[] = [
   [/^no: a value has at most (\d+) characters$/, 'no: the value would be too long; the limit is $1 characters'],
   [/^no: an account's name has at most (\d+) characters$/, 'no: the account name is longer than $1 characters'],
   [/^no: it has no value$/, 'no: this key does not exist'],
-  [/^no: (\S+|".*") is not open$/, 'no: there is no account named $1'],
-  [/^no: (\S+|".*") is open already$/, 'no: an account named $1 already exists'],
   [/^no: the value is (\S+|".*")$/, 'no: the stored value is $1, not the expected value'],
   [/^no: nothing was said$/, 'no: the chat message is empty'],
 ];
