@@ -72,7 +72,7 @@ export function createExpectation(): ExpectationFold {
 }
 
 /** The explanation of a failed expectation when nothing is known to block the cluster. */
-export const noReasonFoundText = 'nothing is known to block the cluster; it may just need more time';
+export const noReasonFoundText = 'paxos-tui cannot tell. If the run timed out, the cluster may just need more time';
 
 /**
  * Explains why the cluster did not finish its work. Returns null if the cluster did finish, or if there is nothing to

@@ -70,7 +70,7 @@ export function addAttachCommand(
     )
     .option(
       '--acceptors <number>',
-      'for nodes started with "paxos-tui course": give the same --acceptors as you gave them',
+      'number of acceptors; must match the number that you gave to "paxos-tui course"',
       wholeNumberParser(1, idsPerGroup - 1),
       3,
     )

@@ -42,7 +42,7 @@ test('a broken version is reported with the shortest scenario, which replays wit
     /^the property "promise-monotone" is VIOLATED: a\d restarted and forgot that it had promised ballot \d\.p\d\n/,
   );
   expect(stdout).toContain('the shortest run to this violation has 3 steps');
-  expect(stdout).toMatch(/^replaying that run gives this verdict: promise-monotone is violated: /m);
+  expect(stdout).toMatch(/^replaying that run gives this verdict:\n {2}promise-monotone is violated: /m);
   expect(stdout).toContain(`see that run: paxos-tui scenario ${file}\n`);
   const text = readFileSync(file, 'utf8');
   expect(text).toMatch(/^crash a\d$[\s\S]*^restart a\d$[\s\S]*^verdict$/m);
@@ -60,7 +60,7 @@ test('--log explores a replicated log, and its scenario replays with the same ou
   const words = ['explore', '--log', '--acceptors', '3', '--cores', '1'];
   const { code, stdout } = await run(...words, '--quirk', 'proposes-over-reports', '--out', file);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/^replaying that run gives this verdict: .* is violated: /m);
+  expect(stdout).toMatch(/^replaying that run gives this verdict:\n {2}.* is violated: /m);
   expect(stdout).toContain('bounds: 3 replicas, of which 2 may become leader. ');
   expect(stdout).toMatch(/Each run is limited to 1 slot\b/);
   const replayed = await run('scenario', file);

@@ -40,12 +40,13 @@ function failure(state: Verdict['state'], outcome: 'held' | 'failed', otherHash:
 describe('the progress line', () => {
   test('shows seeds, time left, rates, events and coverage goals', () => {
     expect(seedsProgressText(half, 10_000, 50_000)).toBe(
-      '[######------] 5,000 of 10,000 seeds, 50 s left, 100 seeds/s, 12,345,678 events, 246,914/s, 2 of 26 goals',
+      '[######------] 5,000 of 10,000 seeds, 50 s left, 100 seeds/s, 12,345,678 events, ' +
+        '246,914 events/s, 2 of 26 coverage goals reached',
     );
   });
 
   test('counts only the goals of this run', () => {
-    expect(seedsProgressText(half, 10_000, 50_000, ['another goal'])).toContain(', 0 of 1 goals');
+    expect(seedsProgressText(half, 10_000, 50_000, ['another goal'])).toContain(', 0 of 1 coverage goals');
   });
 
   test('shows failures near the start, where a narrow terminal does not cut them off', () => {
@@ -71,7 +72,7 @@ describe('the progress line', () => {
     for (nowMs = 0; nowMs < 25_000; nowMs += 500) progress.show(half);
     progress.clear();
     expect(lines).toHaveLength(2);
-    expect(lines[0]).toMatch(/^\[######------\] 5,000 .* goals\n$/);
+    expect(lines[0]).toMatch(/^\[######------\] 5,000 .* goals reached\n$/);
   });
 });
 

@@ -29,7 +29,10 @@ test('--shrink prints the size before and after, then a scenario with its verdic
   const { code, stdout } = await shrunk({});
   expect(code).toBe(1);
   const [headline = '', blank, ...scenario] = stdout.split('\n');
-  const sizes = /^seed 1: agreement violated; (3,\d{3} events on 8 nodes) -> (\d+ events on \d nodes)$/.exec(headline);
+  const sizes =
+    /^seed 1: agreement violated; run shortened from (3,\d{3} events on 8 nodes) to (\d+ events on \d nodes)$/.exec(
+      headline,
+    );
   expect(blank).toBe('');
   expect(scenario[0]).toBe(
     '# agreement is violated: two values are decided in one Paxos instance (decree 0): y and x.',

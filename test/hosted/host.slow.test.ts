@@ -126,7 +126,7 @@ test.concurrent('clients wait until a program that was started again has answere
 
 test.concurrent('a program that crashes by itself fails the expectation', async () => {
   const { code, stdout } = await host('misfit.mjs', 'echo', '--node-count', '1', '--', 'breaks-down');
-  expect(stdout).toMatch(/does not hold: n0 ended by itself: exit 1: RangeError: no such slot; 3 of \d+ requests/);
+  expect(stdout).toMatch(/does not hold: n0 ended by itself \(exit 1: RangeError: no such slot\); 3 of \d+ requests/);
   expect(code).toBe(3);
 });
 

@@ -91,7 +91,7 @@ describe.concurrent('incorrect programs are caught, and the violation is explain
     [
       'transactions.mjs',
       '-w txn-list-append --node-count 2 -- split',
-      /read-uncommitted: transactions T1 and T2 disagree about item \d+ of the list/,
+      /read-uncommitted: transactions T1 and T2 read conflicting lists from key \d+\. At position \d+/,
     ],
     [
       'transactions.mjs',

@@ -104,9 +104,9 @@ export class KafkaChecker implements WorkloadChecker {
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
     const who =
       one === other
-        ? `${one} first said that this position holds ${before}, and later that it holds ${now}`
-        : `${one} said that this position holds ${before}, but ${other} said that it holds ${now}`;
-    const text = `in log "${key}", two entries share position ${seen.offset}: ${who}`;
+        ? `${one} first reported the value ${before} there, and later the value ${now}`
+        : `${one} reported the value ${before} there, but ${other} reported the value ${now}`;
+    const text = `in log "${key}", two entries share position ${seen.offset}. Node ${who}`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }
 
@@ -213,7 +213,7 @@ export class KafkaChecker implements WorkloadChecker {
     const [who, where] = [this.#label(client), this.#label(node)];
     switch (request.type) {
       case 'send':
-        return `${where} confirms that it stored ${who}'s message ${message} at position ${answer.offset}`;
+        return `${where} confirms that it stored the value ${message} from ${who} at position ${answer.offset}`;
       case 'poll':
         return (
           `${who} reads log "${key}", starting at position ${part(request.offsets)}. ` +

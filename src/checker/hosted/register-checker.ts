@@ -157,7 +157,7 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     const done = contrary.writtenValue === null ? 'read' : 'finished writing';
     const already = `${label(contrary.operation.client)} had already ${done}`;
     return culprit.failedCasExpected === null
-      ? `${what}. That result is out of date: ${already} the newer value ${value}`
+      ? `${what}. That result is out of date: ${already} the ${seen === null ? '' : 'newer '}value ${value}`
       : `${what}. That result is wrong: ${already} the value ${value}`;
   }
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
@@ -180,7 +180,7 @@ function describeAccess(access: Access, label: NodeLabel): string {
   if (outcomeOf(operation) === 'open') return `${who} ${describeAttempt(access)}, and never gets an answer ${since}`;
   if (writtenValue !== null) return `${who} ${describeAttempt(access)}, and succeeds ${since}`;
   if (failedCasExpected !== null)
-    return `${who}'s compare-and-set expects the value ${valueText(failedCasExpected)}, and fails ${since}`;
+    return `${who}'s compare-and-set fails: it does not find the value ${valueText(failedCasExpected)} ${since}`;
   return `${who} reads ${valueText(observedValue)} ${since}`;
 }
 

@@ -304,13 +304,14 @@ export class TransactionChecker implements WorkloadChecker {
 
   /** Describes the steps of a transaction on these keys. */
   #describe({ client, node, steps, outcome }: Transaction, keys: ReadonlySet<KeyHistory>): string {
-    const told = steps.flatMap(({ isWrite, key, value }) => {
+    const told = steps.flatMap(({ isWrite, key, value }, place) => {
       const shown = value === null ? 'nothing' : shortenedText(value);
       if (!keys.has(key)) return [];
       if (isWrite) return `${this.hasLists ? 'appends' : 'writes'} ${shown} to key ${key.name}`;
-      return `reads key ${key.name} and gets ${this.#readResultText(value)}`;
+      const isRepeated = steps.slice(0, place).some((earlier) => earlier.key === key && !earlier.isWrite);
+      return `reads key ${key.name}${isRepeated ? ' again' : ''} and gets ${this.#readResultText(value)}`;
     });
-    const result = { done: 'acknowledged', failed: 'aborted', open: 'never answered' }[outcome];
+    const result = { done: 'reported as committed', failed: 'aborted', open: 'never answered' }[outcome];
     const route = `from ${this.violations.label(client)} to ${this.violations.label(node)}`;
     return `(sent ${route}) ${told.join(', then ')}; the transaction is ${result}`;
   }
@@ -533,8 +534,8 @@ export class TransactionChecker implements WorkloadChecker {
     const place = key.order.findIndex(({ element }, index) => element !== elements[index]);
     const first = key.order[place];
     const what =
-      `transactions T1 and T2 disagree about item ${place + 1} of the list at key ${key.name}. ` +
-      `T1 read ${first?.element} there, but T2 read ${elements[place]}`;
+      `transactions T1 and T2 read conflicting lists from key ${key.name}. ` +
+      `At position ${place + 1}, T1's list has the value ${first?.element}, but T2's has the value ${elements[place]}`;
     // If the two reads disagree on the order of committed appends, even `read-uncommitted` is violated. Otherwise they
     // disagree about an uncommitted append. Reading such an append is forbidden from `read-committed` upward.
     report(isCommitted ? 'read-uncommitted' : 'read-committed', key, what, first?.reader ?? reader, reader);

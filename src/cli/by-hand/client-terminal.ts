@@ -135,14 +135,12 @@ function executeLine(line: string, client: StandaloneClient, names: Set<string>)
 }
 
 function formatAnsweredRequest(
-  { requestNumber, operation, result, replica, latencyMs }: AnsweredRequest,
+  { operation, result, replica, latencyMs }: AnsweredRequest,
   dim: (text: string) => string,
 ): string {
   const shown = operation.length > 30 ? `${operation.slice(0, 29)}…` : operation;
-  const by = replica === null ? '' : `, replica ${replica}`;
-  const complete = dim(
-    `   #${requestNumber} ${printable(shown)}: answered after ${Math.max(1, Math.round(latencyMs))} ms${by}`,
-  );
+  const who = replica === null ? 'the cluster' : `replica ${replica}`;
+  const complete = dim(`   (${who} answered "${printable(shown)}" in ${Math.max(1, Math.round(latencyMs))} ms)`);
   return `${printable(plainResult(result).replaceAll('\t', '    '))}${complete}`;
 }
 

@@ -80,7 +80,7 @@ const courseFlags = {
   ttl: {
     environmentVariable: 'PAXOS_TTL',
     placeholder: 'N',
-    about: 'multicast TTL: 0 for this machine, 1 for the local network (default: 0 on the interface 127.0.0.1, else 1)',
+    about: 'multicast TTL: 0 stays on this machine, 1 reaches the local network (default: 1, but 0 on loopback)',
     expected: 'a whole number from 0 to 255',
     isValid: isWholeNumber(0, 255),
   },

@@ -29,7 +29,7 @@ Grading single programs (-w):
 Each submission is one program, which is started once per node (see
 "paxos-tui host --help"). Use -w to choose the workload: the kind of requests
 that clients send. List the program files on the command line. If you list
-folders instead, --bin names the program in each folder.
+folders instead, use --bin to say which file to run in each folder.
 
 The test "calm" injects no faults. Each other test injects one kind of fault:
 
@@ -41,7 +41,7 @@ Reading the table of results:
             example, values were not learned or requests not answered in time
   WRONG     safety was violated; for example, learners disagree on the order,
             or a learner learned the same value twice
-  too busy  no verdict: the test did not pass, but other software was
+  too busy  the result does not count, because other software was
             slowing this machine down
 
 Examples:

@@ -158,7 +158,7 @@ export function addHostCommand(
     )
     .option(
       '--nemesis-interval <seconds>',
-      'average length of each fault, and of the time between two faults',
+      'how long a fault lasts, on average. The break between two faults has the same average length',
       parseSeconds,
       10,
     )
@@ -215,7 +215,7 @@ export function addHostCommand(
       new Option(
         '--acceptors <n>',
         'with --course: how many acceptors to start. ' +
-          'If your cluster does not have three acceptors, add the total after a slash, as in 4/5',
+          'For example, 2 starts two out of three acceptors, and 4/5 starts four out of five',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),

@@ -28,7 +28,7 @@ Exit codes:
 export function addNodeCommand(program: Command, setExitCode: (code: number) => void): void {
   program
     .command('node')
-    .description('run one replica as a program that "paxos-tui host" can test')
+    .description('run one built-in replica, to be tested by "paxos-tui host"')
     .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
     .option(
       '--script <file>',

@@ -135,7 +135,7 @@ async function search(
     if (signal !== 'SIGPIPE') printNotice(`no violation so far: ${tried}`);
     return reportInterruption(signal);
   }
-  const text = `no schedule (order of messages and faults) violated a property: ${tried}\n`;
+  const text = `no property was violated: ${tried}\neach schedule is one order of messages and faults\n`;
   process.stdout.write(options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount }) : text);
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;

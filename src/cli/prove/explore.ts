@@ -117,7 +117,8 @@ function violationLines(
   return [
     ...findings.map(({ property, text }) => `the property "${property}" is VIOLATED: ${text}`),
     `the shortest run to this violation has ${formatQuantity(depth, 'step')}; the search checked ${size}`,
-    ...verdict.map((line) => `replaying that run gives this verdict: ${line}`),
+    ...(verdict.length === 0 ? [] : ['replaying that run gives this verdict:']),
+    ...verdict.map((line) => `  ${line}`),
     ...(writtenTo === null ? [] : [`see that run: paxos-tui ${shellQuoted(['scenario', writtenTo])}`]),
   ];
 }

@@ -33,8 +33,8 @@ Examples:
   paxos-tui sim run2 --seeds 1..99 --quirk skips-prepare
                                        find a seed that exposes this bug
   paxos-tui sim run2 --seed 1 --swarm --quirk skips-prepare --shrink
-                                       run with this bug, then remove all steps
-                                       that the failure does not need
+                                       run with this bug, then shorten the run
+                                       to the steps that cause the failure
   paxos-tui sim replicas --set nodes.replicas=5 --seeds 1..1000 --strokes
                                        test five replicas with random steps;
                                        often several replicas lead at once
@@ -178,8 +178,8 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
-      'with --seeds: by default, each seed is simulated twice, to check that both runs are the same. ' +
-        'Use 10 to repeat only every tenth seed, or 0 to turn the check off',
+      'with --seeds: simulate every n-th seed twice, to check that both runs are the same. ' +
+        '0 turns the check off (default: 1, every seed)',
       wholeNumberParser(0, 999_999),
     )
     .option('--cores <n>', 'with --seeds: number of cores to use (default: all)', wholeNumberParser(1, 999_999))
@@ -258,7 +258,7 @@ Examples:
 
 Exit codes:
   0  the list was printed, or the run was shown in the dashboard
-  1  the printed run violates a property, as every run in the gallery does
+  1  a run was printed as text; every run in the gallery violates a property
   2  bad usage
 `;
 
@@ -290,8 +290,8 @@ there. To see it find a bug, choose a broken version of Paxos with --quirk.
 The size of the search:
   The number of states grows very fast with more proposers, rounds (ballots per
   proposer), learners, crashes or duplicates. To limit the search, set
-  --states-max. While the search runs, "depth" shows the number of steps in the
-  runs that it is trying.
+  --states-max. In the progress line, "depth" is the number of steps from the
+  start to the states that are being checked.
 
 General options that also apply:
   --json  print one object: how the search ended, its bounds and counts, and the
@@ -303,16 +303,16 @@ What is explored for single-decree Paxos (the nodes agree on one value):
   - Messages may arrive in any order, or get lost.
   - A node that crashes restarts from its disk at once. It may also crash
     between saving to its disk and sending its messages.
-  - States that differ only in the names of acceptors count once (symmetry
-    reduction).
+  - If two states differ only in the names of the acceptors, only one of them is
+    explored (symmetry reduction).
 
 What is explored with --log:
   - The nodes are replicas of a log. --acceptors sets the number of replicas.
-  - Some replicas are proposers: they try to become leader. --proposers sets how
-    many. Each proposer has one client.
+  - Only some replicas try to become leader. Set their number with --proposers.
+    Each of these proposers has one client.
   - A proposer's message may arrive late, several times, or never.
   - To keep the search small, the promises or votes of a quorum arrive together.
-  - A rejection arrives immediately or never.
+  - A rejection is never delayed: it either arrives at once or is lost.
   - A replica that asks for missed decisions (--catch-up) gets them at once.
   - There are no periodic heartbeats. A leader sends a heartbeat only when it
     has a decided slot to announce.
@@ -370,8 +370,8 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--loss',
-      'rarely needed, because the search covers lost messages anyway. ' +
-        'This option adds steps that drop a message. The search gets slower, and the verdict stays the same',
+      'add steps that drop a message. This slows the search and does not change the verdict, ' +
+        'because the search already tries runs in which a message never arrives',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(

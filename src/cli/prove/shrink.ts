@@ -85,7 +85,7 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
 }
 
 const headlineOf = (seed: number, { property, before, after }: ShrunkSeed): string =>
-  `seed ${seed}: ${property} violated; ${runSizeText(before)} -> ${runSizeText(after)}`;
+  `seed ${seed}: ${property} violated; run shortened from ${runSizeText(before)} to ${runSizeText(after)}`;
 
 const runSizeText = ({ events, nodes }: ShrunkSeed['before']): string =>
   `${formatThousands(events)} ${events === 1 ? 'event' : 'events'} on ${formatQuantity(nodes, 'node')}`;

@@ -48,11 +48,11 @@ Checking the output of your own Paxos (--course):
 
   Without a quorum of acceptors, Paxos must not decide anything. So if too few
   acceptors ran (see --acceptors), paxos-tui expects the learners' files to be
-  empty. Check 3 then fails, which is correct.
+  empty. With empty files the third check fails, but the exit code is still 0.
 
 Exit codes:
   0  every property holds
-  1  a property is violated, or a check of --course failed unexpectedly
+  1  a property is violated, or (with --course) the learners' files are wrong
   2  bad usage or input
   4  the verdict is unknown, because events are missing from the recording
   5  a replay of the run differs from the recording, although the same version
@@ -61,8 +61,8 @@ Exit codes:
 
 const whyHelpText = `
 General options that also apply:
-  --json  print one JSON object: the votes behind each decision, or why nothing
-          was decided, and any violations
+  --json  print one JSON object with the votes behind each decision and any
+          violations. If nothing was decided, the object says why.
 
 Examples:
   paxos-tui sim run3 --seed 1 --record run3.ndjson
@@ -126,7 +126,7 @@ export function addRecordingCommands(
     .option(
       '--acceptors <n>',
       'with --course: how many acceptors were running (default: all). ' +
-        'If your cluster does not have three acceptors, add the total after a slash, as in 4/5',
+        'For example, 2 means two out of three acceptors, and 4/5 means four out of five',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

@@ -57,7 +57,7 @@ test.each<[string, readonly Exchange[], Events, RegExp]>([
     'a program exited unexpectedly',
     [[echo, answer]],
     [[1, { ...exit, expected: false }]],
-    /^n2 ended by itself: exit 1: IndexError; the only request was answered$/,
+    /^n2 ended by itself \(exit 1: IndexError\); the only request was answered$/,
   ],
   [
     'a node does not answer its final request',

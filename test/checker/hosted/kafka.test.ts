@@ -72,8 +72,8 @@ describe('wrong answers', () => {
   test.each<[readonly Exchange[], string]>([
     [
       [send(1, 5), send(2, 5)],
-      'unique-offsets: in log "k", two entries share position 5: ' +
-        'n1 said that this position holds 1, but n2 said that it holds 2',
+      'unique-offsets: in log "k", two entries share position 5. ' +
+        'Node n1 reported the value 1 there, but n2 reported the value 2',
     ],
     [
       [

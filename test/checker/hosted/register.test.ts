@@ -78,7 +78,7 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a read finds no value after a write',
       '1w3@1-2 3r3@3-4 2r-@5-6',
-      'c2 found no value at key k. That result is out of date: c1 had already finished writing the newer value 3',
+      'c2 found no value at key k. That result is out of date: c1 had already finished writing the value 3',
       2,
     ],
     [
