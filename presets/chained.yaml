@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: Replicas in a chain
-teaches: Replicas 0 and 1 cannot reach each other, only replica 2 reaches both; pre-votes keep them from replacing each other as leader.
+teaches: The link between replicas 0 and 1 is cut, but both still reach replica 2. Pre-votes prevent a fight over who leads.
 lesson: 24
 f: 1
 clients:

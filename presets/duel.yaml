@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: Two proposers in a duel
-teaches: Each new prepare makes the acceptors reject the rival's accept, again and again, until random waiting times end it.
+teaches: Each proposer's new ballot makes the acceptors reject its rival's proposal. Random waiting times end the duel.
 lesson: 4
 nodes: { proposers: 2, acceptors: 3, learners: 1 }
 clients:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: A node that joins under load
-teaches: A new replica joins and learns the log without a vote, until a command in the log makes it the fourth member.
+teaches: A new replica copies the log, but may not vote yet. Then a command in the log makes it the fourth member.
 lesson: 21
 nodes: { replicas: 3, joiners: 1 }
 clients:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: A minority of acceptors
-teaches: Three of five acceptors are down, so there is no quorum. Nothing is decided, and nothing wrong either.
+teaches: Three of five acceptors are down, so there is no quorum. Paxos stays safe, but it decides nothing.
 lesson: 5
 nodes: { proposers: 2, acceptors: 5, learners: 2 }
 clients:

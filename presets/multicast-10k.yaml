@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
-title: Ten thousand values a client
-teaches: Values that arrive together share a slot, and many slots are in flight, so a learner has all twenty thousand within seconds.
+title: Two clients, ten thousand values each
+teaches: Values that arrive together share a slot. The leader works on many slots at once, so the run takes only seconds.
 lesson: 35
 nodes: { proposers: 2, acceptors: 3, learners: 2 }
 values: 10000

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: A learner that comes late
-teaches: A learner that starts when the first client is done learns everything, from the first value on and in the same order.
+teaches: One learner starts late, after the first client has finished. It still learns all values, in the same order as the other learner.
 lesson: 32
 nodes: { proposers: 2, acceptors: 3, learners: 2 }
 values: 100

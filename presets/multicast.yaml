@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
-title: Two clients' values in one order over multicast
-teaches: Clients, proposers, acceptors and learners know only multicast groups, not each other, and both learners print the same lines.
+title: Ordering the values of two clients over multicast
+teaches: Nodes send to multicast groups, not to each other. The two learners print the same values in the same order.
 lesson: 30
 nodes: { proposers: 2, acceptors: 3, learners: 2 }
 values: 100

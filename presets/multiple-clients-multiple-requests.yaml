@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: Three clients, four messages each
-teaches: The messages of several clients interleave, but each client finds its own in the order it sent them.
+teaches: The log mixes the messages of all clients. Each client's messages stay in the order in which they were sent.
 lesson: 14
 f: 2
 log: { app: chat }

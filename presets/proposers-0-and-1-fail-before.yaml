@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: Replicas 0 and 1 fail before they propose
-teaches: Two of five die before they propose anything, one as leader and one when the next leader is chosen; three are enough.
+teaches: The leader dies, and a second replica dies during the next election. The other three replicas are still a quorum.
 lesson: 16
 f: 2
 log: { app: chat }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: Fourteen nodes, eleven keys, 121 requests
-teaches: Clients send eleven requests for each of eleven keys while messages are delayed and lost; the last read of each key is 77.
+teaches: The network delays and loses messages. Even so, the last read of each key returns 77, the last value written.
 lesson: 26
 nodes: { replicas: 14 }
 clients:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: Thirty clients at random intervals
-teaches: Thirty clients send twenty messages each; those that arrive together share a slot, and all replicas have the same order.
+teaches: Each client sends twenty messages. Messages that arrive together share a slot, and all replicas execute them in the same order.
 lesson: 20
 f: 2
 log: { app: chat }

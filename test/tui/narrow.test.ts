@@ -156,7 +156,7 @@ test.each([
 
 test('the header and the titles of panes end with whole words at 80x24', async () => {
   const feed = await feedAt('multicast', 12_000);
-  expect(screenOf(stateAt(80, 24), feed)[0]).toMatch(/ in one order over…$/);
+  expect(screenOf(stateAt(80, 24), feed)[0]).toMatch(/ of two clients over…$/);
   const state = press(stateAt(80, 24), factsOf(feed), '3', 'f', ...'accept', 'enter').state;
   for (let columns = 60; columns <= 80; columns++) {
     const title = screenOf({ ...state, columns }, feed).find((row) => row.includes('[Messages]'));

@@ -69,7 +69,7 @@ describe('the screen', () => {
   test('aligns the titles of a group, and draws a line in its heading', () => {
     const rows = draw(chooseNextSection(home, 1), 160, 47);
     const columnOf = (title: string) => rows.find((row) => row.includes(title))?.indexOf(title) ?? NaN;
-    expect(columnOf('Replica 0 fails after')).toBe(columnOf('A slot that was left out'));
+    expect(columnOf('Replica 0 fails after')).toBe(columnOf('A hole in the log'));
     expect(rows.join('\n')).toMatch(/─ atomic broadcast over multicast ─+ /);
   });
 
