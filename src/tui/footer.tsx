@@ -72,7 +72,7 @@ function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   const ofPage = state.overlay === null ? [] : bindings.filter(({ keys }) => keys.includes('esc'));
   const ofGuide = bindings.filter(({ scopes }) => scopes.includes('guide') || scopes.includes('evidence'));
   const ordered = [...new Set([...ofPage, ...ofGuide, ...ofEnd, ...ofTime, ...bindings])];
-  const working = ordered.map(({ keys, hint }) => ({ key: displayedKeyName(keys[0] ?? ''), hint }));
+  const working = ordered.map(({ keys, hint }) => ({ key: footerKeyName(keys[0] ?? ''), hint }));
   const hints = state.overlay?.type === 'help' ? [{ key: 'Up Down PgUp PgDn', hint: 'scroll' }, ...working] : working;
   const help = hints.find(({ hint }) => hint === 'help') ?? { key: 'Esc', hint: 'close' };
   const isForBeginners = state.columns >= 60 && (state.guide !== null || state.playView !== null);
@@ -88,6 +88,9 @@ function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   }
   return [...fitting, ...kept];
 }
+
+/** Puts quotes around the keys that would read as punctuation between two hints. */
+const footerKeyName = (key: string): string => (/^[.,:]$/.test(key) ? `"${key}"` : displayedKeyName(key));
 
 type KeyHint = { readonly key: string; readonly hint: string };
 

@@ -137,10 +137,10 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: '?', text: 'the dashboard has not heard from this node yet' },
   {
     keys: 'acceptor?',
-    text: 'a role with a question mark is planned. The node takes that role once the cluster has started up',
+    text: 'a question mark means that the node does not have this role yet. It gets the role after startup',
   },
   { keys: 'in, out', text: 'how many messages the node has received (in) and sent (out)' },
-  { keys: 'lost', text: 'how many messages to this node the network has lost' },
+  { keys: 'lost', text: 'how many messages were lost on their way to this node' },
   {
     keys: 'given up',
     text: "the proposer has dropped its ballot, for example because another ballot's value was decided",
@@ -169,8 +169,8 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'sent token 10',
     text:
-      'a token is a message that nominates a node, here node 10. At startup, the nodes pass tokens around to elect ' +
-      'the node that hands out the roles',
+      'at startup, the nodes elect one of them to assign the roles. A token is a message that names a candidate, ' +
+      'here node 10',
   },
   { keys: 'asks 55', text: 'the client asks the cluster to choose the value 55' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
@@ -187,7 +187,7 @@ const logWordHelp: readonly HelpLine[] = [
     keys: 'joining',
     text: 'the role of a new replica: it copies the log, but may not vote until it is added as a member',
   },
-  { keys: 'removed', text: 'the role of a replica that was a member, and whose votes no longer count' },
+  { keys: 'removed', text: 'the role of a former member. Its votes no longer count' },
   {
     keys: 'decided, executed',
     text:
@@ -299,7 +299,7 @@ const commandWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'TYPE',
-    text: 'in a command, replace TYPE with one or more message names, such as "promise" or "prepare accept"',
+    text: 'in a command, replace TYPE with a message name, such as "promise". Separate several names with spaces',
   },
   {
     keys: 'burst',

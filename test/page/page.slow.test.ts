@@ -58,7 +58,7 @@ describe.skipIf(chromiumPath === null)(
       await browser.press('G');
       const cells = "[...document.querySelectorAll('#nodes tbody tr:last-child td')]";
       expect(await browser.evaluate(`${cells}.map((cell) => cell.colSpan + ' ' + cell.textContent)`)).toEqual([
-        '4 wants 210 to be chosen',
+        '4 wants "210" to be chosen',
         '1 210',
       ]);
     });

@@ -52,8 +52,8 @@ describe('a screen of a log', () => {
     expect(text).toMatch(/L r1 +leader +up +2\.r1 +2\.r1 +5 +5$/m);
     expect(text).toMatch(/x r0 +member +killed +1\.r0 +1\.r0 +1 +1$/m);
     expect(text).toMatch(/r3 +joining +up +6$/m);
-    expect(text).toMatch(/c4 +client +up +0 pending, 1 answered, last answer ok/);
-    expect(textOf(stateAt(160, 48))).toMatch(
+    expect(text).toMatch(/c4 +client +up +0 pending, 1 answered, last answer "ok"/);
+    expect(textOf(stateAt(190, 48))).toMatch(
       /r1 leads with ballot 2\.r1 +6 slots decided .*membership changes at slot 13/,
     );
   });

@@ -125,7 +125,9 @@ describe('the header', () => {
     expect(header(unknown)).toMatch(/unknown[\s\S]*Unknown: records of a4 are missing/);
     const waiting = { ...facts.verdict, pending: 7, pendingSinceMs: facts.elapsedMs - 2_000 };
     expect(header(waiting)).toMatch(/safe so far[\s\S]*7 events are not checked yet/);
-    expect(header({ ...facts.verdict, ...violated, state: 'violated' })).toContain('VIOLATED agreement and 2 more (v)');
+    expect(header({ ...facts.verdict, ...violated, state: 'violated' })).toContain(
+      'VIOLATED agreement and 2 more (press v)',
+    );
   });
 
   test('says why nothing is decided', async () => {

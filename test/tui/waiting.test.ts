@@ -22,7 +22,9 @@ test('followers of a dead leader show their election timer, and then the electio
   for (let atMs = 12_000; atMs < 30_000; atMs += 1_000) texts.push(await textAt('replicas', atMs, kill));
   const leaderless = texts.filter((text) => text.includes('nobody leads'));
   for (const text of leaderless) expect(text).not.toMatch(/member +catching up/);
-  const seconds = leaderless.flatMap((text) => /an election within ([\d.]+) s/.exec(text)?.slice(1) ?? []).map(Number);
+  const seconds = leaderless
+    .flatMap((text) => /election starts within ([\d.]+) s/.exec(text)?.slice(1) ?? [])
+    .map(Number);
   expect(seconds).toEqual([...seconds].sort((a, b) => b - a));
   expect(leaderless.at(-1)).toContain('an election is under way');
 });
@@ -36,7 +38,7 @@ test.each([72, 80, 100, 132])('at %i columns, the request of a client is not sho
   const rows = (await textAt('run3', 20_000, [], columns)).split('\n');
   const titles = rows.find((row) => row.includes('promised accepted')) ?? '';
   const client = rows.find((row) => row.includes('c5   client')) ?? '';
-  expect(client.indexOf('wants 55 to be chosen')).toBe(titles.indexOf('ballot'));
+  expect(client.indexOf('wants "55" to be chosen')).toBe(titles.indexOf('ballot'));
   expect(client.slice(titles.indexOf('decided'))).toMatch(/^\d/);
 });
 
@@ -46,12 +48,12 @@ test('the cells that the web page shows keep the request of a client out of the 
   const textsOf = (cells: typeof nodeTables.decrees.cells) =>
     Object.fromEntries(cells.map(([title, text]) => [title, text(client, run)]));
   expect(textsOf(nodeTables.decrees.cells).accepted).toBe('');
-  expect(textsOf(nodeTables.decrees.clientCells)).toEqual({ request: 'wants 55 to be chosen', decided: '56' });
+  expect(textsOf(nodeTables.decrees.clientCells)).toEqual({ request: 'wants "55" to be chosen', decided: '56' });
 });
 
 test.each([
-  ['replicas', 11_600, /c3 +client +up +1 pending, last answer ok, 3 characters$/m],
-  ['reconfigure', 90_000, /c6 +client +up +last answer members 0, 1, 3 from slot \d+ on$/m],
+  ['replicas', 11_600, /c3 +client +up +1 pending, last answer "ok, 3 characters"$/m],
+  ['reconfigure', 90_000, /c6 +client +up +answer "members 0, 1, 3 from slot \d+ on"$/m],
   ['skip-slot', 3_300, /r0 +member +will crash +1\.r0/],
 ])('at 80 columns, the table of %s shows whole answers and faults', async (preset, atMs, row) => {
   expect(await textAt(preset, atMs)).toMatch(row);

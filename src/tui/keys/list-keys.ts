@@ -70,7 +70,7 @@ export const detailsKey: KeySection = {
       currentHint(state, facts) {
         if (isAtGuideStep(state)) return '';
         if (isDiagramFocused(state)) return 'go to this event';
-        return state.focus === 'nodes' || isSlotPaneFocused(state, facts) ? null : 'whole line';
+        return state.focus === 'nodes' || isSlotPaneFocused(state, facts) ? null : 'show full text';
       },
       label:
         'show details of the selected node, slot, line or message. ' +

@@ -126,7 +126,7 @@ export const nodeKeys: KeySection = {
     },
     {
       keys: 'R',
-      hint: 'wipe',
+      hint: 'wipe disk',
       label: 'restart the selected node with an empty disk (asks first)',
       effect: (state, facts) => restartSelectedNode(state, facts, true),
       whyUnavailable: mayRestartNode,

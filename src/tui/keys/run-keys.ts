@@ -127,7 +127,7 @@ const controlKeys: KeySection = {
     { keys: 'K', label: 'kill all nodes (asks first)', effect: askToKillAll, whyUnavailable: mayKillAll },
     {
       keys: 'S',
-      hint: 'again',
+      hint: 'run again',
       label: 'end this run and start it again (asks first)',
       effect: startAgain,
       whyUnavailable: mayRestartRun,
@@ -145,7 +145,7 @@ const adjacentTargetKeys: KeySection = {
   rows: [
     {
       keys: '] ctrl-n',
-      hint: 'next',
+      hint: 'next run',
       currentHint: (state) => (state.guide?.isLecture === true ? '' : nextQuestionHint(state)),
       label: 'end this run and open the next preset (asks first). In the tour, open the next task',
       effect: (state, facts) => openAdjacentTarget(state, facts, 1),
@@ -267,7 +267,7 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
   if (next?.type !== 'question') return null;
-  return next.withoutRule === 0 ? 'next question' : 'one rule missing';
+  return next.withoutRule === 0 ? 'next question' : 'break a rule';
 }
 
 /** Opens the item after or before the open one, such as the next preset or the next tour step. */

@@ -83,7 +83,7 @@ export const timeKeys: KeySection = {
   rows: [
     {
       keys: '. right',
-      hint: 'step',
+      hint: 'next event',
       label: 'go one event forward. In a simulation that you have stopped with s, each press runs one more event',
       effect: stepEvents(1),
       whyUnavailable: mayStep(1),
@@ -112,7 +112,7 @@ export const timeKeys: KeySection = {
     },
     {
       keys: '}',
-      hint: 'next moment',
+      hint: 'skip ahead',
       label: 'jump to the next leader change, decision or fault',
       effect: goToMilestone(1),
       whyUnavailable: mayGoToMilestone(1),
@@ -152,7 +152,14 @@ export const timeKeys: KeySection = {
       effect: togglePlayback,
       whyUnavailable: maySeek,
     },
-    { keys: 'E', hint: 'now', label: 'back to now', effect: returnToPresent, whyUnavailable: mayReturnToPresent },
+    {
+      keys: 'E',
+      hint: 'back to now',
+      currentHint: (_state, { kind }) => (kind === 'recorded' ? 'to the end' : null),
+      label: 'back to now',
+      effect: returnToPresent,
+      whyUnavailable: mayReturnToPresent,
+    },
   ],
 };
 

@@ -89,7 +89,7 @@ function verdictFaultsAndOutcome(facts: RunFacts, isShort: boolean): readonly Se
     ...faultSegments(facts, isShort),
     ...protocolScreenOf(facts).outcomeSegments(facts, isShort),
     ...(pendingRecordCount > 0
-      ? [{ text: `screen lags by ${formatQuantity(pendingRecordCount, 'record')}`, look: looks.dim }]
+      ? [{ text: `${formatQuantity(pendingRecordCount, 'record')} not shown yet`, look: looks.dim }]
       : []),
   ];
 }
@@ -175,7 +175,7 @@ function verdictSegment(facts: RunFacts): Segment {
   if (!isHeard && verdict.state === 'holds') return { text: 'nothing to check yet', look: looks.dim };
   if (verdict.state === 'violated') {
     const more = verdict.violationCount > 1 ? ` and ${verdict.violationCount - 1} more` : '';
-    return { text: `VIOLATED ${verdict.violations[0]?.property ?? ''}${more} (v)`, look: looks.alarm };
+    return { text: `VIOLATED ${verdict.violations[0]?.property ?? ''}${more} (press v)`, look: looks.alarm };
   }
   if (verdict.isOnlyUnwatched) return { text: ' no violation seen ', look: looks.warnChip };
   if (verdict.state === 'unknown') return { text: ' unknown ', look: looks.warnChip };

@@ -194,8 +194,11 @@ function latencyText(us: number): string {
 }
 
 /** Throughput and latency in one text, for the header of a screen with few rows. */
-export function throughputSummary({ traffic, elapsedMs }: RunFacts): string {
+export function throughputSummary({ traffic, elapsedMs }: RunFacts, isShort: boolean): string {
   const { operationsPerSecond, p50Us, p99Us } = traffic.currentTraffic(elapsedMs);
   if (p50Us === null || p99Us === null) return '';
-  return `${rateText(operationsPerSecond)}/s, p50 ${latencyText(p50Us)}, p99 ${latencyText(p99Us)}`;
+  const rate = rateText(operationsPerSecond);
+  return isShort
+    ? `${rate} ops/s, latency ${latencyText(p50Us)}, p99 ${latencyText(p99Us)}`
+    : `${rate} answers/s, median latency ${latencyText(p50Us)}, p99 ${latencyText(p99Us)}`;
 }

@@ -127,8 +127,8 @@ function hostedSettingsOf({ cluster }: RunFacts): HostedSettings | undefined {
   return layout && asHostedSettings(layout);
 }
 
-function outcomeSegments(facts: RunFacts): readonly Segment[] {
-  const rate = facts.endReason === null ? throughputSummary(facts) : '';
+function outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
+  const rate = facts.endReason === null ? throughputSummary(facts, isShort) : '';
   return [
     ...outcomesByProtocol.guests(facts).map(outcomeSegment),
     ...(rate === '' ? [] : [{ text: rate, look: looks.accent }]),

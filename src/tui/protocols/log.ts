@@ -257,7 +257,7 @@ function outcomeSegments(facts: RunFacts, isShort: boolean): readonly Segment[] 
   return [
     ...slotOutcome(facts, isShort).map(outcomeSegment),
     electionSegment(facts),
-    { text: throughputText(facts), look: looks.accent },
+    { text: throughputText(facts, isShort), look: looks.accent },
     ...membershipOutcome(facts).map(outcomeSegment),
   ];
 }
@@ -269,14 +269,14 @@ function electionSegment(facts: RunFacts): Segment {
   if (waits.some(({ words }) => words === preVoteWords) || nodes.some(({ replica }) => replica?.state === 'scouting'))
     return { text: 'an election is under way', look: looks.warn };
   const leftMs = Math.min(...waits.map((wait) => wait.leftMs));
-  return { text: waits.length === 0 ? '' : `an election within ${formatWaitTime(leftMs)}`, look: looks.warn };
+  return { text: waits.length === 0 ? '' : `election starts within ${formatWaitTime(leftMs)}`, look: looks.warn };
 }
 
 /** The throughput: operations a second if clients report them, else slots a second. */
-function throughputText(facts: RunFacts): string {
+function throughputText(facts: RunFacts, isShort: boolean): string {
   if (facts.endReason !== null) return '';
   const { slotsPerSecond } = facts.traffic.currentTraffic(facts.elapsedMs);
-  const text = throughputSummary(facts);
+  const text = throughputSummary(facts, isShort);
   if (text !== '') return text;
   return slotsPerSecond === 0 ? '' : `${rateText(slotsPerSecond)} slots/s`;
 }

@@ -13,7 +13,6 @@ import {
   sectionNames,
   type ShownEntries,
 } from '../state/menu.js';
-import { formatQuantity } from '../../views/words/words.js';
 import { firstVisibleLine } from '../state/list-window.js';
 
 const sectionColumnWidth = 14;
@@ -261,7 +260,7 @@ function sectionSummary(name: SectionName, shown: readonly HomeEntry[], isWhole:
   if (first === undefined) return isWhole ? 'none yet: press W during a run to save one' : 'searching ...';
   if (name === 'Run') return `${entries.length} ${about}: ${entries.map((entry) => entry.name).join(', ')}`;
   if (about !== '') return `${entries.length} ${about}`;
-  return entries.length === 1 ? first.title : `${first.title}, and ${formatQuantity(entries.length - 1, 'other')}`;
+  return entries.length === 1 ? first.title : `${first.title} (first of ${entries.length})`;
 }
 
 /** Minimum width of the list when the details are beside it. Most entries of the "Questions" section fit into it. */

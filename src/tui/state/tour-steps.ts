@@ -143,8 +143,8 @@ export const tourSteps: readonly TourStep[] = [
       'and select Cal with Down. Press p, then Enter, to let him propose. Deliver messages until he has the ' +
       'promises of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, the film from the higher ballot: for all he knows, it is already chosen. He can ' +
-      "ignore Alien, because a majority has promised to reject Alien's ballot.",
+      'Cal must propose Barbie, the film from the higher ballot. He cannot tell whether Barbie is already chosen. ' +
+      'He can ignore Alien: Alien was proposed in a lower ballot, which a majority has promised to reject.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -252,7 +252,7 @@ export const tourSteps: readonly TourStep[] = [
       'The cluster starts afresh. Select an acceptor with Down, and press X to kill it. Kill a second acceptor in ' +
       'the same way. Then press d to run Paxos again. Can Paxos still decide a value?',
     explanation:
-      'No. One acceptor of three is not a majority, so Paxos waits rather than risk a wrong decision. ' +
+      'One acceptor of three is not a majority, so Paxos waits rather than risk a wrong decision. ' +
       'Press r to restart a dead acceptor, and a value will be decided.',
     isDone: (seen) =>
       deadNodes(seen, 'acceptor').length >= 2 &&
@@ -465,7 +465,7 @@ export const logTourSteps: readonly TourStep[] = [
       'Two clients submit a hundred lines of text each, and 10% of the messages are lost. Press p, type a line of ' +
       'your own, and press Enter. Do both learners print your line, and at the same position?',
     explanation:
-      'Yes. This is atomic broadcast: all learners print the same lines in the same order. Paxos puts each line ' +
+      'This is atomic broadcast: all learners print the same lines in the same order. Paxos puts each line ' +
       'in a slot, and learners print slot by slot. A learner asks the acceptors for any slot that it has missed.',
     isDone: ({ facts }) => {
       const learned = facts?.cluster.learnedValues ?? null;

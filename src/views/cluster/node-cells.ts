@@ -64,8 +64,8 @@ export const broadcastCells = {
 } as const satisfies { readonly [name: string]: NodeCell };
 
 /**
- * Shows what a client of single-decree Paxos requests, such as "wants A to be chosen". A client's row has this cell
- * where other rows have the ballot, the promise and the accepted proposal.
+ * Shows what a client of single-decree Paxos requests, such as `wants "A" to be chosen`. A client's row has this
+ * cell where other rows have the ballot, the promise and the accepted proposal.
  */
 export const clientRequestCell: NodeCell = ['request', requestText];
 export const clientProgressCell: NodeCell = ['', clientProgressText];
@@ -154,7 +154,7 @@ const requestedValueOf = ({ node }: NodeView, { cluster }: ShownRun): string | n
 
 function requestText(node: NodeView, facts: ShownRun): string {
   const value = requestedValueOf(node, facts);
-  return value === null ? '' : `wants ${value} to be chosen`;
+  return value === null ? '' : `wants "${value}" to be chosen`;
 }
 
 /**
@@ -188,7 +188,7 @@ function lagText(node: NodeView, facts: ShownRun): string {
  */
 const answerLengthMax = 400;
 
-/** Returns a text such as "16 pending, 1,204 answered, last answer ok". */
+/** Returns a text such as `16 pending, 1,204 answered, last answer "ok"`. */
 function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number.POSITIVE_INFINITY): string {
   if (client === null) return '';
   if (client.invokedOperations === 0) return 'no requests yet';
@@ -199,10 +199,13 @@ function clientProgressText({ client }: NodeView, _run: ShownRun, width = Number
   const pending = `${formatThousands(open)} pending`;
   const counts = `${pending}, ${formatThousands(client.answeredOperations)} answered`;
   if (client.answeredOperations === 0) return counts;
-  const last = `last answer ${answer.slice(0, answerLengthMax)}`;
+  const quoted = `answer "${answer.slice(0, answerLengthMax)}"`;
+  const last = `last ${quoted}`;
   const whole = `${counts}, ${last}`;
-  // If the text is too wide, try it without "1,204 answered". In that shorter form, also omit "0 pending".
-  return [whole, open === 0 ? last : `${pending}, ${last}`].find(({ length }) => length < width) ?? whole;
+  // If the text is too wide, try it without "1,204 answered". In that shorter form, also omit "0 pending". If that
+  // is still too wide, drop the word "last".
+  const shorter = [last, quoted].map((text) => (open === 0 ? text : `${pending}, ${text}`));
+  return [whole, ...shorter].find(({ length }) => length < width) ?? whole;
 }
 
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';

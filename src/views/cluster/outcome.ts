@@ -35,12 +35,15 @@ export const outcomesByProtocol: { readonly [Name in Protocol]: (run: DecidingRu
   course: courseOutcome,
 };
 
-/** Returns the outcome of the decree as text, such as "decided A, known to 2 of 3". */
+/** Quotes a value unless it is a number. Without quotes, "decided right" would read as "decided correctly". */
+const quoteWord = (value: string): string => (/^\d+$/.test(value) ? value : `"${value}"`);
+
+/** Returns the outcome of the decree as text, such as "decided 55, known to 2 of 3". */
 export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
   const { cluster, chosenProposal: unlearned } = run;
   const { chosenProposal } = cluster;
   if (chosenProposal === null && unlearned !== null) {
-    const text = `${unlearned.value} chosen (ballot ${ballotText(unlearned.ballot, run)}), not yet learned`;
+    const text = `${quoteWord(unlearned.value)} chosen (ballot ${ballotText(unlearned.ballot, run)}), not yet learned`;
     return [{ text, tone: 'accent' }];
   }
   if (chosenProposal === null) return [{ text: cluster.nodes.size === 0 ? '' : 'undecided', tone: 'dim' }];
@@ -57,7 +60,12 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
   }
   const { decidedCount, totalCount } = countDecidedNodes(cluster);
   const known = `known to ${decidedCount} of ${totalCount}${isShort ? '' : ' learners and clients'}`;
-  return [{ text: `decided ${chosenProposal.value}, ${known}`, tone: decidedCount === totalCount ? 'good' : 'accent' }];
+  return [
+    {
+      text: `decided ${quoteWord(chosenProposal.value)}, ${known}`,
+      tone: decidedCount === totalCount ? 'good' : 'accent',
+    },
+  ];
 }
 
 /**
@@ -113,7 +121,7 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
     ...slotOutcome(run, isShort),
-    { text: `learned ${learned}`, tone: 'accent' },
+    { text: `learned ${learned}${isShort ? '' : ' values'}`, tone: 'accent' },
     courseChecksOutcome(run),
     ...membershipOutcome(run),
   ];

@@ -214,7 +214,7 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'snapshot',
     text:
-      'A copy of the data that a replica has at some slot, so that the log before that slot can be deleted. ' +
+      'A copy of the data of a replica at some slot. The replica can then delete the log before that slot. ' +
       'A replica that was down for a long time catches up from a snapshot.',
     screenLocation: 'event log of a cluster of replicas',
   },
@@ -233,7 +233,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'All clients see the commands as if one computer executed them one by one. So once a write has completed, no ' +
       'later read returns an older value.',
-    screenLocation: 'header, as "VIOLATED linearizability" in the broken version "reads-unconfirmed"',
+    screenLocation: 'the header of the broken version "reads-unconfirmed" says "VIOLATED linearizability"',
   },
   {
     word: 'lag',
