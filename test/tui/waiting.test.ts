@@ -66,7 +66,7 @@ test('small cells label their numbers', async () => {
 });
 
 test('a delay is shown scaled by the pace', () => {
-  expect(delayTexts(300, 300, 'normal')).toEqual(['6 s', ' (300 ms at full pace)']);
-  expect(delayTexts(10, 20, 'fast')).toEqual(['40 to 80 ms', ' (10 to 20 ms at full pace)']);
+  expect(delayTexts(300, 300, 'normal')).toEqual(['6 s', ' (300 ms without slow motion)']);
+  expect(delayTexts(10, 20, 'fast')).toEqual(['40 to 80 ms', ' (10 to 20 ms without slow motion)']);
   expect(delayTexts(0, 1_500, 'full')).toEqual(['0 to 1500 ms', '']);
 });

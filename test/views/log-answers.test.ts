@@ -35,7 +35,7 @@ test("the log names the value that was chosen instead of a client's own, even fo
   script.acts(c6, late);
   const again = script.acts(p1, send([c6], decision('1.0', 'x')));
   script.hears(c6, again, send([p1], { type: 'decision-ack', decree }));
-  expect(lastOf(script)).toBe('c6 learns that its value hello was not chosen: x was already decided in ballot 1.p0');
+  expect(lastOf(script)).toBe('c6 learns that its value "hello" was not chosen: x was already decided in ballot 1.p0');
   const { length } = logOf(script.records);
   script.hears(c6, again, send([p1], { type: 'decision-ack', decree }));
   expect(logOf(script.records).length).toBe(length);

@@ -62,8 +62,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'reports-promised-ballot': describeBug(
     'safe-at',
-    'An acceptor accepts x in ballot 1, and later promises ballot 3. Bug: it reports its vote for x with ballot ' +
-      '3 instead of ballot 1. So the old value x may look like the newest.',
+    'An acceptor accepts x in ballot 1, and later promises ballot 3. Bug: it reports that it accepted x in ' +
+      'ballot 3. So the old value x may look like the newest.',
   ),
   'votes-while-refusing': describeBug(
     'accept-respects-promise',
@@ -232,9 +232,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Replicas delete only decided slots, so a new leader never proposes in a deleted slot. Bug: a restarted ' +
-      'replica reports a slot as deleted, although no other replica knows the decision. If this replica crashes, ' +
-      'the leader waits forever for the decision.',
+    'If a replica reports a slot as deleted, a new leader proposes nothing there, and waits for the decision. ' +
+      'Bug: a restarted replica reports a slot as deleted too early, before any other replica knows the decision. ' +
+      'If this replica crashes, the leader waits forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -396,8 +396,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'Bug: when a restarted proposer picks its next ballot, it ignores what a newly added acceptor has promised. ' +
-      'So it may use an old ballot again, for a different value.',
+      'A restarted proposer has forgotten its old ballots, so it must pick a ballot above all that the acceptors ' +
+      'have promised. Bug: it ignores an acceptor that is not yet on its list of members. So it may use an old ' +
+      'ballot again, for a different value.',
     known: null,
   },
   'counts-votes-without-digest': {

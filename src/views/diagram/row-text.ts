@@ -16,7 +16,7 @@ import { shortHostedMessageWords } from '../words/hosted-words.js';
 import { formatBatch, shortOperation, slotWords } from '../words/log-words.js';
 import { messageWords, isRoutineMessage } from '../words/message-words.js';
 import type { MessageState, MessageView } from '../trace/messages.js';
-import { formatFirstValues, formatList, formatQuantity } from '../words/words.js';
+import { formatFirstValues, formatList, formatQuantity, valueWords } from '../words/words.js';
 import type { DiagramRow } from './rows.js';
 import type { ChosenValue, ClusterChange } from '../trace/turning-points.js';
 
@@ -99,14 +99,27 @@ const leadingVerbPattern = /^(?!slots |members |\S+ (?:is|was) )(?:(?:[a-z-]+s|c
 
 /** Returns the sentence without the names of the acting nodes. */
 export const rowSentence = (row: DiagramRow, diagramNames: DiagramNames): string =>
-  rowActions(row, diagramNames).join('; ');
+  joinActions(rowActions(row, diagramNames), row, diagramNames);
 
 /**
  * Returns a row's description with similar actions condensed. The full description can be long, since a busy client
  * sends and receives dozens of messages in one step.
  */
 export const shortRowSentence = (row: DiagramRow, diagramNames: DiagramNames): string =>
-  shortenActions(rowActions(row, diagramNames)).join('; ');
+  joinActions(shortenActions(rowActions(row, diagramNames)), row, diagramNames);
+
+/** Joins a row's actions. After an action with several clauses, the next action names the acting node again. */
+function joinActions(actions: readonly string[], { nodes }: DiagramRow, { label }: DiagramNames): string {
+  const [node] = nodes;
+  return actions
+    .map((action, index) => {
+      const previous = actions[index - 1];
+      if (previous === undefined) return action;
+      const needsSubject = /; |, (?:so|and) /.test(previous) && leadingVerbPattern.test(action);
+      return needsSubject && node !== undefined && nodes.length === 1 ? `. ${label(node)} ${action}` : `; ${action}`;
+    })
+    .join('');
+}
 
 /** A row spells out at most this many actions that begin with the same words. More are summarized. */
 const similarActionsMax = 3;
@@ -161,7 +174,7 @@ const voterNames = (voters: ChosenValue['voters'], { label }: DiagramNames): str
 
 function chosenDecreeText({ proposal, voters }: ChosenValue, diagramNames: DiagramNames): string {
   const how = `${voterNames(voters, diagramNames)} accepted it in ${diagramNames.ballotText(proposal.ballot)}`;
-  return `${proposal.value} is CHOSEN: ${how}; nobody knows this yet`;
+  return `${valueWords(proposal.value)} is CHOSEN: ${how}; nobody knows this yet`;
 }
 
 function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagramNames: DiagramNames): string {

@@ -246,7 +246,12 @@ export function explainLostMessages(lost: readonly ManuallyMovedMessage[], namin
     // Skip "the message is lost", and say only what follows from the loss. After a `drop` command, the text just above
     // this explanation has already reported the loss.
     if (copies.length === 1 && (type === 'prepare' || type === 'accept')) {
+      if (from === to) return `${from}'s own ${messageNoun(type)} never arrives, so ${from} cannot answer it.`;
       return `${to} never gets ${from}'s ${messageNoun(type)}, and so cannot answer it.`;
+    }
+    if (new Set(copies.map((copy) => copy.from)).size > 1) {
+      const messages = formatQuantity(copies.length, messageNoun(type));
+      return `The network loses ${messages} from ${from}. ${lossConsequence(type, from, to)}.`;
     }
     const [noun, verb] =
       copies.length === 1

@@ -221,7 +221,7 @@ export const ratioCommandText = (ratio: number): string =>
 
 /**
  * Formats a network delay as two strings. The first is the delay as stretched by slow motion, such as "6 s". The second
- * is a note with the delay that the user typed, such as " (300 ms at full pace)". Without slow motion, the note is
+ * is a note with the delay that the user typed, such as " (300 ms without slow motion)". At full pace, the note is
  * empty.
  */
 export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readonly [span: string, note: string] {
@@ -230,5 +230,5 @@ export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readon
     const ends = new Set([minMs, maxMs].map((ms) => Number(((ms * timeScale) / unitMs).toFixed(3))));
     return `${[...ends].join(' to ')} ${unit}`;
   };
-  return [spanAt(paces[pace].timeScale), pace === 'full' ? '' : ` (${spanAt(1)} at full pace)`];
+  return [spanAt(paces[pace].timeScale), pace === 'full' ? '' : ` (${spanAt(1)} without slow motion)`];
 }

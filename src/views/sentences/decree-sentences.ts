@@ -15,7 +15,7 @@ import { findSentMessage, hasEffect } from '../trace/step.js';
 import { type Sentence, type SentenceContext, debug, info, warning } from './sentence.js';
 import { logEffectWords } from '../words/log-words.js';
 import { ignoredReasonWords, messageWords } from '../words/message-words.js';
-import { formatList, formatNodes, proposalWords, restartText } from '../words/words.js';
+import { formatList, formatNodes, proposalWords, restartText, valueWords } from '../words/words.js';
 import { type DiskEvent, hasEvent, readDisk } from '../trace/step-events.js';
 
 type NodeLabel = (node: NodeId) => string;
@@ -60,8 +60,10 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
         ? info('has received no election message for a while, so it restarts the election')
         : null;
     case 'propose': {
-      const where = input.proposer === null ? '' : ` through proposer ${label(input.proposer)}`;
-      return info(`is asked to propose ${input.value}${where}`);
+      // If the step submits the value, the next sentence names the proposer.
+      const proposer = hasEffect({ effects }, 'submit') ? null : input.proposer;
+      const where = proposer === null ? '' : `, and picks ${label(proposer)} as its proposer`;
+      return info(`wants ${valueWords(input.value)} to be chosen${where}`);
     }
     case 'act':
       // Only a user's own program gets an 'act' input, and hosted-sentences.ts describes those steps.
@@ -137,13 +139,17 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'propose':
       return info(proposeText(effect, record.node, context));
     case 'chosen':
-      return info(`sees that ${effect.proposal.value} is chosen in ballot ${quorumText(effect, record.node, context)}`);
+      return info(
+        `sees that ${valueWords(effect.proposal.value)} is chosen in ballot ${quorumText(effect, record.node, context)}`,
+      );
     case 'decide':
       return effect.counted
-        ? info(`learns that ${effect.proposal.value} is decided in ballot ${quorumText(effect, record.node, context)}`)
+        ? info(
+            `learns that ${valueWords(effect.proposal.value)} is decided in ballot ${quorumText(effect, record.node, context)}`,
+          )
         : info(receivedDecisionText(record.node, effect, context));
     case 'submit':
-      return info(`submits ${effect.value} to ${label(effect.proposer)}`);
+      return info(`submits ${valueWords(effect.value)} to ${label(effect.proposer)}`);
     case 'failover':
       return info(`gets no answer from ${label(effect.from)}, so it asks ${label(effect.to)} instead`);
     case 'ignored':
@@ -165,8 +171,8 @@ function receivedDecisionText(
   { pendingSubmissions }: SentenceContext,
 ): string {
   const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
-  const lost = own === null || own === proposal.value ? '' : `; its own value ${own} was not chosen`;
-  return `learns the decision: ${proposal.value}${lost}`;
+  const lost = own === null || own === proposal.value ? '' : `; its own value ${valueWords(own)} was not chosen`;
+  return `learns the decision: ${valueWords(proposal.value)}${lost}`;
 }
 
 /**
@@ -181,8 +187,8 @@ function lateAnswerSentence(
 ): Sentence | null {
   const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
   if (own === null || effects.some(({ type }) => type === 'decide' || type === 'ignored')) return null;
-  const known = `${proposal.value} was already decided in ballot ${ballotText(proposal.ballot)}`;
-  return info(own === proposal.value ? known : `learns that its value ${own} was not chosen: ${known}`);
+  const known = `${valueWords(proposal.value)} was already decided in ballot ${ballotText(proposal.ballot)}`;
+  return info(own === proposal.value ? known : `learns that its value ${valueWords(own)} was not chosen: ${known}`);
 }
 
 function startMessageText({ input, effects }: StepRecord, label: NodeLabel): string {
@@ -191,22 +197,18 @@ function startMessageText({ input, effects }: StepRecord, label: NodeLabel): str
   return `knows all roles${seats === null ? '' : `: ${roleListsText(seats, label)}`}`;
 }
 
-/** Returns a text such as "p0 p1 p2 propose, a3 a4 a5 accept, l6..l10 learn". */
+/** Returns a text such as "proposers p0 p1 p2, acceptors a3 a4 a5, learners l6..l10". */
 function roleListsText(seats: RoleLists, label: NodeLabel): string {
-  const part = (nodes: readonly NodeId[], plural: string, single: string): string => {
+  const part = (nodes: readonly NodeId[], role: string): string => {
     const first = nodes[0];
     const last = nodes.at(-1);
-    if (first === undefined || last === undefined) return `nobody ${single}`;
+    if (first === undefined || last === undefined) return `no ${role}s`;
     const isRun = nodes.length > 3 && last - first === nodes.length - 1;
     const names = isRun ? `${label(first)}..${label(last)}` : nodes.map(label).join(' ');
-    return `${names} ${nodes.length === 1 ? single : plural}`;
+    return `${role}${nodes.length === 1 ? '' : 's'} ${names}`;
   };
   const { proposers, acceptors, learners } = seats;
-  return [
-    part(proposers, 'propose', 'proposes'),
-    part(acceptors, 'accept', 'accepts'),
-    part(learners, 'learn', 'learns'),
-  ].join(', ');
+  return [part(proposers, 'proposer'), part(acceptors, 'acceptor'), part(learners, 'learner')].join(', ');
 }
 
 /**
@@ -225,13 +227,15 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
     // The proposer uses its own value. That is correct only if no promise reported an accepted value. A deliberately
     // broken proposer may ignore an accepted value, so check the promises.
     const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
-    const own = `proposes its own value, ${value}`;
+    const own = `proposes its own value, ${valueWords(value)}`;
     if (reporter === undefined || !report) return `${quorum}: no promise reports a value, so it ${own}`;
-    return `${quorum}, but wrongly ${own}, although ${context.label(reporter)} had accepted ${report.value}`;
+    const ignored = `${context.label(reporter)} had accepted ${valueWords(report.value)}`;
+    return `${quorum}, but wrongly ${own}, although ${ignored}`;
   }
   const reporter = promises === undefined ? null : findProposalReporter(promises, adoptedFrom);
   const who = reporter === null ? 'an acceptor' : context.label(reporter);
-  return `${quorum}: must propose ${value}, because ${who} accepted it in ballot ${ballotText(adoptedFrom)}`;
+  const why = `${who} accepted it in ballot ${ballotText(adoptedFrom)}`;
+  return `${quorum}: must propose ${valueWords(value)}, because ${why}`;
 }
 
 function findProposalReporter(promises: ReadonlyMap<NodeId, Proposal | null>, ballot: Ballot): NodeId | null {
@@ -318,7 +322,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'rejected':
       return info(rejectionText(to, message.ballot, message.promised, record, context));
     case 'decision':
-      return debug(`tells ${formatNodes(to, label)} that ${message.proposal.value} is decided`);
+      return debug(`tells ${formatNodes(to, label)} that ${valueWords(message.proposal.value)} is decided`);
     case 'token-ack':
     case 'role-ack':
     case 'start-ack':
@@ -342,9 +346,12 @@ const tokenWords = (candidate: NodeId, label: NodeLabel): string => `the nominat
 function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: string, label: NodeLabel): string {
   const token = tokenWords(candidate, label);
   if (isRepeat) return `sends ${token} to ${next} again`;
+  if (next === label(candidate) && candidate !== self) {
+    return `returns ${next}'s nomination to ${next}, because it has visited all other reachable nodes`;
+  }
   return candidate === self
     ? `nominates itself in the startup election, and sends this nomination ("token") to ${next}`
-    : `passes ${token} on to ${next}; the highest id wins the startup election`;
+    : `passes ${token} on to ${next}; the node with the highest id wins the startup election`;
 }
 
 const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>

@@ -82,7 +82,7 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       );
     case 'adopted':
       logTracker.forgetMention(`${node} pre-vote`);
-      return info(`${leadsText(effect, context)}; from now on each value needs only phase 2`);
+      return info(`${leadsText(effect, context)}, so new values need only phase 2`);
     case 'leader-changed': {
       logTracker.forgetMention(`${node} pre-vote`);
       if (effect.ballot === null) {
@@ -191,10 +191,13 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     case 'snapshot':
       return debug(`sends ${receivers} a snapshot of the slots below ${message.slot}${partText(message)}`);
     case 'join-reply': {
-      const isBootstrap = to.every((each) => logTracker.settings.members.includes(each));
-      const text = isBootstrap
-        ? `tells ${receivers} which replicas are members of the cluster`
-        : `lets ${receivers} copy the log, but ${receivers} cannot vote until you add it with "members add"`;
+      const joiners = to.filter((each) => !logTracker.settings.members.includes(each));
+      const names = formatList(joiners.map(label));
+      const [subject, object] = joiners.length === 1 ? [names, 'it'] : ['they', 'them'];
+      const text =
+        joiners.length === 0
+          ? `tells ${receivers} which replicas are members of the cluster`
+          : `lets ${names} copy the log, but ${subject} cannot vote until you add ${object} with "members add"`;
       return once('welcomes', receivers, text);
     }
     case 'acceptor-probe': {
@@ -253,7 +256,8 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     sentences.push(info(`${fills}, so that later slots can be executed${whySafe}`));
   }
   if (fillers.length > 0) {
-    const why = logTracker.lacksRule ? '' : ', so that the membership change takes effect sooner';
+    const where = fillers.length === 1 ? 'that slot' : 'those slots';
+    const why = logTracker.lacksRule ? '' : `, because the membership change takes effect only after ${where}`;
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
@@ -294,16 +298,17 @@ function groupByBallot(decided: readonly DecideEffect[]): readonly (readonly Dec
   return groups;
 }
 
-/** Returns a text such as "learns that slot 7 is decided in ballot 3.r1 by the votes of r0, r1: put x 1 (from c3)". */
+/** Returns a text such as "learns that slot 7 is decided: put x 1 (from c3); ballot 3.r1 got votes from r0, r1". */
 function decidedSlotsText(group: readonly DecideEffect[], context: LogSentenceContext): string {
   const [first] = group;
   if (first === undefined) return '';
   const { record, label, logTracker } = context;
   const { ballot } = first.proposal;
   const voters = new Set(group.flatMap(({ decree }) => [...logTracker.votersFor(record.node, ballot, decree)]));
-  const whose = voters.size === 0 ? '' : ` by the votes of ${formatNodes(voters, label)}`;
   const slots = `${formatSlots(group.map(({ decree }) => decree))} ${group.length === 1 ? 'is' : 'are'} decided`;
-  return `learns that ${slots} in ballot ${context.ballotText(ballot)}${whose}: ${valuesText(group, context)}`;
+  const [where, values] = [`ballot ${context.ballotText(ballot)}`, valuesText(group, context)];
+  if (voters.size === 0) return `learns that ${slots} in ${where}: ${values}`;
+  return `learns that ${slots}: ${values}; ${where} got votes from ${formatNodes(voters, label)}`;
 }
 
 function valuesText(group: readonly DecideEffect[], context: LogSentenceContext): string {

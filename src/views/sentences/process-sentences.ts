@@ -74,7 +74,7 @@ export function faultsSentence(
   const texts = [...others, cutLinksText(rules.filter(isCutRule), label), groupsText(groups, label)].filter(
     (text) => text !== '',
   );
-  return texts.length === 0 ? 'the network has no faults' : `the network ${texts.join('; ')}`;
+  return texts.length === 0 ? 'the network has no faults' : `the network ${texts.join('; it also ')}`;
 }
 
 /** Returns a text such as "separates {p0, a3} and {p1, a4}". It is empty if there are no groups. */

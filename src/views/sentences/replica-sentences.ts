@@ -221,6 +221,6 @@ function readServedSentence(index: Slot, { record, label, logTracker }: LogSente
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
   const why = logTracker.lacksRule
     ? ''
-    : `; a quorum has confirmed that ${label(record.node)} still leads, so no other leader has newer data`;
+    : `; a quorum has confirmed that ${label(record.node)} still leads, so this data is up to date`;
   return info(`answers a read ${state}${why}`);
 }

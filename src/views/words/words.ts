@@ -6,9 +6,12 @@ import { type QuorumSizes, quorumsIntersect } from '../../paxos/quorum.js';
 export const formatProposal = (proposal: Proposal, ballotText: BallotFormatter): string =>
   `${ballotText(proposal.ballot)} = ${proposal.value}`;
 
+/** Quotes a value that could be read as a word of the sentence, such as "right". Leaves 55, x and Alien unquoted. */
+export const valueWords = (value: string): string => (/^[a-z]{2,}$/.test(value) ? `"${value}"` : value);
+
 /** Formats a proposal for use in a sentence, as in "55 in ballot 1.p0". */
 export const proposalWords = ({ ballot, value }: Proposal, ballotText: BallotFormatter): string =>
-  `${value} in ballot ${ballotText(ballot)}`;
+  `${valueWords(value)} in ballot ${ballotText(ballot)}`;
 
 /** Formats a list, as in "a3", "a3 and a4" or "a3, a4 and a5". */
 export function formatList(words: readonly string[]): string {

@@ -33,7 +33,7 @@ test('the log shows the steps of the leader election in order', () => {
     /^p\d sets up the cluster: asks a1, a2, a3 to store the list of acceptors$/,
     /^p\d prepares ballot \d+\.p\d \(phase 1\): asks for promises that cover slot 0 and all later slots$/,
     /^a\d promises \d+\.p\d to p\d, and reports that it has accepted no value in slot 0 or later$/,
-    /^p\d leads with ballot \d+\.p\d: a\d(, a\d)? and a\d promised that ballot for slot 0 and all later slots; from now on each value needs only phase 2$/,
+    /^p\d leads with ballot \d+\.p\d: a\d(, a\d)? and a\d promised that ballot for slot 0 and all later slots, so new values need only phase 2$/,
   ];
   const places = steps.map((step) => told.findIndex((line) => step.test(line)));
   expect(places).not.toContain(-1);
@@ -41,13 +41,13 @@ test('the log shows the steps of the leader election in order', () => {
 });
 
 test('each slot is logged as decided once, with the voters', () => {
-  const decided = told.filter((line) => / decided in /.test(line));
+  const decided = told.filter((line) => / decided(?: in|:) /.test(line));
   const slots = decided.flatMap((line) =>
     [...line.matchAll(/slots? ([\d, -]+) (?:is|are) decided/g)].map(([, s]) => s),
   );
   expect(slots.length).toBeGreaterThan(5);
   expect(new Set(slots).size).toBe(slots.length);
-  expect(decided.some((line) => / by the votes of a\d, a\d/.test(line))).toBe(true);
+  expect(decided.some((line) => / got votes from a\d, a\d/.test(line))).toBe(true);
 });
 
 describe('learners', () => {

@@ -101,7 +101,7 @@ describe('the election', () => {
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
       'l5 nominates itself in the startup election, and sends this nomination ("token") to p0',
       'p0 sends token-ack 5 of election 1 to l5',
-      'p0 passes the nomination of l5 on to p1; the highest id wins the startup election',
+      'p0 passes the nomination of l5 on to p1; the node with the highest id wins the startup election',
       'p0 nominates itself in the startup election, and sends this nomination ("token") to p1',
       "p1 does not forward the nomination of p0, since the highest id wins the startup election and p1's id is higher",
       'p1 sends token-ack 0 of election 1 to p0',
@@ -109,7 +109,7 @@ describe('the election', () => {
       'p1 gives p0 their roles',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
-      'p0 passes the nomination of l5 on to p1; the highest id wins the startup election',
+      'p0 passes the nomination of l5 on to p1; the node with the highest id wins the startup election',
       'p1 wins election 1: it has the highest id of all reachable nodes',
       'p1 gives p0 their roles',
     ]);
@@ -121,7 +121,7 @@ describe('the election', () => {
     const said = script.acts(l5, { type: 'started', election: 1, leader: l5 }, send([p0, c6], start));
     script.hears(c6, said, { type: 'started', election: 1, leader: l5 });
     script.acts(l5, send([p0], start));
-    const sentence = 'knows all roles: p0 p1 propose, a2 a3 a4 accept, l5 learns';
+    const sentence = 'knows all roles: proposers p0 p1, acceptors a2 a3 a4, learner l5';
     expect(logOf(script.records).slice(1)).toEqual([`l5 ${sentence}`, 'l5 announces START to p0, c6']);
     expect(logOf(script.records, 'debug')).toContain(`c6 ${sentence}`);
   });
@@ -242,16 +242,16 @@ describe('users, faults and refusals', () => {
       ],
     ],
     [
-      'the network duplicates 100 % of all messages to a3; delays all accept messages by 150 ms at full pace',
+      'the network duplicates 100 % of all messages to a3; it also delays all accept messages by 150 ms at full pace',
       [
         { ...noFault, to: a3, duplicateRatio: 1 },
         { ...noFault, types: ['accept'], delayMinMs: 150, delayMaxMs: 150 },
       ],
     ],
     [
-      'the network delivers 10 % of all messages out of order; loses accept messages in bursts (each message ' +
+      'the network delivers 10 % of all messages out of order; it also loses accept messages in bursts (each message ' +
         'has a 5 % chance to start a burst; a burst drops about 4 messages in a row); ' +
-        'holds back all prepare messages to a3 until you ' +
+        'it also holds back all prepare messages to a3 until you ' +
         'release them',
       [
         { ...noFault, reorderRatio: 0.1 },
@@ -289,7 +289,7 @@ describe('users, faults and refusals', () => {
     script.supervisor({ kind: 'pace', pace: 'slow' }).supervisor({ kind: 'note', level: 'warning', text: 'look here' });
     script.supervisor({ kind: 'end', reason: 'stopped by the user' });
     expect(logOf(script.records).slice(1)).toEqual([
-      'c6 is asked to propose 7 through proposer p1',
+      'c6 wants 7 to be chosen, and picks p1 as its proposer',
       'c6 gets no answer from p0, so it asks p1 instead',
       'c6 ignores a message from l5: this node has already decided x, but the sender announces a different decision',
       'decree 1 begins: the nodes run Paxos to agree on one more value',

@@ -70,7 +70,7 @@ test('slots that are decided in one step share a line, with the voters of all', 
     script.hears(r0, sent, ...decides);
   });
   expect(lines).toContain(
-    'r0 learns that slots 0-2 are decided in ballot 1.r0 by the votes of r2: put k0 v | put k1 v | ...',
+    'r0 learns that slots 0-2 are decided: put k0 v | put k1 v | ...; ballot 1.r0 got votes from r2',
   );
   expect(lines.at(-1)).toMatch(/^r0 cannot execute slots 0-2 yet/);
 });
@@ -87,7 +87,7 @@ describe('a read', () => {
     expect(lines).toEqual([
       "r0 delays c4's read (get x) until a quorum confirms that r0 still leads",
       'r0 answers a read with the data as of slot 2; a quorum has confirmed that r0 still leads, ' +
-        'so no other leader has newer data',
+        'so this data is up to date',
     ]);
   });
 
