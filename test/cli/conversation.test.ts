@@ -27,8 +27,8 @@ function listen() {
     isBackground: (operation: string) => operation.startsWith('own'),
   };
   const conversation = createClientRequestLog(() => nowMs, kinds, {
-    onAnswered: ({ requestNumber, operation, result, replica, latencyMs }) =>
-      told.push(`${requestNumber} ${operation} = ${result} from ${replica} in ${latencyMs}`),
+    onAnswered: ({ operation, result, replica, latencyMs }) =>
+      told.push(`${operation} = ${result} from ${replica} in ${latencyMs}`),
     onFailover: (silent, to) => told.push(`from ${silent} to ${to}`),
     onRefused: (reason) => told.push(reason),
     onBackgroundAnswer: (operation, result) => told.push(`${operation} = ${result}`),
@@ -58,7 +58,7 @@ test('an answer is reported with its request, replica and latency; reads do not 
   const quiet = conversation.whenIdle();
   step(answer, respond(2, 'ok'), respond(2, 'ok'));
   await quiet;
-  expect(told).toEqual(['1 get a = 5 from 2 in 7', '2 put a 1 = ok from 2 in 4']);
+  expect(told).toEqual(['get a = 5 from 2 in 7', 'put a 1 = ok from 2 in 4']);
   expect(conversation.hasSession).toBe(true);
   step(propose, invoke(3, 'end-session'));
   step(answer, respond(3, 'session ended'));
@@ -73,7 +73,7 @@ test('background requests are reported separately, and do not count as waiting',
   expect(conversation.oldestWaitMs()).toBe(0);
   step(answer, respond(1, '7'));
   expect(conversation.hasBackgroundRequest).toBe(false);
-  expect(told).toEqual(['1 put a 1 = ok from 2 in 0', 'own = 7']);
+  expect(told).toEqual(['put a 1 = ok from 2 in 0', 'own = 7']);
 });
 
 test('a failover from a replica is reported only once until the next answer', () => {
@@ -85,7 +85,7 @@ test('a failover from a replica is reported only once until the next answer', ()
   step(silence, moveOn(0, 1));
   step(answer, respond(1, 'ok'));
   step(silence, moveOn(0, 1));
-  expect(told).toEqual(['from 0 to 1', 'from 1 to 0', '1 put a 1 = ok from 2 in 0', 'from 0 to 1']);
+  expect(told).toEqual(['from 0 to 1', 'from 1 to 0', 'put a 1 = ok from 2 in 0', 'from 0 to 1']);
 });
 
 test('refused requests are reported, ignored messages are not, and refused datagrams only once per reason', () => {
@@ -118,5 +118,5 @@ test("operations of a generated load are not reported, but the user's requests a
   step(answer, respond(3, 'ok'));
   step(propose, invoke(4, 'get k1'));
   step(answer, respond(4, 'x'));
-  expect(told).toEqual(['1 put a 1 = ok from 2 in 0', '2 get k1 = x from 2 in 0']);
+  expect(told).toEqual(['put a 1 = ok from 2 in 0', 'get k1 = x from 2 in 0']);
 });

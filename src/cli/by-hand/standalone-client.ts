@@ -146,8 +146,6 @@ async function closeClient(node: StandaloneNode, conversation: ClientRequestLog)
 const expectedRefusals: ReadonlySet<DatagramRefusalReason> = new Set(['earlier start', 'repeated']);
 
 export type AnsweredRequest = {
-  /** Number of the user's request, from 1. Background requests, such as chat polls, are not counted. */
-  readonly requestNumber: number;
   readonly operation: string;
   readonly result: string;
   readonly replica: NodeId | null;
@@ -169,7 +167,7 @@ export type ClientListener = {
   onDatagramRefused(record: RefusedDatagramRecord): void;
 };
 
-type PendingRequest = { readonly requestNumber: number; readonly operation: string; readonly sentAtMs: number };
+type PendingRequest = { readonly operation: string; readonly sentAtMs: number };
 
 export type ClientRequestLog = {
   /** Processes a record of the node. Call it for every record. */
@@ -201,7 +199,6 @@ export function createClientRequestLog(
   listener: ClientListener,
 ): ClientRequestLog {
   const pendingRequests = new Map<number, PendingRequest>();
-  let asked = 0;
   const backgroundOperations = new Map<number, string>();
   const silent = new Set<NodeId>();
   const strange = new Set<DatagramRefusalReason>();
@@ -218,7 +215,7 @@ export function createClientRequestLog(
     if (effect.type === 'invoke' && isBackground(effect.operation)) {
       backgroundOperations.set(effect.sequence, effect.operation);
     } else if (effect.type === 'invoke') {
-      pendingRequests.set(effect.sequence, { requestNumber: ++asked, operation: effect.operation, sentAtMs: nowMs() });
+      pendingRequests.set(effect.sequence, { operation: effect.operation, sentAtMs: nowMs() });
     } else if (effect.type === 'respond') {
       const { sequence, result } = effect;
       silent.clear();
@@ -234,8 +231,8 @@ export function createClientRequestLog(
       // Any operation except a read opens a session at the replicas. `end-session` closes the session.
       if (!isRead(request.operation)) hasSession = request.operation !== endSessionCommand;
       const latencyMs = nowMs() - request.sentAtMs;
-      const { requestNumber, operation } = request;
-      listener.onAnswered({ requestNumber, operation, result, replica: from, latencyMs });
+      const { operation } = request;
+      listener.onAnswered({ operation, result, replica: from, latencyMs });
     } else if (effect.type === 'failover' && !silent.has(effect.from)) {
       silent.add(effect.from);
       listener.onFailover(effect.from, effect.to);
