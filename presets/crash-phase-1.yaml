@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: Crashes in phase 1
-teaches: A proposer and two of the five acceptors crash in phase 1. A quorum remains, and the clients turn to another proposer.
+teaches: A proposer and two of the five acceptors crash in phase 1. A quorum remains, and that proposer's clients turn to another one.
 lesson: 6
 nodes: { proposers: 3, acceptors: 5, learners: 3 }
 clients:

@@ -34,7 +34,7 @@ describe('the exit code says how the run ended', () => {
     expect(code).toBe(3);
     // On a busy machine, the timeout may come before the START message or the crashes, when nothing blocks the run yet.
     const why =
-      '(why: (a2, a3 and a4 are down|Paxos cannot start until a node wins the election|nothing is known to)|seed )';
+      '(why: (a2, a3 and a4 are down|Paxos cannot start until a node wins the election|paxos-tui cannot tell)|seed )';
     expect(stdout).toMatch(new RegExp(`^the expectation does not hold: after 1 s, .*\\n${why}`, 'm'));
   });
 
