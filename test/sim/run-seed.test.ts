@@ -9,7 +9,13 @@ import { createMachine } from '../../src/paxos/machine.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { addReports, emptyReport, runSeed } from '../../src/sim/seeds/seeds.js';
-import { hashRandomRun, runPreset, runWithRandomFaults, singleDecreeEventsMin } from '../../src/sim/seeds/run-seed.js';
+import {
+  hashRandomRun,
+  runJudgedWalk,
+  runPreset,
+  runWithRandomFaults,
+  singleDecreeEventsMin,
+} from '../../src/sim/seeds/run-seed.js';
 import { presetChanged, presetNamed } from './judged.js';
 
 const run3 = await presetNamed('run3');
@@ -105,6 +111,16 @@ describe('a seed', () => {
     const preset = { ...run3, pace: 'slow', ...change } as const;
     runPreset({ preset, seed: 1, createMachine, onRecord: (record) => records.push(record) });
     expect(records[0]).toMatchObject({ kind: 'run', preset: { pace } });
+  });
+
+  test.each([
+    ['random faults', runWithRandomFaults, 'run3'],
+    ['random steps', runJudgedWalk, 'multicast'],
+  ])('under %s records the pace "full", whatever the pace of the preset', async (_mode, run, name) => {
+    const records: TraceRecord[] = [];
+    const preset = { ...(await presetNamed(name)), pace: 'slow' } as const;
+    run({ preset, seed: 1, createMachine, onRecord: (record) => records.push(record) });
+    expect(records[0]).toMatchObject({ kind: 'run', preset: { pace: 'full' } });
   });
 
   test.each([

@@ -18,6 +18,7 @@ import type { SingleDecreeFaultProfile } from '../schedules/profile.js';
 import type { WorldOptions } from '../world/nodes.js';
 import { runSingleDecreeSchedule } from '../schedules/decree-schedule.js';
 import { type WalkOutcome, runRandomWalk } from '../walk/run-walk.js';
+import type { PaceName } from '../../faults/pace.js';
 import { createWorld, simulatedPace } from '../world/world.js';
 import { hasFailed, type ScheduleOutcome } from '../schedules/rounds.js';
 import { toReleasedRecord } from '../../schema/released-names.js';
@@ -40,7 +41,7 @@ export type SeedResult = {
   /** Number of decrees, or of slots of a log. */
   readonly decrees: number;
   readonly verdict: Verdict;
-  /** Whether the run met its goal: `preset.expect` in a plain run, or deciding everything under random faults. */
+  /** Whether the run met its goal. The goal is `preset.expect`; under random faults it is to decide everything. */
   readonly outcome: ExpectationState;
   /** The reason why nothing is decided. Null if something is decided, or if `findsBlockedReason` is false. */
   readonly stuck: string | null;
@@ -78,22 +79,16 @@ const eventsMax = 1_000_000;
 export function runPreset({ preset, seed, createMachine, onRecord, untilMs = 0 }: SeedRunOptions): SeedResult {
   const expectation = createExpectation();
   let slots = 0;
-  const recordConsumer = new TraceJudge(allDetails, (record) => {
+  // A preset has two paces: `pace` for the dashboard, and `headlessPace` for runs without one, like this run.
+  const paceName = preset.headlessPace ?? 'full';
+  const take = (record: TraceRecord): void => {
     expectation.fold(record);
     slots = Math.max(slots, countAppliedSlots(record));
     onRecord(record);
-  });
-  // A preset has two paces: `pace` for the dashboard, and `headlessPace` for runs without one, like this run.
-  const paceName = preset.headlessPace ?? 'full';
-  // The trace must show the pace that we really use, so we overwrite `pace` in the `run` record. Only the trace's hash
-  // is computed from the unchanged record, which `fold` takes as its second argument.
-  const take = (record: TraceRecord): void =>
-    recordConsumer.fold(
-      record.kind === 'run' ? { ...record, preset: { ...record.preset, pace: paceName } } : record,
-      record,
-    );
+  };
+  const recordConsumer = new TraceJudge(allDetails, take, paceName);
   const pace = simulatedPace(paceName);
-  const world = createWorld({ preset, seed, createMachine, pace, onRecord: take });
+  const world = createWorld({ preset, seed, createMachine, pace, onRecord: (record) => recordConsumer.fold(record) });
   const atFullPaceMs = (): number => world.nowMs() / pace.timeScale;
   const isSettled = (): boolean => atFullPaceMs() >= untilMs && expectation.state(atFullPaceMs()).state !== 'open';
   const { withinMs } = preset.expect;
@@ -212,8 +207,8 @@ function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict
   const { record, text, slot } = finding;
   const { node = null, incarnation = 1, sequence = 0, atMs = 0 } = record ?? {};
   const where = slot === null ? text : `in slot ${slot}, ${text}`;
-  const at = { node, incarnation, sequence, atMs, text: 'here it shows' };
-  const begin = { node: null, incarnation: 1, sequence: 0, atMs: 0, text: 'the walk begins' };
+  const at = { node, incarnation, sequence, atMs, text: 'the violation shows in this step' };
+  const begin = { node: null, incarnation: 1, sequence: 0, atMs: 0, text: 'the run begins' };
   const violation: Violation = { property: 'agreement', text: where, evidence: [begin, at] };
   return { ...emptyVerdict, state: 'violated', violations: [violation], violationCount: 1 };
 }
@@ -256,14 +251,16 @@ class TraceJudge {
   constructor(
     { isHashed, findsBlockedReason }: SeedRunDetails,
     private readonly onRecord: (record: TraceRecord) => void,
+    private readonly pace: PaceName = 'full',
   ) {
     this.#judge = createJudge(findsBlockedReason);
     this.#hash = isHashed ? createTraceHash() : null;
   }
 
-  fold(record: TraceRecord, hashed = record): void {
-    this.#hash?.fold(hashed);
-    this.#pass(record);
+  /** The `run` record names the preset's pace for the dashboard. We pass it on with the pace that is really used. */
+  fold(record: TraceRecord): void {
+    this.#hash?.fold(record);
+    this.#pass(record.kind === 'run' ? { ...record, preset: { ...record.preset, pace: this.pace } } : record);
   }
 
   finish(outcome: ExpectationState, events: number, decrees: number): SeedResult {
