@@ -129,7 +129,7 @@ async function replayed(file: string): Promise<Usage & { readonly shownMs: numbe
   const shownMs = performance.now() - startedAt;
   await shown('the recording is cut short');
   child.write(':time 100s\r');
-  const jumpMs = await shown('E returns');
+  const jumpMs = await shown('E: go to');
   child.write('q');
   await ended;
   return { ...usageIn(output), shownMs, jumpMs };

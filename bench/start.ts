@@ -46,7 +46,7 @@ for (const { name, workers, aim } of presets) {
   const ours: number[] = [];
   const bare: number[] = [];
   for (let round = 0; round < rounds; round++) {
-    ours.push(await time([join(root, 'dist', 'main.js'), name, '--headless'], /expectation held/));
+    ours.push(await time([join(root, 'dist', 'main.js'), name, '--headless'], /outcome is as expected/));
     bare.push(await time(['-e', bareProgram(workers)], null));
   }
   const ratio = (median(ours) / median(bare)).toFixed(2);

@@ -154,7 +154,7 @@ setTimeout(() => {
 // The README's example: an acceptor is killed after its promise, and the two others still choose a value. At the slow
 // pace the kill comes before the accepts, unless the machine is busy.
 const run = open(['run3', '--pace', 'slow'], 112, 34);
-await run.shows(/a2 +promises 1\.p0/);
+await run.shows(/a2 +promises ballot 1\.p0/);
 run.child.write(':kill a2\r');
 await run.shows(/known to 5 of 5/);
 run.child.write('5');

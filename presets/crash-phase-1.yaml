@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: Crashes in phase 1
-teaches: A proposer and two of the five acceptors crash in phase 1. A quorum remains, and that proposer's clients turn to another one.
+teaches: A proposer and two of the five acceptors crash in phase 1. A quorum of acceptors remains, and the clients switch to another proposer.
 lesson: 6
 nodes: { proposers: 3, acceptors: 5, learners: 3 }
 clients:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
-title: Ordering the values of two clients over multicast
-teaches: Nodes send to multicast groups, not to each other. The two learners print the same values in the same order.
+title: An atomic broadcast with two clients
+teaches: Each message goes to a whole group of nodes (multicast). The two learners print the same values in the same order.
 lesson: 30
 nodes: { proposers: 2, acceptors: 3, learners: 2 }
 values: 100

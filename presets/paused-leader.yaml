@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: A leader that was paused
-teaches: A paused leader is replaced; when it resumes it still believes that it leads, but it answers no read from old state.
+teaches: A paused leader is replaced. When it resumes, it still believes that it leads. Even so, no client gets old data from it.
 lesson: 23
 f: 1
 clients:

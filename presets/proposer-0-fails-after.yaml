@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: Replica 0 fails after its first proposal
-teaches: The first leader's proposal may have been chosen; the next leader learns it from the promises and proposes it again.
+teaches: The first leader dies just after it proposes a command. The next leader hears of that command, and proposes it again.
 lesson: 17
 f: 2
 log: { app: chat }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: A leader that is cut off from its quorum
-teaches: All links between replicas are cut, except those of replica 2. The leader loses its quorum and steps down, and replica 2 takes over.
+teaches: Only replica 2 can still reach the other replicas. The leader loses its quorum and steps down, and replica 2 takes over.
 lesson: 25
 f: 2
 clients:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: One proposer, three acceptors, one learner, four clients
-teaches: With only one proposer, the first ballot succeeds; one acceptor of three may die.
+teaches: With only one proposer, the first ballot succeeds. The cluster survives the loss of one acceptor.
 lesson: 3
 nodes: { proposers: 1, acceptors: 3, learners: 1 }
 clients:

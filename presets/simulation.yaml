@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
-title: Fourteen nodes, eleven keys, 121 requests
-teaches: The network delays and loses messages. Even so, the last read of each key returns 77, the last value written.
+title: A large key-value store on a bad network
+teaches: The network delays and loses messages. Even so, the last read of each key returns the last value written.
 lesson: 26
 nodes: { replicas: 14 }
 clients:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: One client, four messages in turn
-teaches: Each message has a slot of its own; the leader stays, so phase 1 is not repeated.
+teaches: Each message gets its own slot. The leader does not change, so phase 1 runs only once.
 lesson: 12
 f: 2
 log: { app: chat }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
-title: Thirty clients at random intervals
-teaches: Each client sends twenty messages. Messages that arrive together share a slot, and all replicas execute them in the same order.
+title: Thirty clients that send at random times
+teaches: Each client sends twenty messages. The leader packs several chat messages into one slot. All replicas end up with the same chat.
 lesson: 20
 f: 2
 log: { app: chat }

@@ -72,7 +72,7 @@ export function createExpectation(): ExpectationFold {
 }
 
 /** The explanation of a failed expectation when nothing is known to block the cluster. */
-export const noReasonFoundText = 'paxos-tui cannot tell. If the run timed out, the cluster may just need more time';
+export const noReasonFoundText = 'paxos-tui found no other cause. If the run timed out, try a longer time limit';
 
 /**
  * Explains why the cluster did not finish its work. Returns null if the cluster did finish, or if there is nothing to
@@ -85,6 +85,7 @@ export function undecidedReason(
 ): string | null {
   const isAwaited = preset?.expect.outcome !== 'undecided';
   if (state === 'held' && isAwaited) return null;
+
   return stuck ?? (state === 'failed' && isAwaited ? noReasonFoundText : null);
 }
 

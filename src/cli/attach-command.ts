@@ -21,9 +21,9 @@ dashboard within a second or so, and keep running when you close the dashboard.
 With --key, nodes on other hosts can also reach the dashboard, over TCP.
 
 General options that also apply:
-  --app <app>  with --config: the app that the replicas run. By default, the
-               dashboard uses the app of a replica on this host. If there is
-               no such replica, it assumes chat.
+  --app <app>  which app the replicas run, such as kv (only with --config).
+               You need this option only if no replica runs on this host.
+               Default: chat.
 
 Examples:
   paxos-tui attach
@@ -54,7 +54,8 @@ export function addAttachCommand(
     .description('open a dashboard on a running cluster, or on nodes that you started yourself')
     .argument(
       '[url]',
-      'address of the cluster, shown when you press i in its dashboard (default: your running cluster)',
+      "address of the cluster; not needed if only one is running. To see the address, press i in the cluster's own " +
+        'dashboard',
     )
     .option('--config <file>', 'show the nodes that you started with this config file')
     .option('--key <file>', 'file with the secret key of the cluster, if its replicas run on several hosts')
@@ -65,7 +66,7 @@ export function addAttachCommand(
     )
     .option(
       '--f <number>',
-      'how many replicas may fail; give the number that you started the replicas with',
+      'how many replicas may fail; use the same value as for "paxos-tui replica"',
       wholeNumberParser(0, 999_999),
     )
     .option(

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { Command, CommanderError, InvalidArgumentError, Help, Option } from 'commander';
 import { didYouMean } from '../views/words/nearest.js';
 import { addAttachCommand } from './attach-command.js';
 import { addClientCommand } from './by-hand/client-command.js';
@@ -156,11 +156,20 @@ const usageErrorRewrites: readonly (readonly [RegExp, string])[] = [
   [/^missing required argument '(.*)'$/, 'missing argument: $1'],
 ];
 
+/** Describes an option in the help. Its choices get a sentence of their own, instead of "(choices: ...)". */
+function optionDescription(option: Option): string {
+  const text = new Help().optionDescription(option);
+  return text.replace(/ \(choices: (.*?)(?:, (default: .*))?\)$/, (_, choices: string, fallback?: string) => {
+    return `. Possible values: ${choices.replaceAll('"', '')}${fallback === undefined ? '' : ` (${fallback})`}`;
+  });
+}
+
 // Creates the command-line parser. It defines the options for running a cluster, which most commands accept.
 
 function createProgram(version: string): Command {
   const collect = (value: string, before: readonly string[]) => [...before, value];
   return new Command('paxos-tui')
+    .configureHelp({ optionDescription })
     .description('A laboratory for Paxos in the terminal: run a real cluster, break it, and see why it stays safe.')
     .argument(
       '[preset]',
@@ -178,7 +187,7 @@ function createProgram(version: string): Command {
     .addOption(
       new Option(
         '--pace <pace>',
-        'speed of the run; "full" means as fast as possible (default: depends on the preset)',
+        'speed of the run. "full" is real time; the others are slow motion (default: depends on the preset)',
       ).choices(paceNames),
     )
     .option('--sim', 'simulate the cluster instead of starting real processes')
@@ -192,8 +201,8 @@ function createProgram(version: string): Command {
     .addOption(
       new Option(
         '--netem <where>',
-        '"--netem kernel" makes the firewall drop messages. Normally the nodes simulate the loss themselves. ' +
-          'Needs root and a preset that uses multicast',
+        'let the firewall drop messages, instead of simulating the loss. Needs root, and a preset that uses ' +
+          'multicast',
       ).choices(['kernel']),
     )
     .addOption(

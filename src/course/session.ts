@@ -321,8 +321,8 @@ class CourseSession {
     const more =
       leftoverCommandLines.length === 1 ? '' : ` and ${formatQuantity(leftoverCommandLines.length - 1, 'other')}`;
     const why =
-      "To find your processes and stop them, the course's tests look for the config file's path in their arguments. " +
-      'Pass that path to every process that you start';
+      "Pass the path of the config file as an argument to every process that you start. The course's tests use " +
+      'that path to find and stop your processes';
     this.#run.note(
       'warning',
       `${name} was stopped, but left processes running: "${truncateText(first, 80)}"${more}. ${why}`,

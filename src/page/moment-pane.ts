@@ -117,7 +117,7 @@ export function showVerdict(at: Verdict, final: Verdict | null, story: RunStory)
   const violated = new Set(verdict.violations.map(({ property }) => property));
   elementById('properties').replaceChildren(
     ...verdict.checked.map((name) =>
-      create('li', {}, `${violated.has(name) ? '✕ not true: ' : '✓ '}${sentences[name]}`),
+      create('li', {}, `${violated.has(name) ? '✕ violated: ' : '✓ '}${sentences[name]}`),
     ),
   );
   elementById('evidence').replaceChildren(

@@ -87,8 +87,10 @@ function issuePathOf(issue: v.BaseIssue<unknown>): DataPath {
 
 function invalidPreset(source: UncheckedPreset, problems: readonly Problem[]): PresetResult {
   const sentences = problems.map(({ path, text }) => {
-    const where = path.length === 0 ? '' : `${formatPath(path)}${text.startsWith('is missing') ? '' : ':'} `;
-    return `${source.locationOf(path)}: ${where}${text}`;
+    const [location, key] = [source.locationOf(path), formatPath(path)];
+    const isKeyNamed = path.length === 0 || location.startsWith(`--set ${key}=`);
+    const where = isKeyNamed ? '' : `${key}${text.startsWith('is missing') ? '' : ':'} `;
+    return `${location}: ${where}${text}`;
   });
   return { ok: false, reason: joinSentences(sentences) };
 }

@@ -58,7 +58,10 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
   const [mistake] = [...document.errors, ...document.warnings];
   if (mistake !== undefined) {
     const line = text.split('\n')[lineAt(mistake.pos[0]) - 1] ?? '';
-    return refuse(mistake.pos[0], `this is not valid YAML: ${pastedTextHint(line) ?? firstLine(mistake.message)}`);
+    return refuse(
+      mistake.pos[0],
+      `this is not valid YAML: ${pastedTextHint(line) ?? plainYamlMessage(firstLine(mistake.message))}`,
+    );
   }
   const twin = duplicateKeyIn(document);
   if (twin !== null) return refuse(offsetOf(twin), `duplicate key ${quote(twin.value)}`);
@@ -168,3 +171,10 @@ function firstLine(message: string): string {
   const [line = ''] = message.split('\n');
   return line.replace(/[.:]$/, '');
 }
+
+/** Rewords the YAML parser's message about an unclosed bracket, which is full of the parser's own terms. */
+const plainYamlMessage = (message: string): string =>
+  message.replace(
+    /^Flow (?:sequence|map) .*end with a (.)$/,
+    'a closing $1 is missing, or a line is not indented enough',
+  );

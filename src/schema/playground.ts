@@ -82,7 +82,7 @@ export type PlayedCommand = {
 };
 
 /** A chosen proposal, and the names of the nodes that have learned it. */
-type PlayChosenValue = { readonly proposal: string; readonly learnedBy: readonly string[] };
+type PlayChosenValue = { readonly proposal: string; readonly value: string; readonly learnedBy: readonly string[] };
 
 /**
  * The user's position in a scenario file. Progress is tracked until the user plays a command that deviates from the

@@ -4,7 +4,7 @@ import { Line } from './parts/rows.js';
 import { type Glyphs, looks } from './terminal/look.js';
 import { widthOf, wrapText } from './terminal/width.js';
 import { ScrollingRows } from './parts/page-view.js';
-import { propertyTerms } from '../checker/verdict/verdict.js';
+import { propertyHelp } from '../checker/verdict/verdict.js';
 import { faultUsageNote } from '../views/faults/parse-fault.js';
 import { glossary, type GlossaryTerm } from '../views/words/glossary.js';
 import { commandNotes, commandUsage } from './keys/command-line.js';
@@ -53,7 +53,8 @@ function wrappedHelpLine({ keys, text }: HelpLine, columns: number): readonly He
   if (keys === '') return [{ keys, text }];
   const width = keyColumnWidth(columns);
   const texts = text === '' ? [] : text.split('\n').flatMap((part) => wrapText(part, columns - width - 3));
-  if (text !== '' && widthOf(keys) < width) return texts.map((row, at) => ({ keys: at === 0 ? keys : ' ', text: row }));
+  if (text !== '' && widthOf(keys) < width - 1)
+    return texts.map((row, at) => ({ keys: at === 0 ? keys : ' ', text: row }));
   return [
     ...wrapText(keys, columns - 5).map((row, at) => ({ keys: at === 0 ? row : `  ${row}`, text: '' })),
     ...texts.map((row) => ({ keys: ' ', text: row })),
@@ -84,15 +85,15 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '● ►',
     text:
-      'in the diagram, a message goes from the dot (its sender) to the arrowhead (its receiver). "3►" stands for ' +
-      'three messages. A dot without an arrow marks a node that acts without sending',
+      'in the diagram, the dot marks the node that acts. An arrow is a message that this node sends, and "3►" ' +
+      'stands for three messages',
     hint: 'arrows',
   },
   {
     keys: '▷ ✕',
     text:
-      'in the diagram, the hollow arrow is a message that is still on its way. The cross is a message that the ' +
-      'network lost, or that the receiver discarded without handling it',
+      'in the diagram, the hollow arrow is a message that is still on its way. The cross is a message that was ' +
+      'lost or refused',
     hint: 'arrows',
   },
   {
@@ -114,8 +115,8 @@ const symbolHelp: readonly HelpLine[] = [
     keys: 'E',
     hint: 'ring election',
     text:
-      'marks the node that was elected at startup to give each node its role: proposer, acceptor or learner. This ' +
-      'job does not make the node a Paxos leader',
+      'marks the winner of the startup election. This node assigns the roles (proposer, acceptor, learner), but it ' +
+      'is not a leader',
   },
   {
     keys: 'START',
@@ -137,13 +138,13 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: '?', text: 'the dashboard has not heard from this node yet' },
   {
     keys: 'acceptor?',
-    text: 'a question mark means that the node does not have this role yet. It gets the role after startup',
+    text: 'a role with a question mark is only planned: the cluster is still starting',
   },
   { keys: 'in, out', text: 'how many messages the node has received (in) and sent (out)' },
   { keys: 'lost', text: 'how many messages were lost on their way to this node' },
   {
     keys: 'given up',
-    text: "the proposer has dropped its ballot, for example because another ballot's value was decided",
+    text: 'the proposer no longer works on this ballot, for example because a value is already decided',
   },
   {
     keys: 'backing off',
@@ -151,14 +152,14 @@ const symbolHelp: readonly HelpLine[] = [
   },
   { keys: 'pace', text: 'the speed of the run; + and - change it' },
   { keys: 'seed', text: 'the number that fixes all random choices: a simulation with the same seed runs the same way' },
-  { keys: 'virtual', text: 'the time on the clock of a simulation' },
+  { keys: 'time', text: 'the time on the clock of a simulation' },
   {
     keys: 'side 1 of 2',
-    text: 'a partition has split the network into 2 sides that cannot reach each other, and this node is on side 1',
+    text: 'the network is split into 2 sides by a partition, and this node is on side 1',
   },
   {
-    keys: 'asks in 6 s, in 6 s',
-    text: 'a countdown: within 6 s, the node will send its next request, or ask other nodes a question',
+    keys: 'asks in 6 s',
+    text: 'a countdown to the node\'s next request or question. On a narrow screen, it says just "in 6 s"',
   },
   {
     keys: 'retry 6s',
@@ -169,8 +170,8 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'sent token 10',
     text:
-      'at startup, the nodes elect one of them to assign the roles. A token is a message that names a candidate, ' +
-      'here node 10',
+      'a token is a message of the startup election. It names a candidate, here node 10. The winner assigns the ' +
+      'roles',
   },
   { keys: 'asks 55', text: 'the client asks the cluster to choose the value 55' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
@@ -191,8 +192,8 @@ const logWordHelp: readonly HelpLine[] = [
   {
     keys: 'decided, executed',
     text:
-      '"decided" is the number of the last slot that the replica knows to be decided. "executed" is the number of ' +
-      'the last slot whose commands the replica has run',
+      'these columns show up to which slot the replica knows the decisions, and up to which slot it has executed ' +
+      'them',
   },
   {
     keys: 'history',
@@ -208,9 +209,7 @@ const logWordHelp: readonly HelpLine[] = [
   { keys: 'pending', text: 'operations that a client has sent, and that have no answer yet' },
   {
     keys: 'throughput',
-    text:
-      'how many operations are answered per second. If the unit is "slots/s", the number counts decided slots ' +
-      'instead',
+    text: 'how many operations are answered per second (or how many slots are decided, if the unit is "slots/s")',
   },
   {
     keys: 'latency',
@@ -220,9 +219,7 @@ const logWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'redirect',
-    text:
-      'a message to a client from a replica that is not the leader. The message names the leader, or says that ' +
-      'the replica knows of no leader',
+    text: 'a replica\'s reply to a client: "I am not the leader". The reply names the leader, if one is known',
   },
   {
     keys: 'bootstrap-probe',
@@ -263,18 +260,18 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'known',
     text:
-      'this column shows the first slot whose decision the acceptor does not know yet. The column is updated only ' +
-      'now and then',
+      'how many slots the acceptor knows to be decided, counting from slot 0 up to the first gap. It is updated ' +
+      'only now and then',
   },
   {
     keys: 'top',
-    text: 'this column shows where the empty slots begin: the acceptor has no value for that slot or any later slot',
+    text: "the number of slots in the acceptor's log, including any gaps",
   },
   {
-    keys: '1 check pending',
+    keys: 'output OK so far',
     text:
-      'one check has no result yet. For example, the check "all learned" must wait until the learners have ' +
-      'printed every value',
+      'the learners\' output has failed no check, but some checks have no result yet. For example, "all learned" ' +
+      'waits until every value is printed',
   },
   {
     keys: 'same order',
@@ -282,9 +279,7 @@ const broadcastWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'only proposed',
-    text:
-      'paxos-tui checks that each learner prints only values that clients submitted, and prints no value more ' +
-      'often than it was submitted',
+    text: 'paxos-tui checks that learners print only submitted values, and no extra copies of them',
   },
   {
     keys: 'all learned',
@@ -295,7 +290,9 @@ const broadcastWordHelp: readonly HelpLine[] = [
 const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'NODE, FROM, TO',
-    text: 'in a command, replace NODE, FROM or TO with node names ("a3 a4"), a role ("acceptors"), or "all"',
+    text:
+      'each of these words stands for one or more nodes. You can type names ("a3 a4"), a role ("acceptors"), or ' +
+      '"all"',
   },
   {
     keys: 'TYPE',
@@ -303,10 +300,15 @@ const commandWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'burst',
-    text: 'a period in which a link loses messages. With "burst 5%", each message has a 5% chance to start a burst',
+    text: 'a series of lost messages. With "burst 5%", each message has a 5% chance to start such a series',
   },
-  { keys: 'leave 25%', text: 'an option of "burst": during a burst, each message has a 25% chance to end the burst' },
-  { keys: 'lose 80%', text: 'an option of "burst": a burst loses only 80% of the messages, instead of all messages' },
+  {
+    keys: 'leave 25%',
+    text:
+      'part of the "burst" command: the chance that a burst ends after a message. With 25%, a burst lasts about 4 ' +
+      'messages',
+  },
+  { keys: 'lose 80%', text: 'makes a burst lose only 80% of the messages, instead of all' },
   {
     keys: 'load 100 64b 20%',
     text:
@@ -450,7 +452,7 @@ const viewNames: { readonly [Scope in KeyScope]?: string } = {
   held: 'In the list of held messages',
   pages: 'On a page',
   evidence: 'While a violation is shown',
-  guide: 'In a guided run',
+  guide: 'In a lecture or example run',
 };
 
 /**
@@ -472,8 +474,7 @@ function keySections(screen: State['screen'], first: readonly KeyScope[]): reado
     const place = rank(binding) === 1 ? viewNames[view] : undefined;
     for (const line of lines) {
       const shared = line.keys.filter((key) => keys.includes(key));
-      const which = shared.length < line.keys.length ? ` (${keysText(shared)})` : '';
-      if (shared.length > 0) line.texts.push(`${place ?? 'Elsewhere'}${which}: ${label}`);
+      if (shared.length > 0) line.texts.push(`${place ?? 'Elsewhere'}, press ${keysText(shared)} to ${label}`);
     }
     const unlisted = keys.filter((key) => !lines.some((line) => line.keys.includes(key)));
     const [heading, text] = place === undefined ? [binding.heading, label] : ['Other views', `${place}: ${label}`];
@@ -492,15 +493,18 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
   const keys = keySections(screen, first);
   const terms = {
     heading: 'Words of Paxos',
-    // The playground's help omits "Where to see it", since those hints refer to the panes and keys of the run screen.
-    lines: [...glossary, ...propertyTerms].map((term) => ({
+    // The playground's help omits where to see a term, since those hints refer to the panes and keys of the run screen.
+    lines: glossary.map((term) => ({
       keys: term.word,
       text: screen === 'play' ? term.text : glossaryText(term),
     })),
   };
-  if (screen === 'play') return [...keys, { heading: 'What the playground shows', lines: playWordHelp }, terms];
+  const properties = { heading: 'Properties that paxos-tui checks', lines: propertyHelp };
+  if (screen === 'play')
+    return [...keys, { heading: 'What the playground shows', lines: playWordHelp }, terms, properties];
   return [
     ...(screen === 'home' ? [terms, ...keys, typingHelp] : [...keys, typingHelp, terms]),
+    properties,
     {
       heading: 'Commands (type : first)',
       lines: commandUsage.map((form) => ({ keys: form, text: commandNotes.get(form) ?? faultUsageNote(form) })),
@@ -513,4 +517,5 @@ function helpSections(screen: State['screen'], first: readonly KeyScope[]): read
 }
 
 /** The explanation of a term in one line. `wrappedHelpLine` wraps it later. */
-const glossaryText = ({ text, screenLocation }: GlossaryTerm): string => `${text} Where to see it: ${screenLocation}.`;
+const glossaryText = ({ text, screenLocation }: GlossaryTerm): string =>
+  screenLocation === undefined ? text : `${text} ${screenLocation}.`;

@@ -101,7 +101,7 @@ export function RunScreen({ state, facts, canvas, glyphs }: Omit<Props, 'panes'>
   const { statisticsRows } = protocolScreenOf(facts);
   return (
     <>
-      <Header state={state} facts={facts} rows={layout.headerRows} />
+      <Header state={state} facts={facts} rows={layout.headerRows} glyphs={glyphs} />
       <NodeTable state={state} facts={facts} layout={layout} glyphs={glyphs} />
       <PaintedRows
         canvas={canvas}

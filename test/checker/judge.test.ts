@@ -78,7 +78,7 @@ describe('rules for decisions', () => {
     script.acts(l5, { type: 'decide', decree, proposal: proposal('2.1', 'y'), counted: true });
     const { violations } = verdictOf(script.records);
     const found = violations.find(({ property }) => property === 'agreement');
-    expect(found?.text).toBe('two values are decided in one Paxos instance (decree 0): x and y');
+    expect(found?.text).toBe('two different values, x and y, are decided in decree 0');
     expect(found?.evidence.map(({ node, text }) => [node, text])).toEqual([
       [p0, 'p0 decided x'],
       [l5, 'l5 decided y'],
@@ -174,7 +174,7 @@ describe('rules for proposers', () => {
       property: 'safe-at',
       text:
         'p1 proposes y in ballot 2.p1, but a promise reported a vote for a different value. ' +
-        'p1 must propose the value of the reported vote with the highest ballot',
+        'p1 must reuse the reported value with the highest ballot',
       evidence: [
         {
           text:

@@ -199,7 +199,7 @@ export class TraceScript {
     return this.hears(acceptor, proposed, writesAccepted(ballot, value), vote);
   }
 
-  /** Returns a correct run in which x is chosen in ballot 1.0, and p0, l5 and c6 learn the decision. */
+  /** Returns a correct run in which x is chosen1.0, and p0, l5 and c6 learn the decision. */
   static decided(): TraceScript {
     const script = new TraceScript();
     const prepared = script.prepares('1.0', 'x');

@@ -74,7 +74,7 @@ describe('a recording', () => {
   test('without violations gets a sentence for each property, and exit code 0', async () => {
     const { code, stdout, stderr } = await runHere('check', whole);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(stdout).toMatch(/^.*whole\.ndjson: run3, seed 2, \d+ records of 9 nodes\ndecided: decree 0 = \d+\n\n/);
+    expect(stdout).toMatch(/^.*whole\.ndjson: run3, seed 2, \d+ records from 9 nodes\ndecided: decree 0 = \d+\n\n/);
     expect(stdout.match(/^holds {5}\S+ +\S/gm)).toHaveLength(propertyCount);
     expect(stdout).toMatch(/\n\nreplay: paxos-tui ran \d+ recorded steps again, and got the same results\n\nsafety/);
     expect(stdout).toMatch(/\n\nsafety holds: no property was violated\n$/);
@@ -100,10 +100,10 @@ describe('a recording', () => {
     expect(stdout).toMatch(/^unknown: the recording is missing step 4 of .*$/m);
   });
 
-  test('that is truncated is checked up to its end, and reported as cut short', async () => {
+  test('that is truncated is checked up to its end, and reported as incomplete', async () => {
     const { code, stdout } = await runHere('check', cut);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^.*records of 9 nodes, cut short$/m);
+    expect(stdout).toMatch(/^.*records from 9 nodes \(the file is incomplete\)$/m);
   });
 
   test('is reported as one object with --json', async () => {

@@ -31,10 +31,10 @@ test.each<readonly [words: string, sentence: string]>([
   ['run2 run3 --headless', 'too many arguments: expected 1, found 2; see --help'],
   [
     'run2 --headless --set loss=20',
-    '--set loss=20: loss: expected a number from 0 to 1 (such as 0.2) or a percentage (such as 20%), found 20',
+    '--set loss=20: expected a number from 0 to 1 (such as 0.2) or a percentage (such as 20%), found 20',
   ],
-  ['run2 --headless --set los=20%', '--set los=20%: los: unknown key; did you mean loss?'],
-  ['run2 --headless --set acceptors=5', '--set acceptors=5: acceptors: unknown key; did you mean nodes.acceptors?'],
+  ['run2 --headless --set los=20%', '--set los=20%: unknown key; did you mean loss?'],
+  ['run2 --headless --set acceptors=5', '--set acceptors=5: unknown key; did you mean nodes.acceptors?'],
   ['run2 --headless --set', '--set <key=value>: this option needs a value; see --help'],
   ['run2 --headless --pace quick', '--pace quick: expected one of slow, normal, fast, full; see --help'],
   ['run2 --headless --seed -1', '--seed -1: expected a whole number from 0 to 4294967295; see --help'],

@@ -30,7 +30,7 @@ async function expectOneDecision(...words: string[]): Promise<Preset> {
   const [first] = records;
   if (first?.kind !== 'run') throw new Error('a trace begins with the record of its run');
   const { preset } = first;
-  expect(stderr).toMatch(/^safety holds: .*\nthe expectation held: /);
+  expect(stderr).toMatch(/^safety holds: .*\nthe outcome is as expected: /);
   expect(code).toBe(0);
   const decisions = decisionsOf(records);
   const values = new Set([...decisions.values()].flatMap((each) => [...each]));

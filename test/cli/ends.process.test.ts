@@ -34,28 +34,29 @@ describe('the exit code says how the run ended', () => {
     expect(code).toBe(3);
     // On a busy machine, the timeout may come before the START message or the crashes, when nothing blocks the run yet.
     const why =
-      '(why: (a2, a3 and a4 are down|Paxos cannot start until a node wins the election|paxos-tui cannot tell)|seed )';
-    expect(stdout).toMatch(new RegExp(`^the expectation does not hold: after 1 s, .*\\n${why}`, 'm'));
+      '(why: (a2, a3 and a4 are down|Paxos cannot start until a node wins the election|' +
+      'paxos-tui found no other cause)|seed )';
+    expect(stdout).toMatch(new RegExp(`^the outcome is not as expected: after 1 s, .*\\n${why}`, 'm'));
   });
 
   test('it is 3 if a value is decided although no decision was expected', async () => {
     const { code, stdout } = await run('run', '--headless', '--set', 'expect.outcome=undecided');
     expect(code).toBe(3);
     expect(stdout).toContain(
-      'the expectation does not hold: 210 is decided, but the preset expects that nothing is decided',
+      'the outcome is not as expected: 210 is decided, but the preset expects that nothing is decided',
     );
   });
 
   test('it is 0 with --pace fast, and the output ends with the verdict and the seed', async () => {
     const { code, stdout } = await run('run', '--headless', '--pace', 'fast', '--seed', '7');
     expect(code).toBe(0);
-    expect(stdout).toContain('the pace is fast');
+    expect(stdout).toContain('the pace (speed) of the run is set to "fast"');
     const lines = stdout.trimEnd().split('\n');
     expect(lines.at(-3)).toBe('safety holds: no property was violated');
-    expect(lines.at(-2)).toMatch(/^the expectation held: /);
+    expect(lines.at(-2)).toMatch(/^the outcome is as expected: /);
     expect(lines.filter((line) => line === lines.at(-2))).toHaveLength(2);
     expect(stdout).not.toMatch(/is asked to stop|has ended/);
-    expect(stdout).toMatch(/^seed 7 \(--seed 7 repeats the random choices, but .*\)\n$/m);
+    expect(stdout).toMatch(/^seed 7 \(--seed 7 repeats the random choices; the timing may still differ\)\n$/m);
   });
 
   test.each([
@@ -98,7 +99,7 @@ describe('the exit code says how the run ended', () => {
 
   test('SIGINT before the first worker has started also stops all processes', async () => {
     const program = start(endless);
-    await program.waitFor(/the pace is full/);
+    await program.waitFor(/the pace \(speed\) of the run is set to "full"/);
     program.kill('SIGINT');
     expect((await program.exit).code).toBe(130);
     await program.nothingLeft();
@@ -132,7 +133,7 @@ describe('recordings', () => {
     expect(statSync(file).mode & 0o777).toBe(0o666 & ~process.umask());
     const { code, stdout, stderr } = await run('replay', file, '--headless');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(stdout).toMatch(/^the expectation held: \d+ is decided/m);
+    expect(stdout).toMatch(/^the outcome is as expected: \d+ is decided/m);
     expect(stdout).toContain('safety holds');
     const printed = await run('replay', file, '--json');
     expect(recordsOf(printed.stdout)).toEqual(recordsOf(readFileSync(file, 'utf8')));
@@ -154,7 +155,7 @@ describe('recordings', () => {
     const { code, stdout, stderr } = await runHere('replay', cut, '--headless');
     expect(stderr).toContain('the end of the recording is missing');
     expect([0, 4]).toContain(code); // Depending on timing, some nodes may not know the decision yet.
-    expect(stdout).toMatch(/^(?:the expectation held|the preset's expected outcome could not be checked): /m);
+    expect(stdout).toMatch(/^(?:the outcome is as expected|the preset's expected outcome could not be checked): /m);
   });
 
   test('a truncated recording gives exit code 4 if the expectation had not held yet, and otherwise 0', async () => {
@@ -171,7 +172,7 @@ describe('recordings', () => {
     );
     const late = await runHere('replay', write('late.ndjson', records.slice(0, -1)), '--headless');
     expect(late.code).toBe(0);
-    expect(late.stdout).toMatch(/^the expectation held: /m);
+    expect(late.stdout).toMatch(/^the outcome is as expected: /m);
   });
 
   test('a missing record gives exit code 4', async () => {
@@ -187,7 +188,7 @@ describe('recordings', () => {
     const { code, stdout } = await runHere('replay', write('split.ndjson', records), '--headless');
     expect(code).toBe(1);
     expect(stdout).toMatch(/^safety is VIOLATED: \d+ violations$/m);
-    expect(stdout).toMatch(/^agreement: /m);
+    expect(stdout).toMatch(/^VIOLATED agreement: /m);
   });
 
   test('a recording of a later version is refused', async () => {

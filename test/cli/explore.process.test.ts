@@ -20,7 +20,7 @@ test('a small state space is explored completely, with the same result on one co
   const { code, stdout, stderr } = await run(...words, '--cores', '2');
   expect(code).toBe(0);
   expect(stdout).toMatch(
-    /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?; all properties hold .*\nbounds: /,
+    /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?\. Within the bounds below, all properties hold\nbounds: /,
   );
   expect(stdout).toContain(
     'bounds: 1 proposer, 3 acceptors and 1 learner. No ballot has a round number above 1. ' +
@@ -66,7 +66,7 @@ test('--log explores a replicated log, and its scenario replays with the same ou
   const replayed = await run('scenario', file);
   expect(replayed).toMatchObject({ code: 0, stdout: readFileSync(file, 'utf8') });
   expect((await run(...words)).stdout).toMatch(
-    /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?; all properties hold/,
+    /^search complete: checked [\d,]+ states, in runs of up to \d+ steps?\. Within the bounds below, all properties hold/,
   );
 });
 

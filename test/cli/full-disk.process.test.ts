@@ -18,7 +18,7 @@ test.each([
   const program = start([], { shell });
   expect((await program.exit).code).toBe(2);
   expect(program.stderr()).toMatch(sentence);
-  expect(program.stdout()).toMatch(/^the expectation held/m);
+  expect(program.stdout()).toMatch(/^the outcome is as expected/m);
   const [folder = ''] = program.stdout().split('\n');
   const kept = path.join(folder, 'kept.ndjson');
   const lines = readFileSync(kept, 'utf8').split('\n');

@@ -21,9 +21,9 @@ const lectures = readdirSync(installation.lecturesFolder).map((file) => path.bas
 const wordsByStep: { readonly [lecture: string]: { readonly [step: number]: RegExp } } = {
   duel: { 1: /request left.*request right/s, 3: />prepare 1.p1/, 4: />rejected 1.p0/ },
   disk: {
-    3: /held nothing/,
+    3: /finds nothing on its disk/,
     5: /VIOLATED agreement/,
-    7: /held its promise for ballot 1.p1/,
+    7: /finds its promise for ballot 1.p1 on its disk/,
     8: />accept 1.p0.*>rejected 1.p0/s,
   },
   leader: {

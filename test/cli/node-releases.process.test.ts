@@ -19,6 +19,6 @@ test.runIf(nodeReleases.length > 0)('a release of Node never reads the code cach
   for (const [release, node] of [...installed, ...installed]) {
     expect(execFileSync(node, ['--version'], { encoding: 'utf8' })).toBe(`v${release}\n`);
     const log = execFileSync(node, [mainPath, 'run2', '--headless'], { encoding: 'utf8', env });
-    expect(log, release).toContain('the expectation held');
+    expect(log, release).toContain('the outcome is as expected');
   }
 });

@@ -34,25 +34,38 @@ describe('the walk through a scenario is printed', () => {
     expect(await runHere('play', 'one-value-is-chosen')).toMatchObject({ code, stdout });
     expect(code).toBe(0);
     expect(stdout.replace(/\s+/g, ' ')).toMatch(
-      /A quorum \([^)]+\) has accepted \S+ in the same ballot: from this moment x is CHOSEN forever/,
+      /A quorum \([^)]+\) has accepted \S+ in the same ballot. From this moment, x is CHOSEN forever/,
     );
     expect(stdout).toMatch(/Safety holds: no property was violated\.\n$/);
   });
 
-  test('for a replicated log, as each command followed by its output', async () => {
+  test('for a replicated log, as each command followed by an explanation', async () => {
     const log = file('log.txt', '# A log.\ncluster replicas=3 clients=1\n\nlead r0\n');
     const { code, stdout } = await runHere('play', log);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^# A log\.\ncluster replicas=3 clients=1\n----\n[\s\S]*\nlead r0\n----\n/);
+    expect(stdout).toMatch(/^A log\.\n\n {2}1\. cluster replicas=3 clients=1\n {5}r0 starts\.\n/);
+    expect(stdout).toContain('\n  2. lead r0\n     r0 prepares ballot 1.r0 (phase 1)');
+    expect(stdout).toContain('\n     r1 promises ballot 1.r0, and reports no votes.\n');
+    expect(stdout).not.toContain('----');
   });
 
-  test.each(['a-doubled-vote-counts-once', 'a-new-leader-fills-holes-with-no-ops'])(
-    'for the shipped scenario %s',
-    async (name) => {
-      const { code, stdout } = await runHere('play', name);
-      expect([code, stdout.startsWith('# ')]).toEqual([0, true]);
-    },
-  );
+  test('for a replicated log, with the output of a command that causes no events', async () => {
+    const log = file('verdict.txt', 'cluster replicas=3 clients=1\n\nlead r0\n\nverdict\n');
+    const { code, stdout } = await runHere('play', log, '--print');
+    expect(code).toBe(0);
+    expect(stdout).toMatch(/\n {2}3\. verdict\n {5}all properties hold so far\n+$/);
+  });
+
+  test.each([
+    ['a-doubled-vote-counts-once', 'broadcast'],
+    ['a-new-leader-fills-holes-with-no-ops', 'log'],
+  ])('for the shipped scenario %s, beginning with its comment', async (name, topic) => {
+    const scenario = readFileSync(new URL(`../../scenarios/${topic}/${name}.txt`, import.meta.url), 'utf8');
+    const { code, stdout } = await runHere('play', name);
+    expect(code).toBe(0);
+    expect(`# ${stdout.slice(0, 30)}`).toBe(scenario.slice(0, 32));
+    expect(stdout).toContain('\n  1. cluster ');
+  });
 
   test('safety is reported as unknown after a forged message', async () => {
     const forged = ['cluster friends=Amy,Ben', 'inject Amy->Ben decision 1.Amy = Jaws', 'deliver Amy->Ben decision'];

@@ -67,8 +67,8 @@ describe('the presets show what they teach', () => {
     const seconds = isLong ? 5 : 2; // The preset's own duration, or enough for a few client timeouts.
     const { code, stdout } = await run('minority', '--headless', '--set', `expect.within=${seconds}s`);
     expect(code).toBe(0);
-    expect(stdout).toContain(`\nthe expectation held: nothing was decided for ${seconds} s, as expected\n`);
-    expect(stdout).toMatch(/^why: a2, a3 and a4 are down: 2 of 5 acceptors can vote, but a quorum needs 3$/m);
+    expect(stdout).toContain(`\nthe outcome is as expected: nothing was decided for ${seconds} s, as expected\n`);
+    expect(stdout).toMatch(/^why: a2, a3 and a4 are down\. Only 2 of 5 acceptors can vote, but a quorum needs 3$/m);
   });
 
   test('crash-phase-1: a value is decided after a client of the crashed proposer fails over', async () => {
@@ -119,7 +119,7 @@ describe('users’ own files', () => {
     });
     const given = await run(file, '--headless', '--set', 'clients[0].value=55');
     expect(given.code).toBe(0);
-    expect(given.stdout).toContain('the expectation held: 55 is decided');
+    expect(given.stdout).toContain('the outcome is as expected: 55 is decided');
   });
 });
 

@@ -39,7 +39,7 @@ test('a port that is in use is named, and no process is started', async () => {
 test('without a terminal a run is headless, with a note on stderr', async () => {
   const { code, stdout, stderr } = await run('run');
   expect(code).toBe(0);
-  expect(stdout).toContain('the expectation held: 210 is decided');
+  expect(stdout).toContain('the outcome is as expected: 210 is decided');
   expect(stderr).toBe('paxos-tui: no terminal: running with --headless\n');
 });
 

@@ -38,7 +38,7 @@ describe('a scenario', () => {
     expect(code).toBe(1);
     expect(stdout).toBe(
       `${wrong}:28: deliver p0->a1 prepare\n` +
-        '  a1 receives prepare 1.p0 from p0\n    persists promised 1.p0\n' +
+        '  a1 receives from p0: prepare 1.p0\n    persists promised 1.p0\n' +
         '-   a1 -> p0 promise 2.p0\n+   a1 -> p0 promise 1.p0\n',
     );
     expect(stderr).toContain('1 of 12 commands gave unexpected output; use --write to save');
@@ -94,7 +94,7 @@ describe('the shipped scenarios', () => {
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
     expect(lines[0]).toBe('basics');
     expect(names.filter((name) => !lines.includes(`  ${name}`))).toEqual([]);
-    expect(stdout).toContain('  a-promise-survives-a-crash\n      An acceptor writes a promise to disk before');
+    expect(stdout).toContain('  a-promise-survives-a-crash\n      An acceptor saves each promise to disk before');
   });
 
   test('are listed as one JSON object per line with --json', async () => {

@@ -140,10 +140,7 @@ describe('the summary', () => {
 
   test('names the goals that no seed reached, and says what that means after many seeds', () => {
     const duel = describeCoverageGoal('a duel');
-    const missing = [
-      '25 of 26 known corner cases of Paxos occurred in these runs. These did not occur:',
-      `  - ${duel}`,
-    ];
+    const missing = ['these runs tested 25 of 26 rare situations. These were not tested:', `  - ${duel}`];
     expect(linesOf(1_000, duelless).slice(3)).toEqual(missing);
     expect(linesOf(1_001, duelless).slice(3)).toEqual([
       ...missing,
@@ -162,7 +159,7 @@ describe('the summary', () => {
   test('describes a missing goal in plain words if its name is unclear', () => {
     const { 'a wiped acceptor asked to vote': _wiped, ...others } = all;
     expect(linesOf(1_000, others).slice(3)).toEqual([
-      '25 of 26 known corner cases of Paxos occurred in these runs. These did not occur:',
+      'these runs tested 25 of 26 rare situations. These were not tested:',
       '  - an acceptor that was asked to vote after it had lost its disk',
     ]);
   });
@@ -172,7 +169,7 @@ describe('the summary', () => {
       'run3, seeds 1 to 10000: 10,000 runs finished, no property was violated',
       'in total there were 20,000,000 events and 0 decrees',
       'paxos-tui did not check whether the same seed gives the same result twice',
-      '26 of 26 known corner cases of Paxos occurred in these runs',
+      'these runs tested 26 of 26 rare situations',
     ]);
   });
 });

@@ -42,7 +42,7 @@ describe('one seed', () => {
       /^ {3}0\.\d{3} {11}p0 {2}has votes from a quorum in ballot 1\.p0, so the value \d+ is chosen$/m,
     );
     expect(first.stdout).toMatch(
-      /^safety holds: no property was violated\nthe expectation held: .*\nseed 6 \(repeat with --seed 6\)\n/m,
+      /^safety holds: no property was violated\nthe outcome is as expected: .*\nseed 6 \(repeat with --seed 6\)\n/m,
     );
     expect(first.stdout).toMatch(/^\d+ events, \d+ records, 1 decree; trace hash [0-9a-f]{16}\n$/m);
     expect(await run('sim', 'run3', '--seed', '6')).toEqual(first);
@@ -63,7 +63,7 @@ describe('one seed', () => {
     const file = path.join(folder, 'run2.ndjson');
     const { code, stdout, stderr } = await run('sim', 'run2', '--seed', '6', '--swarm', '--json', '--record', file);
     expect(code).toBe(0);
-    expect(stderr).toMatch(/^the expectation held: decree \d+ was decided/m);
+    expect(stderr).toMatch(/^the outcome is as expected: decree \d+ was decided/m);
     const records = recordsOf(stdout);
     expect(records[0]).toMatchObject({ kind: 'run', preset: { name: 'run2', seed: 6 } });
     expect(records.at(-1)).toMatchObject({ kind: 'end' });
@@ -75,7 +75,7 @@ describe('one seed', () => {
   test('that decides nothing in time exits with 3 and explains why', async () => {
     const { code, stdout } = await runHere('sim', 'run3', '--set', 'loss=100%');
     expect(code).toBe(3);
-    expect(stdout).toMatch(/^the expectation does not hold: .*\nwhy: all messages are lost \(loss 100 %\)$/m);
+    expect(stdout).toMatch(/^the outcome is not as expected: .*\nwhy: all messages are lost \(loss 100 %\)$/m);
   });
 
   test('is not shrunk if every property holds, even if nothing is decided', async () => {
@@ -99,7 +99,9 @@ describe('one seed', () => {
     writeFileSync(file, 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');
     const { code, stdout, stderr } = await runHere('sim', file);
     expect(stderr).toContain("add an option such as --set 'clients.0.lanes=[[hello]]'");
-    expect(stdout).toMatch(/^the expectation held: 1 operation answered, and all 3 running replicas applied 1 slot$/m);
+    expect(stdout).toMatch(
+      /^the outcome is as expected: 1 operation answered, and all 3 running replicas applied 1 slot$/m,
+    );
     expect(code).toBe(0);
     const nobody = await runHere('sim', file, '--set', 'clients=0');
     expect(nobody).toMatchObject({ code: 2, stderr: expect.stringContaining('there is nothing to test') });
@@ -138,7 +140,7 @@ describe('many seeds', () => {
     expect(stdout).toMatch(
       /^in total there were [\d,]+ events and \d+ decrees\npaxos-tui simulated every seed twice, to check that both runs are the same\n/m,
     );
-    expect(stdout).toMatch(/^\d+ of \d+ known corner cases of Paxos occurred in these runs/m);
+    expect(stdout).toMatch(/^these runs tested \d+ of \d+ rare situations/m);
     // On a slow machine, a progress line may precede this summary.
     expect(stderr).toMatch(
       /(^|\n)paxos-tui: simulated 4 runs \([\d,]+ events\) in [\d.]+ s, [\d,]+ events a second\n$/,
@@ -148,18 +150,19 @@ describe('many seeds', () => {
 
   test('stop at the lowest failing seed, and print the command that reproduces it', async () => {
     // With this bug, a restarted acceptor may keep a configuration that never became active. Then values stay undecided
-    // for ever.
+    // for ever, which violates progress.
     const wrong = ['--set', 'acceptors=3', '--quirk', 'forgets-table-in-force'];
     const first = 10;
     const many = await run('sim', 'multicast', '--seeds', `${first}..12`, ...wrong);
-    expect(many.code).toBe(3);
-    const [, seed = '', why = '', shown = ''] =
-      /^seed (\d+) FAILED\n {2}.* still to be submitted\. .*\n {2}why: (.*)\n {2}see it: paxos-tui (.*)\n$/.exec(
-        many.stdout,
-      ) ?? [];
+    expect(many.code).toBe(1);
+    const failure = new RegExp(
+      '^seed (\\d+) FAILED\\n {2}progress is VIOLATED: .*\\n(?: {4}.*\\n){2} {2}.* still to be submitted\\. .*\\n' +
+        ' {2}why: (.*)\\n {2}see it: paxos-tui (.*)\\n {2}shrink it: paxos-tui \\3 --shrink\\n$',
+    );
+    const [, seed = '', why = '', shown = ''] = failure.exec(many.stdout) ?? [];
     expect(shown).toBe(`sim multicast --seed ${seed} --swarm ${wrong.join(' ')}`);
     const one = await run(...shown.split(' '));
-    expect(one.code).toBe(3);
+    expect(one.code).toBe(1);
     expect(one.stdout).toContain(`why: ${why}\n`);
     for (let lower = first; lower < Number(seed); lower++) {
       expect((await runHere('sim', 'multicast', '--seed', `${lower}`, '--swarm', ...wrong)).code).toBe(0);

@@ -98,7 +98,7 @@ describe('faults of a running cluster', () => {
     await seen.until(processEvent(3, 'disk-lies'));
     const notes = seen.records.flatMap((record) => (record.kind === 'note' ? [record.text] : []));
     expect(notes).toEqual([
-      'at 1 ms, as planned in the preset: split the network into {p0} and {a1}',
+      'at 1 ms, as planned in the preset: split the network into the groups {p0} and {a1}',
       'at 2 ms, as planned in the preset: end the partition',
       'at 3 ms, as planned in the preset: cut the link from p0 to a1',
       'at 4 ms, as planned in the preset: ' +

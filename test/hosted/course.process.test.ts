@@ -54,7 +54,7 @@ describe.concurrent('correct programs pass', () => {
   test.each(programs.filter(isForEachRun))('%s', async (_name, programs, rest) => {
     const { code, stdout, stderr } = await host(programs, ...rest);
     expect(stdout + stderr).toContain(
-      'the expectation held: l1 and l2 learned all 40 submitted values, in the same order',
+      'the outcome is as expected: l1 and l2 learned all 40 submitted values, in the same order',
     );
     expect(code).toBe(0);
   });
@@ -65,13 +65,17 @@ describe.concurrent('correct programs pass', () => {
       'client.sh is not executable, but paxos-tui can still run it. ' +
         'To get rid of this warning, run: chmod +x client.sh',
     );
-    expect(stdout).toContain('the expectation held: l1 and l2 learned all 40 submitted values, in the same order');
+    expect(stdout).toContain(
+      'the outcome is as expected: l1 and l2 learned all 40 submitted values, in the same order',
+    );
     expect(code).toBe(0);
   });
 
   test.runIf(hasPython)('in the edition without scripts, where clients receive the messages for learners', async () => {
     const { code, stdout } = await host(fileURLToPath(new URL('fixtures/course-main', import.meta.url)));
-    expect(stdout).toContain('the expectation held: l1 and l2 learned all 40 submitted values, in the same order');
+    expect(stdout).toContain(
+      'the outcome is as expected: l1 and l2 learned all 40 submitted values, in the same order',
+    );
     expect(code).toBe(0);
   });
 

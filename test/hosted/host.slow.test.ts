@@ -76,7 +76,7 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
   ])('%s', async (_name, program, workload, rest, sentence) => {
     const { code, stdout } = await host(program, workload, ...rest);
     expect(stdout).toMatch(sentence);
-    expect(stdout).not.toContain('the expectation held');
+    expect(stdout).not.toContain('the outcome is as expected');
     expect(code).toBe(1);
   });
 });
@@ -91,7 +91,7 @@ test.concurrent('a refused topology and an ignored option are named once', async
 
 test.concurrent('a run without requests passes', async () => {
   const { code, stdout } = await host('misfit.mjs', 'echo', '--rate', '0');
-  expect(stdout).toContain('the expectation held: no request was sent');
+  expect(stdout).toContain('the outcome is as expected: no request was sent');
   expect(code).toBe(0);
 });
 
@@ -126,7 +126,7 @@ test.concurrent('clients wait until a program that was started again has answere
 
 test.concurrent('a program that crashes by itself fails the expectation', async () => {
   const { code, stdout } = await host('misfit.mjs', 'echo', '--node-count', '1', '--', 'breaks-down');
-  expect(stdout).toMatch(/does not hold: n0 ended by itself \(exit 1: RangeError: no such slot\); 3 of \d+ requests/);
+  expect(stdout).toMatch(/not as expected: n0 ended by itself \(exit 1: RangeError: no such slot\); 3 of \d+ requests/);
   expect(code).toBe(3);
 });
 
@@ -134,7 +134,7 @@ test.concurrent('a program that needs a while after a kill is waited for', async
   const faults = ['--nemesis', 'kill', '--nemesis-interval', '0.6', '--node-count', '1'];
   const { code, stdout } = await host('misfit.mjs', 'echo', ...faults, '--', 'rests');
   expect(stdout).toContain('no answer from n0: the clients will retry for up to 30 s');
-  expect(stdout).toContain('the expectation held');
+  expect(stdout).toContain('the outcome is as expected');
   expect(code).toBe(0);
 });
 
@@ -228,7 +228,7 @@ test.concurrent('a disk path that outlives the run causes a warning', async () =
   try {
     const write = (disk: string) => run('node', '--script', path.join(folder, 'node'), '--disk', disk);
     expect((await write(path.join(folder, 'disks'))).stderr).toMatch(
-      /--disk .+ is an absolute path, so all tests use the same folder\. .*\. Use a relative path/,
+      /--disk .+ is an absolute path, so a test may find old data from an earlier test there\. Use a relative path/,
     );
     expect((await write('disks')).stderr).toBe('');
   } finally {

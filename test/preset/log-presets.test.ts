@@ -263,11 +263,11 @@ describe('--set on the preset stress', () => {
   });
 
   test.each([
-    ['clients=65', '--set clients=65: clients: expected at most 64 clients, found a list of 65 items'],
-    ['clients=many', '--set clients=many: clients: expected a list of clients, found "many"'],
-    ['f=many', '--set f=many: f: expected a whole number from 0 to 31, found "many"'],
+    ['clients=65', '--set clients=65: expected at most 64 clients, found a list of 65 items'],
+    ['clients=many', '--set clients=many: expected a list of clients, found "many"'],
+    ['f=many', '--set f=many: expected a whole number from 0 to 31, found "many"'],
     ['skip-slot=x', '--set skip-slot=x: log.skip-slot: expected a whole number from 0 to 1000000000, found "x"'],
-    ['skip=3', '--set skip=3: skip: unknown key'],
+    ['skip=3', '--set skip=3: unknown key'],
   ])('%s is refused', async (override, reason) => {
     const result = await loadPreset('stress', { presetsFolder, overrides: [override] });
     expect(result.ok ? 'taken' : result.reason).toContain(reason);

@@ -56,24 +56,21 @@ describe('an override changes one option of the preset', () => {
 const ratio = 'expected a number from 0 to 1 (such as 0.2) or a percentage (such as 20%)';
 
 const refusals: readonly [override: string, reason: string][] = [
-  ['loss=2', `--set loss=2: loss: ${ratio}, found 2`],
-  ['loss=20', `--set loss=20: loss: ${ratio}, found 20`],
-  ['loss=101%', `--set loss=101%: loss: ${ratio}, found "101%"`],
-  ['loss=-0.1', `--set loss=-0.1: loss: ${ratio}, found -0.1`],
-  ['loss=', `--set loss=: loss: ${ratio}, found nothing`],
-  ['los=20%', '--set los=20%: los: unknown key; did you mean loss?'],
-  ['nodes.acceptor=5', '--set nodes.acceptor=5: nodes.acceptor: unknown key; did you mean acceptors?'],
-  ['nodes.acceptors=0', '--set nodes.acceptors=0: nodes.acceptors: expected a whole number from 1 to 64, found 0'],
-  [
-    'nodes=5',
-    '--set nodes=5: nodes: expected "key: value" pairs (the keys are proposers, acceptors, learners), found 5',
-  ],
-  ['pace=quick', '--set pace=quick: pace: expected one of slow, normal, fast, full, found "quick"'],
-  ['storage=dsk', '--set storage=dsk: storage: expected one of memory, disk, found "dsk"'],
-  ['seed=-1', '--set seed=-1: seed: expected a whole number from 0 to 4294967295, found -1'],
-  ['expect.within=20', '--set expect.within=20: expect.within: expected a duration such as 500ms or 2s, found 20'],
-  ['expect.within=2h', '--set expect.within=2h: expect.within: expected a duration such as 500ms or 2s, found "2h"'],
-  ['expect.within=61m', '--set expect.within=61m: expect.within: expected a duration of at most an hour, found "61m"'],
+  ['loss=2', `--set loss=2: ${ratio}, found 2`],
+  ['loss=20', `--set loss=20: ${ratio}, found 20`],
+  ['loss=101%', `--set loss=101%: ${ratio}, found "101%"`],
+  ['loss=-0.1', `--set loss=-0.1: ${ratio}, found -0.1`],
+  ['loss=', `--set loss=: ${ratio}, found nothing`],
+  ['los=20%', '--set los=20%: unknown key; did you mean loss?'],
+  ['nodes.acceptor=5', '--set nodes.acceptor=5: unknown key; did you mean acceptors?'],
+  ['nodes.acceptors=0', '--set nodes.acceptors=0: expected a whole number from 1 to 64, found 0'],
+  ['nodes=5', '--set nodes=5: expected "key: value" pairs (the keys are proposers, acceptors, learners), found 5'],
+  ['pace=quick', '--set pace=quick: expected one of slow, normal, fast, full, found "quick"'],
+  ['storage=dsk', '--set storage=dsk: expected one of memory, disk, found "dsk"'],
+  ['seed=-1', '--set seed=-1: expected a whole number from 0 to 4294967295, found -1'],
+  ['expect.within=20', '--set expect.within=20: expected a duration such as 500ms or 2s, found 20'],
+  ['expect.within=2h', '--set expect.within=2h: expected a duration such as 500ms or 2s, found "2h"'],
+  ['expect.within=61m', '--set expect.within=61m: expected a duration of at most an hour, found "61m"'],
   ['loss', '--set loss: expected key=value, such as loss=20%'],
   ['=3', '--set =3: expected key=value, such as loss=20%'],
   [
@@ -118,22 +115,18 @@ const refusals: readonly [override: string, reason: string][] = [
   ],
   [
     'transport.ports=65530',
-    '--set transport.ports=65530: transport.ports: the cluster needs 8 ports (65530 to 65537), ' +
+    '--set transport.ports=65530: the cluster needs 8 ports (65530 to 65537), ' +
       'but the highest possible port is 65535',
   ],
   [
     'transport.ports=[1, 2]',
-    '--set transport.ports=[1, 2]: transport.ports: expected 8 ports (one port for each node, ' +
-      'including the clients), found 2',
+    '--set transport.ports=[1, 2]: expected 8 ports (one port for each node, ' + 'including the clients), found 2',
   ],
   [
     'transport.ports=[1,2,3,4,5,6,7,1]',
     '--set transport.ports=[1,2,3,4,5,6,7,1]: transport.ports[7]: port 1 is listed twice',
   ],
-  [
-    'transport.ports=99999',
-    '--set transport.ports=99999: transport.ports: expected a whole number from 1 to 65535, found 99999',
-  ],
+  ['transport.ports=99999', '--set transport.ports=99999: expected a whole number from 1 to 65535, found 99999'],
 ];
 
 describe('an invalid override is refused in one sentence that names it', () => {
@@ -144,7 +137,7 @@ describe('an invalid override is refused in one sentence that names it', () => {
   test('if two overrides set the same key, the error names the later one', async () => {
     expect(await load('seed=x', 'seed=y')).toEqual({
       ok: false,
-      reason: '--set seed=y: seed: expected a whole number from 0 to 4294967295, found "y"',
+      reason: '--set seed=y: expected a whole number from 0 to 4294967295, found "y"',
     });
   });
 });

@@ -133,8 +133,7 @@ describe('a run script is started as the same cluster', () => {
     expect(result).toMatchObject({ preset: { storage: 'memory', rules: [{ lossRatio: 0.2 }] } });
     expect(await load('run.sh', script, 'loss=20')).toEqual({
       ok: false,
-      reason:
-        '--set loss=20: loss: expected a number from 0 to 1 (such as 0.2) or a percentage (such as 20%), found 20',
+      reason: '--set loss=20: expected a number from 0 to 1 (such as 0.2) or a percentage (such as 20%), found 20',
     });
   });
 

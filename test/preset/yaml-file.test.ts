@@ -222,7 +222,13 @@ const refusals: readonly [what: string, from: string | RegExp, to: string, reaso
     'a brace that stays open',
     'within: 10s }',
     'within: 10s',
-    '16: this is not valid YAML: Flow map in block collection must be sufficiently indented and end with a }',
+    '16: this is not valid YAML: a closing } is missing, or a line is not indented enough',
+  ],
+  [
+    'a bracket that stays open',
+    'within: 10s }',
+    'within: 10s }\nquirks: [forgets-promise',
+    '17: this is not valid YAML: a closing ] is missing, or a line is not indented enough',
   ],
   [
     'ports beyond 65535',

@@ -14,7 +14,7 @@ test('c copies the page to the tmux buffer when the dashboard runs inside tmux',
   const env = { TMUX: `${folder}/socket,1,0`, PATH: `${folder}:${process.env.PATH}` };
   const terminal = openProgram(['duel', '--sim'], { columns: 100, rows: 30 }, env);
   onTestFinished(() => terminal.close());
-  await terminal.until(/duel {2}simulation/);
+  await terminal.until(/duel · simulation/);
   terminal.press('ic');
   await terminal.until(/Copied this page to tmux/);
   expect(readFileSync(path.join(folder, 'buffer'), 'utf8')).toContain('seed');

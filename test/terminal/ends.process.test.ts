@@ -93,7 +93,7 @@ describe('the terminal is restored', () => {
       until [ "$(stty -g)" = "$before" ]; do sleep 0.05; done
       echo given back`;
     const terminal = kept(openInShell(`${script}; read _`, { ...size, columns: 140 }));
-    await terminal.until(/4\/4 up/);
+    await terminal.until(/4\/4 nodes up/);
     const workers = [
       ...terminal
         .screen()

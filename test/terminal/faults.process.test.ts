@@ -40,10 +40,10 @@ describe('run3 at 80 x 24', () => {
     await command('hold promise acceptors → p0');
     await terminal.until(/promise messages from \S+ to p0 are held/);
     terminal.press('\u001b');
-    await terminal.until(/1 fault \(press B\)/);
+    await terminal.until(/1 fault \(press B(?: for details)?\)/);
     terminal.press('d');
     await terminal.until(/decree 1/);
-    await terminal.until(/1 fault \(press B\) +\d+ held \(h\) +undecided/);
+    await terminal.until(/1 fault \(press B(?: for details)?\) · \d+ held \(h\) · undecided/);
     terminal.press('h');
     await terminal.until(/\[Held messages\][\s\S]*\n › a\d +→ p0 +promise \d+\.p0 /);
   });
@@ -52,7 +52,7 @@ describe('run3 at 80 x 24', () => {
     terminal.press('\r');
     await terminal.until(/^ Released: promise \d+\.p0 from a\d to p0\. *$/m);
     terminal.press('\u001b');
-    await terminal.until(/decree 1 [\s\S]*1 fault \(press B\) .*undecided/);
+    await terminal.until(/decree 1 [\s\S]*1 fault \(press B(?: for details)?\) .*undecided/);
   });
 
   test('once the network is healed, a decision follows', async () => {
@@ -61,16 +61,16 @@ describe('run3 at 80 x 24', () => {
     await command('release all');
     await terminal.until(/decree 1 [\s\S]*decided \d+, known to (\d) of \1/);
     // `release all` misses messages that were held just after it took its list. Their resends get through.
-    await terminal.untilNot(/fault \(press B\)/);
+    await terminal.untilNot(/fault \(press B(?: for details)?\)/);
   });
 
   test('U undoes the healing, and then the hold', async () => {
     terminal.press('U');
     await terminal.until(/The network faults are in force again\./);
-    await terminal.until(/1 fault \(press B\)/);
+    await terminal.until(/1 fault \(press B(?: for details)?\)/);
     terminal.press('U');
     await terminal.until(/Undone: promise messages from \S+ to p0 are held\./);
-    await terminal.untilNot(/1 fault \(press B\)/);
+    await terminal.untilNot(/1 fault \(press B(?: for details)?\)/);
   });
 
   test('q quits and restores the terminal', async () => {

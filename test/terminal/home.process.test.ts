@@ -47,7 +47,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
     terminal.press('/run3\t');
     await terminal.until(/› run3[\s\S]*s simulate/);
     terminal.press('s');
-    await terminal.until(/run3 {2}simulation, seed 1 /);
+    await terminal.until(/run3 · simulation, seed 1 /);
     terminal.press('P');
     await isHome();
   });
@@ -63,11 +63,11 @@ describe.each(sizes)('at $columns x $rows', (size) => {
 
   test('a scenario of friends opens in the playground, and a log scenario as a recording', async () => {
     open('duels-end-by-backing-off');
-    await terminal.until(/play duels-end-by-backing-off {3}safe/);
+    await terminal.until(/play duels-end-by-backing-off · {2}safe/);
     terminal.press('P');
     await isHome();
     open('a-new-leader-fills-holes-with-no-ops');
-    await terminal.until(/a-new-leader-fills-holes-with-no-ops {2}recording/);
+    await terminal.until(/a-new-leader-fills-holes-with-no-ops · recording/);
     terminal.press('P');
     await isHome();
   });
@@ -76,7 +76,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
     terminal.press('/kept.ndjson');
     await terminal.until(/Recordings +› run3, today/);
     terminal.press('\r');
-    await terminal.until(/kept\.ndjson {2}recording/);
+    await terminal.until(/kept\.ndjson · recording/);
     terminal.press('P');
     await isHome();
   });
@@ -102,7 +102,7 @@ test('attach finds a running cluster without its address, and the cluster surviv
     await terminal.until(/Running now +run, since today/);
     terminal.press('q');
     expect(await terminal.exited).toBe(0);
-    await first.until(/4\/4 up/);
+    await first.until(/4\/4 nodes up/);
   } finally {
     await terminal.close();
     await first.close();

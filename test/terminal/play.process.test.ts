@@ -35,18 +35,18 @@ describe.each([
     await terminal.until(/Amy picks ballot 1\.Amy/);
     terminal.press(' '.repeat(11));
     await terminal.until(/CHOSEN forever/);
-    await terminal.until(/CHOSEN 1\.Amy = Oppenheimer, nobody knows/);
+    await terminal.until(/Oppenheimer is CHOSEN \(nobody knows it\)/);
     terminal.press(' '.repeat(18));
     await terminal.until(/The scenario ends here/, () => /all know/.test(terminal.screen()[0] ?? ''));
   });
 
   test('is undone by several steps, and then continued freely', async () => {
     terminal.press('uuuuuuuu');
-    await terminal.until(/next › Eva receives Cal's promise/);
+    await terminal.until(/next › Eva receives "promise" from Cal/);
     terminal.press('\t\tGx');
     await terminal.until(/Eva crashes/);
     terminal.press('r');
-    await terminal.until(/Eva restarts, and finds the promise for ballot 1\.Eva/);
+    await terminal.until(/Eva restarts\. The disk still holds the promise for ballot 1\.Eva/);
     terminal.resize(100, 30);
     await terminal.until(/^ play case-1 [\s\S]* help$/);
     terminal.resize(size.columns, size.rows);

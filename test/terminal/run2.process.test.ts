@@ -35,13 +35,13 @@ function startsAndDecides(): void {
 
   test('Enter starts the selected preset, and every node comes up', async () => {
     terminal.press('/run2\r\r');
-    await terminal.until(/19\/19 up/);
+    await terminal.until(/19\/19 (?:nodes )?up/);
     for (const label of ['p0', 'a3', 'l10', 'c18']) expect(terminal.screen().join('\n')).toContain(label);
   });
 
   test('+ makes the pace faster during the election', async () => {
     terminal.press('+');
-    await terminal.until(/pace fast/);
+    await terminal.until(/fast pace/);
   });
 
   test('the cluster elects a leader and decides, and all learners and clients learn the value', async () => {
@@ -62,13 +62,13 @@ function obeysKeys(): void {
   test('X kills the selected acceptor, and the screen shows it as killed', async () => {
     terminal.press('X');
     await terminal.until(/^›x a3 +acceptor\?? +killed/m);
-    await terminal.until(/18\/19 up/);
+    await terminal.until(/18\/19 (?:nodes )?up/);
   });
 
   test('r restarts the acceptor from its disk', async () => {
     terminal.press('r');
     await terminal.until(/^› {2}a3 +acceptor\?? +up/m);
-    await terminal.until(/19\/19 up/);
+    await terminal.until(/19\/19 (?:nodes )?up/);
   });
 
   test('z pauses the acceptor, and a second z resumes it', async () => {
@@ -82,13 +82,13 @@ function obeysKeys(): void {
     terminal.press('l20%\r');
     await terminal.until(/^› {2}a3 .*loss 20%/m);
     terminal.press('L0.1\r');
-    await terminal.until(/loss 10 %.* \(press B\)/);
+    await terminal.until(/loss 10 %.* \(press B(?: for details)?\)/);
     terminal.press('L20\r');
     await terminal.until(/A loss must be from 0 to 100%, such as 20% or 0.2/);
     terminal.press('\u001b');
     await terminal.untilNot(/Loss on all links:/);
     terminal.press('L0\r');
-    await terminal.untilNot(/loss \d+ %.* \(press B\)/);
+    await terminal.untilNot(/loss \d+ %.* \(press B(?: for details)?\)/);
   });
 
   test('the next decree is undecided until a value is proposed and decided', async () => {

@@ -38,17 +38,17 @@ describe('run2 --sim --seed 6', () => {
   afterAll(() => terminal.close());
 
   test('the header shows "simulation", the seed and the virtual time', () => {
-    expect(terminal.screen()[0]).toMatch(/run2 {2}simulation, seed 6 .*19\/19 up .*virtual \d+\.\d{3} s/);
+    expect(terminal.screen()[0]).toMatch(/run2 · simulation, seed 6 .*19\/19 nodes up .*time \d+\.\d{3} s/);
   });
 
   test('s stops its clock', async () => {
     terminal.press('s');
-    await terminal.until(/event (\d+) of \1, \d+\.\d{3} s: press s to resume/);
+    await terminal.until(/event (\d+) of \1 at \d+\.\d{3} s \(s: resume\)/);
   });
 
   test('keys go back to past events, X is refused there, and E returns to the newest event', async () => {
     terminal.press('{');
-    await terminal.until(/event \d+ of \d+, .*: E returns to now/, () => place().event < place().total);
+    await terminal.until(/event \d+ of \d+ at .* \(E: go to the present\)/, () => place().event < place().total);
     terminal.press(':event 60\r');
     await terminal.until(/event 60 of \d+/);
     await terminal.until(/undecided/);
@@ -59,7 +59,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('X');
     await terminal.until(/You are viewing the past \(event 58\), which cannot be changed\. Press A to rerun/);
     terminal.press('E');
-    await terminal.until(/event (\d+) of \1, \S+ s: press s to resume/);
+    await terminal.until(/event (\d+) of \1 at \S+ s \(s: resume\)/);
     await terminal.until(/decided \d+, known to 13 of 13/);
   });
 
@@ -79,22 +79,22 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('..');
     await terminal.until(new RegExp(`event ${total + 3} of `));
     terminal.press('E');
-    await terminal.until(/press s to resume/);
+    await terminal.until(/\(s: resume\)/);
   });
 
   test('X kills a node while the clock is stopped, and s resumes from there', async () => {
     terminal.press('X');
     await terminal.until(/^›x p0 +proposer +killed/m);
     terminal.press('s');
-    await terminal.untilNot(/press s to resume/);
-    await terminal.until(/18\/19 up/);
+    await terminal.untilNot(/\(s: resume\)/);
+    await terminal.until(/18\/19 nodes up/);
   });
 
   test('A branches at a past event, and V compares the branches and switches between them', async () => {
     terminal.press(':event 60\r');
     await terminal.until(/event 60 of \d+/);
     terminal.press('A');
-    await terminal.until(/event (6\d) of \1, \S+ s: press s to resume/);
+    await terminal.until(/event (6\d) of \1 at \S+ s \(s: resume\)/);
     terminal.press('X');
     await terminal.until(/x p0 +proposer\? +killed/);
     terminal.press('s');
@@ -102,12 +102,12 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('V');
     await terminal.until(/split at event 6\d [\s\S]*This branch +│ Other branch[\s\S]*p0 has ended \(SIGKILL\)/);
     terminal.press('V');
-    await terminal.until(/event (\d{3,}) of \1, \S+ s: press s to resume[\s\S]*Switched to the other branch/);
+    await terminal.until(/event (\d{3,}) of \1 at \S+ s \(s: resume\)[\s\S]*Switched to the other branch/);
   });
 
   test('S starts it again from the same seed, without a question', async () => {
     terminal.press('S');
-    await terminal.until(/simulation, seed 6 .*19\/19 up/);
+    await terminal.until(/simulation, seed 6 .*19\/19 nodes up/);
     await terminal.until(/decided \d+, known to 13 of 13/);
   });
 
@@ -126,13 +126,13 @@ describe('its recording', () => {
 
   test('is navigated with the same keys', async () => {
     terminal.press('<');
-    await terminal.until(/event \d+ of \d+, .*: E returns to the end/);
+    await terminal.until(/event \d+ of \d+.* \(E: go to the end\)/);
     terminal.press(':event 1\r');
-    await terminal.until(/event 1 of \d+, 0\.000 s/);
+    await terminal.until(/event 1 of \d+ \(E: go to the end\)/);
     terminal.press('}');
     await terminal.until(/event \d{2,} of/);
     terminal.press('E');
-    await terminal.untilNot(/E returns/);
+    await terminal.untilNot(/E: go to/);
     terminal.press('q');
     await expectLeft();
   });

@@ -58,8 +58,8 @@ describe('a screen of an atomic broadcast', () => {
   });
 
   test('shortens the words about the leader, so that the checks fit into the header at 80 columns', () => {
-    expect(textOf(stateAt(80, 24))).toMatch(/p\d leads \(\d\.p\d\) .* checks 3 of 3 OK/);
-    expect(textOf(stateAt(100, 30))).toMatch(/p\d leads with ballot \d\.p\d .* checks 3 of 3 OK/);
+    expect(textOf(stateAt(80, 24))).toMatch(/p\d leads \(\d\.p\d\) .* output OK/);
+    expect(textOf(stateAt(100, 30))).toMatch(/p\d leads with ballot \d\.p\d .* output OK/);
   });
 
   test('shows the three checks by their names, with counts', () => {
@@ -100,9 +100,7 @@ function pageText(selected: typeof c1, feed = whole): string {
 describe('the page of a node', () => {
   test('shows the details of its role', () => {
     expect(pageText(c1)).toMatch(/submitted +100 values\nacknowledged +100 values confirmed as decided/);
-    expect(pageText(p1)).toMatch(
-      /leader +(yes|no; this node believes that another proposer is the leader)\nballot +\d+\.p\d/,
-    );
+    expect(pageText(p1)).toMatch(/leader +(yes|no, it follows another proposer)\nballot +\d+\.p\d/);
     expect(pageText(a1)).toMatch(
       new RegExp(
         'voting +yes: this acceptor is a member of the cluster, so its votes count\n' +
@@ -133,15 +131,17 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
     expect(pageText(a1, two)).toMatch(/warning +if you wipe one more disk/);
     const now = factsOf(two);
     expect(asked('r', now)).toBe('1 commands');
-    expect(asked('R', now)).toMatch(/^Restart a2 with its disk wiped\? .* could form a quorum and decide a slot again/);
+    expect(asked('R', now)).toMatch(
+      /^Restart a2 with its disk wiped\? .* a whole quorum .* could overwrite a decision/,
+    );
     expect(asked('r', inMemory(now))).toMatch(
-      /^Restart a2 without its memory\? .* could form a quorum and decide a slot again/,
+      /^Restart a2 without its memory\? .* a whole quorum .* could overwrite a decision/,
     );
   });
 
   test('does not appear if all three are members, until one of them is wiped', async () => {
     expect(textOf(stateAt(132, 40))).not.toContain("don't erase");
-    expect(pageText(a1)).not.toContain('do not erase another');
+    expect(pageText(a1)).not.toContain('if you wipe one more disk');
     const now = factsOf(await feedAt('multicast', 60_000, [kill]));
     expect(asked('R', now)).toBe(
       'Restart a2 with its disk wiped? The node will forget everything, including any promises, so it will ' +
@@ -186,7 +186,9 @@ describe('p', () => {
   test('is suggested when the user presses the key for load or for the next decree', () => {
     const said = (key: string): string => press(stateAt(100, 30), facts, key).state.notice?.text ?? '';
     expect(said('b')).toBe('Only clients of a replicated log can generate load. Here, press p to submit one value.');
-    expect(said('d')).toBe('This cluster starts Paxos by itself whenever values arrive. Press p to submit a value.');
+    expect(said('d')).toBe(
+      'There is no next decree to start: the leader fills new slots automatically. Press p to submit a value.',
+    );
   });
 });
 

@@ -121,7 +121,7 @@ describe('keys', () => {
       expect([back.atEvent, back.overlay?.type]).toEqual([99, opened.overlay?.type]);
       expect(rowsOf(back)).toContain(`${heading} 99`);
       const now = press1(back, 'E', recorded).state;
-      expect(rowsOf(now)).not.toMatch(/at event|press s to resume/);
+      expect(rowsOf(now)).not.toMatch(/at event|\(s: resume\)/);
     }
   });
 
@@ -190,13 +190,13 @@ describe('the screen after an event', () => {
     const decision = feed.timeline.nextMilestone(total, -1) ?? 0;
     expect(seen(at(decision)).cluster.chosenProposal).not.toBeNull();
     expect(seen(at(60)).cluster.chosenProposal).toBeNull();
-    expect(headerRows(at(60), seen(at(60)), 3)[1]).toMatch(/safe +undecided/);
+    expect(headerRows(at(60), seen(at(60)), 3)[1]).toMatch(/safe +· undecided/);
   });
 
   test('a stopped simulation shows its newest event, and lists the step keys first', () => {
     const facts = seen(run, simulated);
-    expect(headerRows(run, facts, 3)[0]).toMatch(new RegExp(`event ${total} of ${total}, \\S+ s: press s to resume`));
-    expect(footerRows(run, facts)[0]).toMatch(/^ "\." next event {2}"," back/);
+    expect(headerRows(run, facts, 3)[0]).toMatch(new RegExp(`event ${total} of ${total} at \\S+ s \\(s: resume\\)`));
+    expect(footerRows(run, facts)[0]).toMatch(/^ "\." next event {2}"," previous event/);
     expect(seen(run, running).viewedEvent).toBeNull();
   });
 
@@ -270,8 +270,8 @@ describe('the page that explains a decision (y)', () => {
     const shown = currentPage(opened, facts(opened));
     expect(shown?.title).toMatch(/^Why .*another.* were both decided in decree 0$/);
     const text = shown?.lines?.join('\n') ?? '';
-    expect(/ │ A node treated another as decided in/.test(text)).toBe(isBeside);
-    expect(/^A node treated another as decided in/m.test(text)).toBe(!isBeside);
+    expect(/ │ A node treated "another" as decided\b/.test(text)).toBe(isBeside);
+    expect(/^A node treated "another" as decided in/m.test(text)).toBe(!isBeside);
   });
 
   test('it scrolls to its end and back', () => {

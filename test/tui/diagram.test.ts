@@ -122,9 +122,9 @@ describe('keys on the diagram', () => {
   });
 
   test('explain the event at the cursor, and show the outcome of each message', () => {
-    const store = press(open(records, 120, 40), '5', '/', ...'had accepted nothing', 'enter', 'n');
+    const store = press(open(records, 120, 40), '5', '/', ...'reports no earlier vote', 'enter', 'n');
     const text = paneOf(store).join(' ').replaceAll(/ +/g, ' ');
-    expect(text).toMatch(/promises p2's ballot 1\.p2: from now on a\d must reject all lower ballots/);
+    expect(text).toMatch(/promises p2's ballot 1\.p2\. From now on, a\d must reject all lower ballots/);
     expect(text).toMatch(/promise 1\.p2 to p2 (?:after \d\.\d ms|\(lost\))/);
   });
 

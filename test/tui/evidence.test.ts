@@ -76,7 +76,9 @@ test.each(bugs)('the evidence of %s shows all votes of both quorums, marked, and
 
 test('the sentence about a proposal does not deny a reported value', () => {
   const texts = open('proposes-own-value').feed.eventLog.lines.map(({ text }) => text);
-  expect(texts).toContainEqual(expect.stringMatching(/proposes its own value, \S+, although \S+ had accepted /));
+  expect(texts).toContainEqual(
+    expect.stringMatching(/\S+ reports a vote for \S+, but \S+ wrongly proposes its own value, \S+/),
+  );
 });
 
 test('the examples of :goto come from the run', () => {

@@ -43,7 +43,7 @@ describe('the panel', () => {
     const run = new FaultyRun();
     run.command('loss 20%').command('reorder 30%').command('delay 80ms').press('B', 'j', 'x');
     expect(run.notice).toBe('Removed: 30 % of messages on all links arrive out of order.');
-    expect(pointedAt(run)).toBe('delay 80 ms on all links');
+    expect(pointedAt(run)).toBe('delay of 80 ms on all links');
     run.press('backspace', 'k', 'x');
     expect(run.rules).toEqual([]);
     expect(run.press('x').notice).toBe('You can remove only a fault that is in force. Select one in the upper list.');
@@ -241,7 +241,7 @@ describe('held messages', () => {
     const screen = screenOf(state, run.feed, run.facts).join('\n');
     expect(screen).toMatch(/p0→ a2 +prepare +1\.p0 +held/);
     expect(screen).toContain('2 held (h)');
-    expect(headerRows(state, run.facts, 3).join('\n')).toContain('1 fault (press B)  2 held (h)');
+    expect(headerRows(state, run.facts, 3).join('\n')).toContain('1 fault (press B for details) · 2 held (h)');
   });
 });
 

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { KeyScope } from '../../src/tui/keys/key-row.js';
 import { bindingsInScopes, type KeyBinding, keyBindings } from '../../src/tui/keys/keymap.js';
 import { helpLines } from '../../src/tui/help.js';
+import { glossary } from '../../src/views/words/glossary.js';
 
 const innermostScopes: readonly KeyScope[] = [
   'home',
@@ -72,13 +73,13 @@ describe('the table of keys', () => {
     ['restart with an empty disk', /^restart the selected \w+ with an empty disk/],
     ['pause', /^pause the selected/],
     ['propose', /^make the selected node propose|^propose a /],
-    ['deliver', /^release the selected message|^do the selected move: deliver the message/],
+    ['deliver', /^release the selected message|^deliver the selected message, fire/],
     ['deliver all', /^release all held|^deliver all messages that have the same type/],
     ['drop', /^drop the (?:chosen|selected) message/],
     ['duplicate', /^duplicate the (?:chosen|selected) message/],
     ['undo', /^undo the last/],
     ['diagram', /^replace the (?:event log|Story pane) with a diagram of who sends what to whom/],
-    ['why', /^show the promises and votes/],
+    ['why', /^explain why a value was chosen|^show the promises and votes/],
     ['home', /go to the home screen/],
     ['begin again', /^end this run and start it again|^start over/],
   ])('%s has the same key in a run, in its lists and in the playground', (_name, label) => {
@@ -138,13 +139,16 @@ describe('the help', () => {
   });
 
   test('does not point to the panes and keys of a run in the playground', () => {
-    expect(helpLines('', 'play').filter(({ text }) => /Where to see it|press [d4B]\b/.test(text))).toEqual([]);
+    const locations = glossary.flatMap(({ screenLocation }) => screenLocation ?? []);
+    const pointsToRun = (text: string): boolean =>
+      /[Pp]ress [d4B]\b/.test(text) || locations.some((location) => text.includes(location));
+    expect(helpLines('', 'play').filter(({ text }) => pointsToRun(text))).toEqual([]);
   });
 
   test.each([
     ...['history', 'member', 'cas', 'pending', 'throughput', 'latency', 'invoked', 'executed', 'redirect', 'pid'],
     ...['bootstrap-probe', 'bootstrap-empty', 'atomic broadcast', 'multicast', 'acked', 'acks', 'catching up'],
-    ...['catch-up', 'no receiver', '1 check pending', 'START', 'known'],
+    ...['catch-up', 'no receiver', 'output OK so far', 'START', 'known'],
   ])('has an entry for "%s"', (word) => {
     expect(helpLines(word).flatMap(({ keys }) => keys.split(', '))).toContain(word);
   });
@@ -152,8 +156,8 @@ describe('the help', () => {
   test('says what a key does in each view', () => {
     expect(helpLines('cleanly')[1]?.text.split('\n')).toEqual([
       'stop the selected node, and let it shut down cleanly',
-      'In the faults panel: remove the selected fault',
-      'In the list of held messages: drop the selected message',
+      'In the faults panel, press x to remove the selected fault',
+      'In the list of held messages, press x to drop the selected message',
     ]);
   });
 
@@ -174,9 +178,12 @@ describe('the help', () => {
   test.each([
     ...['decree', 'ballot', 'promise', 'accept', 'quorum', 'majority', 'pre-empted', 'chosen', 'decided', 'learner'],
     ...['leader', 'slot', 'lag', 'no-op', 'incarnation', 'certificate', 'p2a', 'replica', 'follower'],
-  ])('explains %s in two sentences, and says where to see it', (word) => {
+  ])('explains %s in two to four sentences, and says where to see it', (word) => {
     const [line] = helpLines(word).filter(({ keys }) => keys.split(/,? /).includes(word));
-    expect(line?.text).toMatch(/^(?:(?:[^.]|\.\w)+\. ){2}Where to see it: [^.]+\.$/);
+    const { text, screenLocation } = glossary.find((term) => term.word === line?.keys) ?? expect.fail('no such term');
+    expect(`${text} `).toMatch(/^(?:(?:[^.]|\.\w)+\. ){2,4}$/);
+    // "chosen" is the only one of these terms without a place on the screen.
+    expect(line?.text).toBe(word === 'chosen' ? text : `${text} ${screenLocation}.`);
   });
 
   test.each(['home', 'run', 'play'] as const)('explains the arrows of the diagram on the %s screen', (screen) => {

@@ -115,6 +115,6 @@ test('properties that the trace level cannot show are listed as not checked', ()
     /^ +safe [\s\S]*not checked +.*linearizability.*\. These checks need a record of every step/,
   );
   expect(pageAt('counters')).toMatch(
-    /^ +not checked [\s\S]*checked +nothing\. This run records too few details \(trace=counters\)/,
+    /^ +safety not checked [\s\S]*checked +nothing\. This run records too few details \(trace=counters\)/,
   );
 });

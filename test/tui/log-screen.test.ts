@@ -54,7 +54,7 @@ describe('a screen of a log', () => {
     expect(text).toMatch(/r3 +joining +up +6$/m);
     expect(text).toMatch(/c4 +client +up +0 pending, 1 answered, last answer "ok"/);
     expect(textOf(stateAt(190, 48))).toMatch(
-      /r1 leads with ballot 2\.r1 +6 slots decided .*membership changes at slot 13/,
+      /r1 leads with ballot 2\.r1 · 6 slots decided .*membership changes at slot 13/,
     );
   });
 
@@ -86,7 +86,7 @@ describe('a screen of a log', () => {
     const script = new LogScript();
     script.leads('1.0', 0);
     script.exits(r0);
-    expect(textOf(stateAt(80, 24), feedOf(script.records))).toContain('nobody leads');
+    expect(textOf(stateAt(80, 24), feedOf(script.records))).toContain('no leader');
   });
 
   test('shows preparing and catching up as states', () => {
@@ -123,7 +123,7 @@ describe('the slot view', () => {
     script.votes(r2, '1.0', 2, batch(2, 'put y 1'));
     const text = textOf(open(80, 24), feedOf(script.records));
     expect(text).toMatch(/ 0 1\.r0 +put x 1 +r0 r2 +chosen/);
-    expect(text).toMatch(/ 1 +no information +hole/);
+    expect(text).toMatch(/ 1 +unknown +hole/);
     expect(text).toMatch(/ 2 1\.r0 +put y 1 +r2 +accepted/);
   });
 
@@ -327,6 +327,8 @@ test(':slot goes to a slot, and d is refused', () => {
     [{ type: 'scroll', pane: 'slots', scroll: { by: 'id', id: 3 } }],
   ]);
   expect(commanded('slot 99')).toBe('Slot 99 cannot be shown: the list has only slots 0 to 5.');
-  expect(press(stateAt(80, 24), facts, 'd').state.notice?.text).toContain('starts Paxos by itself');
+  expect(press(stateAt(80, 24), facts, 'd').state.notice?.text).toContain(
+    'each command gets its own slot automatically',
+  );
   expect(press(stateAt(80, 24, { selected: r1 }), facts, 'enter').state.overlay).toEqual({ type: 'node' });
 });

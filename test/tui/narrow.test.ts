@@ -135,7 +135,7 @@ test.each([160, 99])('the outcomes of all messages are aligned at %i columns', a
 test.each(['replicas', 'multicast', 'run2'])('the header of %s never hides the faults in force', async (preset) => {
   const loss = { atMs: 12_000, request: { type: 'loss', node: null, lossRatio: 0.2 } } as const;
   const facts = factsOf(await feedAt(preset, 13_000, [loss]));
-  expect(headerRows(stateAt(160, 48), facts, 3)[1]).toContain('loss 20 % on all links (press B)');
+  expect(headerRows(stateAt(160, 48), facts, 3)[1]).toContain('loss 20 % on all links (press B for details)');
   expect(headerRows(stateAt(80, 24), facts, 3)[1]).toMatch(/loss 20 %.* \(press B\) .*decided/);
   expect(headerRows(stateAt(80, 10), facts, 1)[0]).toContain('loss 20 % (press B)');
   const more = await feedAt(preset, 13_000, [loss, { ...loss, request: { ...loss.request, node: nodeId(1) } }]);
@@ -156,7 +156,8 @@ test.each([
 
 test('the header and the titles of panes end with whole words at 80x24', async () => {
   const feed = await feedAt('multicast', 12_000);
-  expect(screenOf(stateAt(80, 24), feed)[0]).toMatch(/ of two clients over…$/);
+  expect(screenOf(stateAt(80, 24), feed)[0]).toMatch(/ with two clients$/);
+  expect(screenOf(stateAt(80, 24), await feedAt('run2', 12_000))[0]).toMatch(/ Three proposers…$/);
   const state = press(stateAt(80, 24), factsOf(feed), '3', 'f', ...'accept', 'enter').state;
   for (let columns = 60; columns <= 80; columns++) {
     const title = screenOf({ ...state, columns }, feed).find((row) => row.includes('[Messages]'));

@@ -102,11 +102,11 @@ const walking = (columns = 80, rows = 24): Hand => new Hand(playgroundOf(case1, 
 test('the first row shows the chosen value even after a violation, and both if two are chosen', () => {
   const friends = 'cluster friends=Amy,Ben,Cal quirk=skips-prepare';
   const hand = new Hand(playedFreely(friends, 'propose Amy value=Casablanca', 'deliver Amy->Amy accept'));
-  expect(hand.rows()[0]).toBe(' play   VIOLATED safe-at   nothing is chosen  quorum 2 of 3');
+  expect(hand.rows()[0]).toBe(' play ·  VIOLATED safe-at  · nothing is chosen · quorum 2 of 3');
   for (const command of ['deliver Amy->Ben accept', 'propose Cal value=Oppenheimer', 'deliver all accept'])
     expect(hand.playground.playCommand(command)).toBeNull();
   hand.press('j');
-  expect(hand.rows()[0]).toBe(' play   VIOLATED agreement   CHOSEN 1.Amy = Casablanca and 1.Cal = Oppenheimer');
+  expect(hand.rows()[0]).toBe(' play ·  VIOLATED agreement  · Casablanca and Oppenheimer are CHOSEN');
 });
 
 describe('keys', () => {
@@ -250,7 +250,7 @@ describe('leaving and asking', () => {
     expect(text).toMatch(/^Amy +Ben +Cal +Dan +Eva$/m);
     expect(text).toMatch(/^●─+►─+►─+✕─+✕ +Amy picks ballot 1\.Amy/m); // Two messages were dropped by hand.
     expect(text).toMatch(
-      /^═══ Oppenheimer is CHOSEN: Amy, Ben and Cal accepted it in 1\.Amy; nobody knows this yet ═/m,
+      /^═══ Oppenheimer is CHOSEN: Amy, Ben and Cal accepted it in ballot 1\.Amy\. No node knows this yet ═/m,
     );
     expect(hand.press('5').rows().join('\n')).toContain(' Story ');
   });

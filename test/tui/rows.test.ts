@@ -57,7 +57,7 @@ describe('a screen', () => {
     const headAt = (columns: number, rows: number, read: number): string =>
       headerRows(stateAt(columns, rows), factsOf(feed, { kind: 'recorded', readShare: () => read }), rows).join('\n');
     for (const rows of [1, 2, 3]) {
-      for (const columns of [40, 80]) expect(headAt(columns, rows, 0.528)).toMatch(/ safe +52 % read/);
+      for (const columns of [40, 80]) expect(headAt(columns, rows, 0.528)).toMatch(/ safe +· 52 % read/);
       expect(headAt(80, rows, 1)).not.toContain('% read');
     }
   });
@@ -73,7 +73,7 @@ describe('a screen', () => {
     const text = screenOf(stateAt(120, 48), feed).join('\n');
     expect(text).toMatch(/ x a3 +acceptor +killed/);
     expect(text).toMatch(/ z a4 +acceptor +paused/);
-    expect(text).toMatch(/a5 .*wiped: abstains/);
+    expect(text).toMatch(/a5 .*wiped: no vote/);
     expect(text).toMatch(/p0 .*loss 20%/);
     expect(text).toMatch(/ E l10/);
   });
@@ -126,7 +126,7 @@ describe('the header', () => {
     const waiting = { ...facts.verdict, pending: 7, pendingSinceMs: facts.elapsedMs - 2_000 };
     expect(header(waiting)).toMatch(/safe so far[\s\S]*7 events are not checked yet/);
     expect(header({ ...facts.verdict, ...violated, state: 'violated' })).toContain(
-      'VIOLATED agreement and 2 more (press v)',
+      'VIOLATED agreement (v: 3 violations)',
     );
   });
 
@@ -139,7 +139,7 @@ describe('the header', () => {
 
   test('in one row still says the verdict, the preset and the decision', async () => {
     const facts = factsOf(await feedAt('run2', 14_000));
-    expect(headerRows(stateAt(60, 10), facts, 1)).toEqual([expect.stringMatching(/safe +run2 +decided \d+/)]);
+    expect(headerRows(stateAt(60, 10), facts, 1)).toEqual([expect.stringMatching(/safe +· run2 · decided \d+/)]);
   });
 });
 

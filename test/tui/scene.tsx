@@ -177,7 +177,7 @@ const drawn = (component: ReactNode, columns: number): readonly string[] =>
   renderToString(<Box flexDirection="column">{component}</Box>, { columns }).split('\n');
 
 export const headerRows = (state: State, facts: RunFacts, rows: number): readonly string[] =>
-  drawn(<Header state={state} facts={facts} rows={rows} />, state.columns);
+  drawn(<Header glyphs={unicodeGlyphs} state={state} facts={facts} rows={rows} />, state.columns);
 
 export const footerRows = (state: State, facts: RunFacts): readonly string[] =>
   drawn(<Footer state={state} facts={facts} />, state.columns);

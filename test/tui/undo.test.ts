@@ -36,7 +36,7 @@ test('every typed fault takes effect, and each U undoes the latest one', () => {
   expect(inForce(run)).toEqual(typed.slice(0, 3));
   run.press('U', 'U');
   expect(inForce(run)).toEqual(['loss 20%']);
-  expect(run.press('U').notice).toBe('Undone: loss of 20 % on all links.');
+  expect(run.press('U').notice).toBe('Undone: 20 % of the messages are lost on all links.');
   expect(inForce(run)).toEqual([]);
   expect(run.press('U').notice).toBe('There is nothing to undo. You can undo only changes made in this dashboard.');
 });

@@ -20,7 +20,7 @@ test('followers of a dead leader show their election timer, and then the electio
   const kill = [{ atMs: 11_000, request: { type: 'kill', node: nodeId(0) } }] as const;
   const texts = [];
   for (let atMs = 12_000; atMs < 30_000; atMs += 1_000) texts.push(await textAt('replicas', atMs, kill));
-  const leaderless = texts.filter((text) => text.includes('nobody leads'));
+  const leaderless = texts.filter((text) => text.includes('· no leader'));
   for (const text of leaderless) expect(text).not.toMatch(/member +catching up/);
   const seconds = leaderless
     .flatMap((text) => /election starts within ([\d.]+) s/.exec(text)?.slice(1) ?? [])
@@ -61,12 +61,12 @@ test.each([
 
 test('small cells label their numbers', async () => {
   const text = await textAt('multicast', 1_000);
-  expect(text).toMatch(/1 check pending[\s\S]*c1 .* 0\/80 acked[\s\S]*l1 +up +0 learned/);
+  expect(text).toMatch(/output OK so far[\s\S]*c1 .* 0\/80 acked[\s\S]*l1 +up +0 learned/);
   expect(await textAt('replicas', 300, [], 40)).toMatch(/c3 .* 0\/1 done/);
 });
 
 test('a delay is shown scaled by the pace', () => {
-  expect(delayTexts(300, 300, 'normal')).toEqual(['6 s', ' (300 ms without slow motion)']);
-  expect(delayTexts(10, 20, 'fast')).toEqual(['40 to 80 ms', ' (10 to 20 ms without slow motion)']);
+  expect(delayTexts(300, 300, 'normal')).toEqual(['300 ms', ' (6 s in slow motion)']);
+  expect(delayTexts(10, 20, 'fast')).toEqual(['10 to 20 ms', ' (40 to 80 ms in slow motion)']);
   expect(delayTexts(0, 1_500, 'full')).toEqual(['0 to 1500 ms', '']);
 });

@@ -17,7 +17,7 @@ function logOf(records: readonly TraceRecord[]): string[] {
 
 const lastOf = (script: TraceScript): string | undefined => logOf(script.records).at(-1);
 
-test('the log says that the network has no faults only if it had faults before', () => {
+test('the log says that all network faults have ended only if there were faults before', () => {
   const settings = (lossRatio: number) =>
     ({
       kind: 'faults',
@@ -26,7 +26,7 @@ test('the log says that the network has no faults only if it had faults before',
   const script = new TraceScript().supervisor(settings(0));
   expect(logOf(script.records).slice(1)).toEqual([]);
   script.supervisor(settings(0.2)).supervisor(settings(0));
-  expect(lastOf(script)).toBe('the network has no faults');
+  expect(lastOf(script)).toBe('all network faults have ended');
 });
 
 test("the log names the value that was chosen instead of a client's own, even for a late client", () => {
@@ -47,7 +47,7 @@ test("the log names the value that was chosen instead of a client's own, even fo
     proposal: proposal('1.0', 'x'),
     counted: false,
   });
-  expect(lastOf(first)).toBe('c6 learns the decision: x; its own value 99 was not chosen');
+  expect(lastOf(first)).toBe('c6 learns the decision: x (it had asked for 99)');
 });
 
 test('a replica that ran before the attach is logged with its state, and not as restarted', () => {

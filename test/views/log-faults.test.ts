@@ -17,8 +17,8 @@ describe('faults that the user sets', () => {
     const script = new TraceScript();
     const faults = (groups: readonly (readonly NodeId[])[]) =>
       lastOf(script.supervisor({ kind: 'faults', settings: { seed: 1, rules: [], groups } }));
-    expect(faults([[a3, p0], [a2]])).toBe('the network separates {p0, a3} and {a2}');
-    expect(faults([])).toBe('the network has no faults');
+    expect(faults([[a3, p0], [a2]])).toBe('the network splits the nodes into the groups {p0, a3} and {a2}');
+    expect(faults([])).toBe('all network faults have ended');
   });
 
   test.each([

@@ -124,7 +124,7 @@ describe('processes', () => {
       'crashed',
       null,
       { crashPoint: 'before-persist' },
-      'crashed as planned while handling a message, before writing to disk',
+      'crashed as planned, while handling a message, before writing to disk',
     ],
   ] as const)('%s', (state, how, end, exit) => {
     const script = started();

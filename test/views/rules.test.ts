@@ -10,12 +10,12 @@ const told = (...rules: FaultRule[]): string => faultsSentence({ seed: 1, rules,
 
 test('cut links are listed together and once each, after the other faults', () => {
   expect(told(cut(a, b), { ...noFault, lossRatio: 0.2 }, cut(b, a), cut(a, c), cut(a, b))).toBe(
-    'the network loses 20 % of all messages; it also loses every message from n1 to n2 and n3, from n2 to n1',
+    'the network loses 20 % of all messages. It also loses every message from n1 to n2 and n3, from n2 to n1',
   );
 });
 
 test('a link that loses only one message type, or only some messages, is not listed as cut', () => {
   expect(told({ ...cut(a, b), types: ['accept'] }, { ...cut(a, b), lossRatio: 0.5 })).toBe(
-    'the network loses 100 % of all accept messages from n1 to n2; it also loses 50 % of all messages from n1 to n2',
+    'the network loses 100 % of all accept messages from n1 to n2. It also loses 50 % of all messages from n1 to n2',
   );
 });

@@ -166,7 +166,8 @@ function missingRoleSentence(view: ClusterView): string | null {
   const answering = acceptors.length - silent.length;
   if (answering < phase2) {
     const can = `${answering} of ${formatQuantity(acceptors.length, 'acceptor')} can vote`;
-    return `${unavailableNodesText(silent, true)}: ${can}, but ${obstacleWords.noQuorum} ${phase2}`;
+    const left = answering === 0 ? 'No acceptor can vote' : `Only ${can}`;
+    return `${unavailableNodesText(silent, true)}. ${left}, but ${obstacleWords.noQuorum} ${phase2}`;
   }
   const proposers = nodesWithRole(view, 'proposer');
   if (proposers.every((node) => unavailableReason(node, true) !== null)) {

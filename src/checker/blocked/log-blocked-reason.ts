@@ -258,7 +258,7 @@ export class LogBlockedReason {
     const next = this.#nextOf(view);
     for (const configuration of this.#configurationsFrom(next)) {
       const sentence = this.#quorumSentence(view, configuration);
-      if (sentence !== null) return `slot ${Math.max(next, configuration.from)}: ${sentence}`;
+      if (sentence !== null) return `slot ${Math.max(next, configuration.from)} is stuck, because ${sentence}`;
     }
     return null;
   }
@@ -313,8 +313,8 @@ export class LogBlockedReason {
       });
       const slot = Math.max(next, from);
       return (
-        `slot ${slot}: because of ${barrierText(faultSettings)}, no member can reach a quorum (${needed} of ` +
-        `${members.length} members). ${formatList(each)}`
+        `slot ${slot} needs ${needed} of ${members.length} members to work together, which is impossible with ` +
+        `${barrierText(faultSettings)}. ${each.join('; ')}`
       );
     }
     const leader = this.leader;
@@ -375,11 +375,11 @@ export class LogBlockedReason {
 
   #duelSentence(view: ClusterView): string | null {
     if (this.preemptions < duelPreemptionsMin) return null;
-    return `slot ${this.nextSlot}: ${duelText(view, this.rivals, this.ballots)}`;
+    return `slot ${this.nextSlot} is stuck, because ${duelText(view, this.rivals, this.ballots)}`;
   }
 
   #leaderSentence(): string | null {
-    return this.hasLeader ? null : `${obstacleWords.noLeader}: no ballot has a quorum of promises`;
+    return this.hasLeader ? null : `${obstacleWords.noLeader}, because no ballot has a quorum of promises`;
   }
 }
 

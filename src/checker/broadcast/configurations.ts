@@ -159,7 +159,7 @@ export class ConfigurationChecker {
     const newer = Math.max(other.number, configuration.number);
     const older = Math.min(other.number, configuration.number);
     const removal = `it removes ${this.#names(left)} from configuration ${older}`;
-    charge(`${removal}. Acceptors may only be added, never removed or given a new disk`, newer);
+    charge(`${removal}. A new configuration must keep every earlier acceptor, with the same disk`, newer);
   }
 
   #flawOf(configuration: MemberConfiguration): string | null {

@@ -12,7 +12,7 @@ import {
 } from '../../paxos/configuration.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
 import { formatBatch, shortOperation } from '../../views/words/log-words.js';
-import { formatQuantity, formatList } from '../../views/words/words.js';
+import { formatQuantity, formatList, valueWords } from '../../views/words/words.js';
 import type { Certificate, ProposalOrigin, DecreeProgress } from './certificate.js';
 import { compactValue } from '../single/acceptors.js';
 import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';
@@ -107,7 +107,8 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   const [chosen, them] =
     (certificate.commands?.length ?? 1) > 1 ? ['were chosen together', 'them'] : ['was chosen', 'it'];
   const accepted = `had accepted ${them} in ballot ${certificateNames.ballotText(ballot)}`;
-  return `${value} ${chosen} in ${place} ${time}. By then, ${voters} ${accepted}.`;
+  const subject = certificate.commands === undefined ? `The value ${value}` : value;
+  return `${subject} ${chosen} in ${place} ${time}. By then, ${voters} ${accepted}.`;
 }
 
 function voteSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
@@ -116,14 +117,14 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
   if (votes.length === 0) return ['No acceptor is known to have stored a vote for this value.'];
   const chosen = `${certificateNames.value(proposal.value)} ${inBallot}`;
   const sentences = votes.map((vote, index) => {
-    const late = index >= quorum.phase2 ? ', when the value was already chosen' : '';
+    const late = index >= quorum.phase2 ? ', after the quorum was complete' : '';
     if (vote.isRecovered === true) {
       const who = certificateNames.nodeLabel(vote.acceptor);
       const proof = `The vote itself was not recorded, but ${who} read the vote from disk after a restart`;
       return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}. ${proof}.`;
     }
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
-    return `${what}; ${earlierPromiseText(vote, proposal.ballot, certificateNames)}.`;
+    return `${what}. ${earlierPromiseText(vote, proposal.ballot, certificateNames)}.`;
   });
   const others = acceptors.filter((acceptor) => !votes.some((vote) => vote.acceptor === acceptor));
   if (others.length === 0) return sentences;
@@ -144,11 +145,11 @@ function earlierPromiseText(
   if (promised === null) return `${who} had made no promise before, and so was free to accept`;
   const name = certificateNames.ballotText(promised);
   const order = compareBallots(promised, ballot);
-  if (order === 0) return `${who} had promised ballot ${name} and nothing higher`;
+  if (order === 0) return `${who} had promised no higher ballot`;
   if (order > 0 && isPromiseForgotten === true)
     return `${who} had promised the higher ballot ${name}, but FORGOT that promise in a restart`;
   if (order > 0) return `${who} had promised the higher ballot ${name}, so this vote BROKE that promise`;
-  return `${who} had promised only the lower ballot ${name}, and so was free to accept`;
+  return `${who} had promised only a lower ballot, ${name}, which does not forbid this vote`;
 }
 
 function adoptionSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
@@ -171,7 +172,7 @@ const logWording: ProtocolWording = {
   operation: (operation) => `"${compactValue(operation)}"`,
 };
 const wordingByProtocol: { readonly [Name in Protocol]: ProtocolWording } = {
-  decrees: { ...logWording, nodeOf: (node) => node, value: compactValue },
+  decrees: { ...logWording, nodeOf: (node) => node, value: (value) => valueWords(compactValue(value)) },
   log: logWording,
   broadcast: {
     nodeOf: nodeOfMemberId,
@@ -238,7 +239,7 @@ function proposalSentence(
       ? `That is too few: a quorum needs ${quorum.phase1} promises`
       : `No promise reported a vote, so ${proposer} was free to propose any value`;
     const free = silent ? `. ${freedom}` : `, although ${reports(promises)}`;
-    return `${opening} ${who} with promises from ${heard}${free}.`;
+    return `${opening} ${who}, after receiving promises from ${heard}${free}.`;
   }
   const forced = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) === 0);
   if (forced.length === 0) {
@@ -275,7 +276,7 @@ function learnedDecisionSentences(
     counted:
       votes.length < quorum.phase2
         ? 'treated the value as chosen without a quorum of votes'
-        : 'received the votes of a quorum',
+        : 'learned the value by counting a quorum of votes',
     told: 'learned the value from another node',
     recovered: 'found the decision on disk after a restart',
   } as const;

@@ -95,8 +95,8 @@ abstract class FinalReadChecker implements WorkloadChecker {
         {
           read,
           text:
-            `the checker cannot confirm that ${this.violations.label(node)} kept its data. ` +
-            `The node was asked for its data at the end of the run, but returned no result${why}`,
+            `the checker cannot tell whether ${this.violations.label(node)} kept its data, because its final read ` +
+            `failed${why}`,
           acknowledgedOperation: null,
         },
       ];

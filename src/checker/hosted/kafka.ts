@@ -105,7 +105,7 @@ export class KafkaChecker implements WorkloadChecker {
     const who =
       one === other
         ? `${one} first reported the value ${before} there, and later the value ${now}`
-        : `${one} reported the value ${before} there, but ${other} reported the value ${now}`;
+        : `${one} reported the value ${before} at that position, but ${other} reported the value ${now}`;
     const text = `in log "${key}", two entries share position ${seen.offset}. Node ${who}`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }

@@ -214,7 +214,7 @@ export class PendingQuorums {
   ): void {
     if (this.#pending.has(history.slot)) return;
     if (this.#pending.size >= pendingQuorumsMax) {
-      this.violations.addUnknownReason('some slots were not checked, because too many votes had not been reported yet');
+      this.violations.addUnknownReason('the checker skipped some slots while it waited for too many missing votes');
       return;
     }
     const claim: PendingQuorum = { history, digest, node, origin };

@@ -215,7 +215,7 @@ function judgePromiseReport(
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
       `${label}'s promise for ballot ${violations.ballotText(ballot)} leaves out the votes for the slots below ` +
-      `${compactedBelow}. That is allowed only with a snapshot of all those slots, and ${label} has no such snapshot`;
+      `${compactedBelow}. But ${label} has no snapshot that replaces those votes`;
     const first = evidence(record, `${label}'s snapshot covers only the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }

@@ -69,7 +69,7 @@ function reportDisagreement(
   node: NodeId,
   second: ValueWithEvidence<string>,
 ): void {
-  const text = `two values are decided in ${decreeText(decree)}: ${first.value} and ${second.value}`;
+  const text = `two different values, ${first.value} and ${second.value}, are decided in ${decreeText(decree)}`;
   const before = evidence(first.origin, `${labelOrSupervisor(violations, first.origin.node)} decided ${first.value}`);
   violations.addViolation('agreement', text, before, decidedEvidence(violations, decree, node, second));
 }
@@ -81,7 +81,7 @@ const decidedEvidence = (
   { value, origin }: ValueWithEvidence<string>,
 ): Evidence => evidence(origin, `${violations.label(node)} decided ${value}`, { slot, nodes: [node] });
 
-const decreeText = (decree: number): string => `one Paxos instance (decree ${decree})`;
+const decreeText = (decree: number): string => `decree ${decree}`;
 
 const labelOrSupervisor = (violations: Violations, node: NodeId | null): string =>
   node === null ? 'the supervisor' : violations.label(node);
@@ -156,7 +156,7 @@ export function countVote(
     const values = `${chosen.proposal.value} and ${proposal.value}`;
     // Keep this text the same as in `reportDisagreement`. Either place may detect the violation first, depending on
     // whether the votes or the decisions arrive first.
-    const text = `two values are decided in ${decreeText(history.decree)}: ${values}`;
+    const text = `two different values, ${values}, are decided in ${decreeText(history.decree)}`;
     const first = quorumEvidence(violations, history.decree, chosen);
     violations.addViolation('agreement', text, first, quorumEvidence(violations, history.decree, ballot));
   }

@@ -42,13 +42,13 @@ const properties = {
     broadcastSentence: 'each learner learned the slots in order, without a gap; a restarted learner starts over',
   },
   'applied-is-prefix': {
-    sentence: 'each replica applied the decided log, or the beginning of it',
+    sentence: 'all replicas applied the same log, although some may be behind',
     paperLabel: 'R3',
     needsOnlyDecisions: true,
-    broadcastSentence: 'each learner learned the decided log, or the beginning of it',
+    broadcastSentence: 'all learners learned the same log, although some may be behind',
   },
   membership: {
-    sentence: 'each slot was decided by a quorum of the nodes that were allowed to vote on that slot',
+    sentence: 'each decision had a quorum of votes, all from members of the cluster',
     paperLabel: 'R5',
     needsOnlyDecisions: true,
     broadcastSentence: 'each quorum consisted of members of this cluster that had not lost their disks',
@@ -76,19 +76,19 @@ const properties = {
   },
   'safe-at': {
     sentence:
-      'each proposer waited for a quorum of promises; ' +
-      'if the promises reported votes, it proposed the value of the vote with the highest ballot',
+      'each proposer first got a quorum of promises. If they reported votes, it reused the value with the highest ' +
+      'ballot',
     paperLabel: 'C2, A5',
     needsOnlyDecisions: true,
   },
   'learned-means-chosen': {
-    sentence: 'every applied value was chosen',
+    sentence: 'replicas learned and applied only values that were chosen',
     paperLabel: null,
     needsOnlyDecisions: true,
     broadcastSentence: 'every learned value was chosen',
   },
   'snapshot-keeps-slots': {
-    sentence: 'replicas deleted a slot only after saving its effect in a snapshot, and every snapshot was correct',
+    sentence: 'every snapshot was correct, and replicas deleted only slots that a snapshot covered',
     paperLabel: null,
     needsOnlyDecisions: true,
     broadcastSentence: null,
@@ -113,8 +113,7 @@ const properties = {
     broadcastSentence: 'if a client was told that its value is decided, the value really is decided',
   },
   linearizability: {
-    sentence:
-      'the operations behaved as if they ran one at a time, each at some moment between its request and its answer',
+    sentence: 'each operation seemed to take effect at a single moment, between its request and its answer',
     paperLabel: null,
     needsOnlyDecisions: false,
     broadcastSentence: null,
@@ -127,10 +126,10 @@ const properties = {
     broadcastSentence: null,
   },
   progress: {
-    sentence: 'if the cluster ran long enough without faults, every client got an answer',
+    sentence: 'given enough time without faults, every client got an answer',
     paperLabel: null,
     needsOnlyDecisions: false,
-    broadcastSentence: 'if the cluster ran long enough without faults, every client got an answer',
+    broadcastSentence: 'given enough time without faults, every client got an answer',
   },
   'same-order': {
     sentence: 'no two learners learned different values at the same position',
@@ -145,7 +144,7 @@ const properties = {
     isBroadcastOnly: true,
   },
   'all-learned': {
-    sentence: 'no learner skipped a value, and after enough time without faults, each learner had learned every value',
+    sentence: 'no learner skipped a value, and all learners caught up when given enough time without faults',
     paperLabel: null,
     needsOnlyDecisions: false,
     isBroadcastOnly: true,
@@ -176,12 +175,10 @@ export const broadcastPropertySentences = createPropertySentences(
   ({ sentence, broadcastSentence }) => broadcastSentence ?? sentence,
 );
 
-/** Returns a sentence that cites the property's `paperLabel`, with a leading space. Empty if there is no label. */
+/** Returns a sentence to append, which cites the property's `paperLabel`. Empty if there is no label. */
 export function paperLabelText(name: string): string {
   const { paperLabel = null } = (properties as { readonly [name: string]: PropertyDescription })[name] ?? {};
-  if (paperLabel === null) return '';
-  const invariants = `${paperLabel.includes(', ') ? 'invariants' : 'invariant'} ${paperLabel.replace(', ', ' and ')}`;
-  return ` For a replicated log, see ${invariants} in the paper "Paxos Made Moderately Complex".`;
+  return paperLabel === null ? '' : `. The paper below calls this ${paperLabel.replace(', ', ' and ')}`;
 }
 
 export function isChecked(name: LogPropertyName, level: TraceLevel, app: AppName): boolean {

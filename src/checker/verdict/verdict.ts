@@ -10,7 +10,6 @@ import {
   logPropertySentences,
   paperLabelText,
 } from './log-property-names.js';
-import type { GlossaryTerm } from '../../views/words/glossary.js';
 import { consistencyModels, type HostedSettings } from '../../schema/hosted-settings.js';
 
 export type PropertyName =
@@ -105,18 +104,18 @@ export function sortAgreementFirst(verdict: Verdict): Verdict {
 // For each checked property, a sentence that states it. The output lists the properties in this order.
 
 const decreePropertySentences = {
-  agreement: 'no two nodes decided different values in the same instance of Paxos (decree)',
+  agreement: 'no two nodes decided different values in the same decree',
   validity: 'every proposed or decided value was submitted by a client',
   integrity: 'no node changed its decision, even after a restart',
   'promise-monotone': 'no acceptor lowered or forgot its promised ballot, even after a restart',
   'accept-respects-promise': 'no acceptor broke a promise by accepting a value in a lower ballot',
   'one-value-per-ballot': 'no ballot was used for two different values',
   'safe-at':
-    'each proposer waited for a quorum of promises; ' +
-    'if the promises reported votes, it proposed the value of the vote with the highest ballot',
+    'each proposer first got a quorum of promises. If they reported votes, it reused the value with the highest ' +
+    'ballot',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
-  progress: 'if the cluster ran long enough without faults, the nodes learned a decision',
+  progress: 'given enough time without faults, the nodes learned a decision',
 } as const satisfies Partial<Record<PropertyName, string>>;
 
 export const decreePropertyNames = Object.keys(
@@ -140,18 +139,17 @@ export function propertySentencesOf(checked: readonly PropertyName[]): { readonl
   return checked.includes('integrity') ? all : { ...all, ...logPropertySentences };
 }
 
-/**
- * Glossary entries for the properties of Paxos, used by the help and the search. They explain the names that the
- * screens show after "VIOLATED".
- */
-export const propertyTerms: readonly GlossaryTerm[] = Object.entries({
-  ...logPropertySentences,
-  ...decreePropertySentences,
-}).map(([word, sentence]) => ({
-  word,
-  text: `paxos-tui checks that ${sentence}.${paperLabelText(word)}`,
-  screenLocation: 'header, after VIOLATED',
-}));
+/** The lines of the help that explain the names which the screens show after "VIOLATED". */
+export const propertyHelp = [
+  ...Object.entries({ ...logPropertySentences, ...decreePropertySentences }).map(([keys, sentence]) => ({
+    keys,
+    text: sentence + paperLabelText(keys),
+  })),
+  {
+    keys: 'the paper',
+    text: '"Paxos Made Moderately Complex" by van Renesse and Altinbuken. Its rules are about a replicated log',
+  },
+];
 
 /**
  * The properties required of student programs in the multicast course (docs/multicast.md), each as a sentence without a
@@ -179,8 +177,7 @@ const hostedPropertySentences = {
   'nothing-invented': 'each read returned only data that came from a client',
   'nothing-lost': 'at the end of the run, every node had every value that a client had successfully stored',
   'right-sum': 'at the end of the run, the counter at each node was the sum of the amounts that clients had added',
-  linearizability:
-    'the operations behaved as if they ran one at a time, each at some moment between its request and its answer',
+  linearizability: 'each operation seemed to take effect at a single moment, between its request and its answer',
   'unique-offsets': 'no two entries of a log got the same position (offset)',
   'nothing-skipped': 'no read of a log skipped over a successfully appended entry',
   'growing-offsets': 'each read of a log returned entries in ascending order, from the requested position on',
@@ -190,7 +187,7 @@ const hostedPropertySentences = {
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
   serializable: 'the transactions behaved as if they ran one at a time',
   'strict-serializable':
-    'the transactions behaved as if they ran one at a time, each at some moment between its request and its answer',
+    'each transaction seemed to take effect at a single moment, between its request and its answer',
   agreement: 'no two nodes decided different values',
   validity: 'the decided value was one that a client had proposed',
   invariants: "each of the protocol's own rules (its invariants) held after every step",

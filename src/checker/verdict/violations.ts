@@ -195,7 +195,8 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
  * those events.
  */
 export const missingCauseText = (waiting: number): string =>
-  `the recording is missing ${waiting === 1 ? 'the cause of one event' : `the causes of ${waiting} events`}`;
+  'the recording is missing what happened just before ' +
+  `${waiting === 1 ? 'one of its events' : `${waiting} of its events`}`;
 
 /** Operations and results are cut to this many characters when a sentence for the user quotes them. */
 const shownLengthMax = 60;
@@ -215,8 +216,8 @@ export const slotProposalText = (value: string, slot: number, ballot: string): s
 /** Explains why the proposer `who` may not propose `what`. `hasQuorum` tells whether `who` has enough promises. */
 export const forbiddenProposalText = (who: string, what: string, hasQuorum: boolean): string =>
   hasQuorum
-    ? `${who} proposes ${what}, but a promise reported a vote for a different value. ` +
-      `${who} must propose the value of the reported vote with the highest ballot`
+    ? `${who} proposes ${what}, but a promise reported a vote for a different value. ${who} must reuse the ` +
+      'reported value with the highest ballot'
     : `${who} proposes ${what}, but does not have the required quorum of promises`;
 
 /** Example: "2 promises and 3 votes". */

@@ -17,9 +17,9 @@ If you pipe in the input, each line is one operation. The client waits for each
 answer before it sends the next operation, and prints one result per line.
 
 General options that also apply:
-  --app <app>  the app that the replicas run. By default, the client uses the
-               same app as a replica on this host. If no replica runs on this
-               host, the client uses the app "chat".
+  --app <app>  which app the replicas run, such as kv. You need this option
+               only if no replica runs on this host.
+               Default: chat.
 
 Examples:
   paxos-tui client --config config.txt
@@ -56,7 +56,7 @@ export function addClientCommand(
     .option('--key <file>', 'file with the secret key; needed if the replicas run on several hosts')
     .option(
       '--f <number>',
-      'the number f of replicas that may fail; the config file must list 2f+1 replicas',
+      'how many replicas may fail. The config file must list exactly 2f+1 replicas',
       wholeNumberParser(0, 999_999),
     )
     .option(
@@ -67,7 +67,7 @@ export function addClientCommand(
     .option('--name <name>', 'in a chat: your messages begin with this name (default: your login name)', parseChatName)
     .option(
       '--timeout <seconds>',
-      'give up if an operation is not answered within this time (default: no limit in a terminal, otherwise 60 s)',
+      'how long to wait for an answer (default: 60 s for piped input; no limit when you type)',
       parseSeconds,
     )
     .addOption(new Option('--client_id <number>').argParser(wholeNumberParser(0, 999_999)).hideHelp())

@@ -40,7 +40,7 @@ Examples:
 
 Exit codes:
   0   stopped by ctrl-c or a signal
-  2   bad usage or input, or the port or the disk cannot be opened
+  2   bad usage or input, including a busy port or an unusable disk
   70  the disk failed, or an internal error occurred
 `;
 
@@ -52,8 +52,8 @@ export function addReplicaCommand(program: Command, setExitCode: (code: number) 
     .option('--id <n>', 'which replica to run: its line in the config file, counting from 0', parseCount)
     .option('--config <file>', 'file that lists the replicas, one per line, such as "localhost 10000"')
     .option('--key <file>', 'file with the secret key; needed if the replicas run on several hosts')
-    .option('--f <n>', 'the number f of replicas that may fail; the config file must list 2f+1 replicas', parseCount)
-    .option('--log-dir <folder>', 'folder where the default app, a chat, saves its messages (default: logs)')
+    .option('--f <n>', 'how many replicas may fail. The config file must list exactly 2f+1 replicas', parseCount)
+    .option('--log-dir <folder>', 'folder in which the chat app saves its messages (default: logs)')
     .option('--loss <ratio>', 'fraction of received messages to drop, such as 5%', parseRatio)
     .option(
       '--skip-slot <n>',

@@ -407,8 +407,8 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
  * docs/your-files.md).
  */
 const historyLineLegend =
-  'in each EXECUTION HISTORY line below, SEQ NUM is the number of slots that this replica has executed. ' +
-  'HASH is a checksum of the executed commands. All replicas should print the same HASH for the same SEQ NUM';
+  "the lines below show this replica's progress. SEQ NUM is the number of executed slots, and HASH is a checksum " +
+  'of their commands. Replicas with the same SEQ NUM should have the same HASH.';
 
 const historyLine = (slot: Slot, history: number): string =>
   `EXECUTION HISTORY SEQ NUM ${slot + 1} HASH ${history.toString(16).padStart(8, '0')}`;

@@ -37,9 +37,7 @@ export function addCourseCommands(
     });
   program
     .command('course-kit')
-    .description(
-      'write ready-made programs for the course project (Paxos over IP multicast) to a folder; they need only Node.js',
-    )
+    .description('create a folder with a ready-made solution of the course project (Paxos over IP multicast)')
     .argument('<folder>', 'an empty or new folder')
     .addHelpText('after', kitHelpText)
     .action(async (folder: string) => {

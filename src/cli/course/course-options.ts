@@ -73,14 +73,14 @@ const courseFlags = {
   interface: {
     environmentVariable: 'PAXOS_INTERFACE',
     placeholder: 'ADDRESS',
-    about: 'IPv4 address of the network interface (default: as in CONFIG, else 127.0.0.1)',
+    about: 'IPv4 address of the network interface (default: from CONFIG, or 127.0.0.1)',
     expected: 'the IPv4 address of an interface, such as 127.0.0.1',
     isValid: isIpv4,
   },
   ttl: {
     environmentVariable: 'PAXOS_TTL',
     placeholder: 'N',
-    about: 'multicast TTL: 0 stays on this machine, 1 reaches the local network (default: 1, but 0 on loopback)',
+    about: 'use 0 to keep messages on this machine, or 1 to reach the local network (default: 1, or 0 on loopback)',
     expected: 'a whole number from 0 to 255',
     isValid: isWholeNumber(0, 255),
   },
@@ -208,10 +208,10 @@ export function courseHelp(role: CourseRole | null): string {
     .filter((name) => name !== 'out' || role === null || role === 'learner')
     .map((name) => {
       const { placeholder, about, environmentVariable: variable } = courseFlags[name];
-      return `  ${`--${name} ${placeholder}`.padEnd(20)} ${about}${variable === null ? '' : ` [${variable}]`}\n`;
+      return `  ${`--${name} ${placeholder}`.padEnd(20)} ${about}${variable === null ? '' : ` [or set ${variable}]`}\n`;
     });
   const call = role === null ? 'ROLE ID CONFIG' : `./${role}.sh ID CONFIG`;
-  const legend = 'Instead of an option, you can set the environment variable shown after it, such as [PAXOS_LOSS].\n';
+  const legend = 'The names in brackets, such as PAXOS_LOSS, are environment variables.\n';
   return `usage: ${call} [OPTION...]\n\n${roleDescriptions[role ?? 'all']}\n\n${flags.join('')}\n${legend}`;
 }
 

@@ -67,8 +67,8 @@ export function builtInEntries(presets: readonly PresetEntry[]): readonly HomeEn
       title: 'Ten minutes: what Paxos guarantees',
       words: 'tutorial, introduction, how do I start, run it on my laptop, show me how it works, see it in action',
       teaches: [
-        'Small tasks with a short explanation after each: what a ballot is for, why a majority is enough, and what ' +
-          'a node must remember when it restarts.',
+        'You solve small tasks. They teach what a ballot is for, why a majority is enough, and what a node must ' +
+          'remember when it restarts.',
         'No prior knowledge needed. Press ] for the next task, [ for the previous one.',
       ],
       target: { type: 'step', name: 'ballot' },

@@ -30,7 +30,7 @@ const courseTests = {
   run: { about: 'each client submits 100 values', values: 100, planOverrides: {} },
   'run-1000': { about: 'each client submits 1,000 values', values: 1_000, planOverrides: {} },
   loss: {
-    about: '10% of the multicasts are lost, and reach no receiver',
+    about: '10% of the messages are lost, and reach nobody',
     values: 100,
     planOverrides: { sharedLossRatio: lossRatio },
   },
@@ -50,7 +50,7 @@ const courseTests = {
     planOverrides: { acceptors: runningOfThreeAcceptors(1), timeLimitMs: 5_000 },
   },
   'own-loss': {
-    about: 'each receiver loses a different 10% of the multicasts',
+    about: 'each receiver loses a different 10% of the messages',
     values: 100,
     planOverrides: { rules: [{ ...noFault, lossRatio }] },
   },

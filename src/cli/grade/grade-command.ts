@@ -8,7 +8,7 @@ import type { RunOptions } from '../basics/run-options.js';
 import type { GradeOptions } from './grade.js';
 
 const helpText = `
-Grading projects of the atomic broadcast course:
+How to grade an atomic broadcast (the default):
 
 Each submission is a folder with acceptor.sh, proposer.sh, learner.sh and
 client.sh. Each test runs in a copy of the folder, on an isolated network.
@@ -16,8 +16,8 @@ The tests are:
 
   run            each of two clients sends 100 values
   run-1000       each of two clients sends 1,000 values
-  loss           10% of the multicasts are lost, and reach no receiver
-  own-loss       each receiver loses a different 10% of the multicasts
+  loss           10% of the messages are lost, and reach nobody
+  own-loss       each receiver loses a different 10% of the messages
   catch-up       one learner starts late and must learn the earlier values
   2-acceptors    only two of the three acceptors are started
   1-acceptor     only one of three acceptors runs: learners must learn nothing
@@ -74,17 +74,14 @@ export function addGradeCommand(
   program
     .command('grade')
     .description("test each student's submission, and print a table of the results")
-    .argument(
-      '[submissions...]',
-      'the folders to grade, or the program files if each submission is a single program (see below)',
-    )
+    .argument('[submissions...]', 'the folders or program files to grade (see below)')
     .addOption(
       new Option(
         '-w, --workload <name>',
-        'the kind of requests that clients send. Use this option to grade single programs (see below)',
+        'the kind of requests that clients send (see "Grading single programs" below)',
       ).choices(hostedWorkloads),
     )
-    .option('--bin <file>', 'the name of the program in each folder')
+    .option('--bin <file>', 'with -w: which file to run, if the submissions are folders')
     .option('--node-count <n>', 'with -w: number of nodes', parseNodeCount, 5)
     .addOption(createConsistencyOption())
     .option('--only <tests>', 'run only these tests, such as loss,catch-up', (text) => text.split(','))

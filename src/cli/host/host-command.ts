@@ -48,8 +48,8 @@ Faults:
 
 Output without a dashboard:
   Only warnings and the verdict are printed. To see what the nodes print on
-  standard error, add "--log-level info". A recording (--record) includes the
-  nodes' standard error at every log level.
+  standard error, add "--log-level info". A recording (--record) always includes
+  what they print there.
 
 Testing a course project (--course):
   Instead of one program, you can test a project from the university course on
@@ -129,11 +129,11 @@ export function addHostCommand(
         .default('lin-kv'),
     )
     .option('--node-count <n>', 'number of nodes', parseNodeCount, 5)
-    .option('--nodes <names>', 'names of the nodes, such as n1,n2,n3, instead of --node-count', parseNodeNames)
+    .option('--nodes <names>', 'names of the nodes, such as n1,n2,n3 (replaces --node-count)', parseNodeNames)
     .option('--time-limit <seconds>', 'how long clients send requests (default with --headless: 60 s)', parseSeconds)
     .option('--rate <n>', 'requests per second, summed over all clients', parseRate, 5)
     .addOption(
-      new Option('--concurrency <n>', 'number of clients, such as 10; "4n" means four per node, "1n" one per node')
+      new Option('--concurrency <n>', 'number of clients. "10" means ten in total, and "4n" means four per node')
         .argParser(parseConcurrency)
         .default({ count: 1, isEach: true }, '1n'),
     )
@@ -141,8 +141,8 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--latency-dist <name>',
-        'how delays vary around the average set by --latency: "uniform" picks from 0 to twice the average; ' +
-          '"exponential" is mostly short, sometimes long',
+        'how message delays vary. With "uniform", they range from 0 to twice the --latency. With "exponential", ' +
+          'most are short and a few are long',
       )
         .choices(latencyDistributions)
         .default('constant'),
@@ -158,14 +158,14 @@ export function addHostCommand(
     )
     .option(
       '--nemesis-interval <seconds>',
-      'how long a fault lasts, on average. The break between two faults has the same average length',
+      'average length of a fault, and of the pause between two faults',
       parseSeconds,
       10,
     )
     .addOption(
       new Option(
         '--topology <name>',
-        'with -w broadcast: which nodes are neighbours. Each node gets its neighbours in a "topology" message',
+        'with -w broadcast: which nodes are neighbours. Nodes learn this from a "topology" message',
       )
         .choices(topologyNames)
         .default('grid'),
@@ -178,26 +178,26 @@ export function addHostCommand(
     .addOption(createConsistencyOption())
     .option(
       '--key-count <n>',
-      'with -w kafka or a transaction (txn) workload: how many keys the clients use at a time',
+      'for the kafka and txn workloads: how many keys the clients use at a time',
       parseCount,
       defaultWorkloadSizes.keyCount,
     )
     .option(
       '--max-txn-length <n>',
-      'for the transaction (txn) workloads: maximum number of operations in a transaction',
+      'for the txn workloads: maximum number of operations in a transaction',
       parseCount,
       defaultWorkloadSizes.operationsPerTransactionMax,
     )
     .option(
       '--max-writes-per-key <n>',
-      'for the transaction (txn) workloads: number of writes to a key before clients move on to a new key',
+      'for the txn workloads: number of writes to a key before clients move on to a new key',
       parseCount,
       defaultWorkloadSizes.writesPerKeyMax,
     )
     .option('--log-stderr', 'with --headless: show what the nodes print on standard error (like --log-level info)')
     .option('--log-net-send', 'with --headless: also print all messages (like --log-level debug)')
     .option('--log-net-recv', 'same as --log-net-send')
-    .option('--test-count <n>', 'this option has no effect; exactly one test is run')
+    .option('--test-count <n>', "ignored; accepted so that Maelstrom's command lines work")
     .option('--cwd <folder>', 'run all nodes in the given folder, instead of one folder per node')
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--course <folder>', 'test the atomic broadcast project in the given folder (no --bin is needed)')
@@ -214,8 +214,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--acceptors <n>',
-        'with --course: how many acceptors to start. ' +
-          'For example, 2 starts two out of three acceptors, and 4/5 starts four out of five',
+        'with --course: how many of the three acceptors to start. To start four of five instead, write 4/5',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),

@@ -251,9 +251,8 @@ function writeStartScript(file: string, disk: string | undefined): number {
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(
-      `--disk ${disk} is an absolute path, so all tests use the same folder. ` +
-        'A test may fail on data that an earlier test left there. ' +
-        'Use a relative path instead. Then "paxos-tui host" gives each node a new, empty folder in every test',
+      `--disk ${disk} is an absolute path, so a test may find old data from an earlier test there. Use a relative ` +
+        'path, so that each test starts with empty disks',
     );
   }
   return exitCodes.success;

@@ -22,8 +22,8 @@ to a file. Replay that file after each change to your program:
   paxos-tui hunt --bin ./node -w consensus
   paxos-tui hunt --bin ./node --replay hunt-1.txt
 
-Use --time-limit to set how long the search may take. If the search finds a
-failing schedule, paxos-tui takes extra time to shorten that schedule.
+Use --time-limit to set how long the search may take. Shortening a failing
+schedule takes extra time.
 
 Each node runs in its own folder, and its files survive a kill. If your program
 keeps its state only in memory, a kill erases that state. For such a program,

@@ -123,7 +123,7 @@ async function search(
   }
   progress.clear();
   const [signal, shortest] = [receivedSignal(), shrunk ?? hunt.shortest];
-  const tried = `${formatQuantity(scheduleCount, 'schedule')} tried, seed ${seed} (repeat with --seed ${seed})`;
+  const tried = `tried ${formatQuantity(scheduleCount, 'schedule')} with seed ${seed} (repeat with --seed ${seed})`;
   if (shortest !== null) {
     const code = reportFailure(shortest, own, options, seed, scheduleCount);
     const when = signal === null ? `after ${shorteningLimitS} s (to search longer, raise --time-limit)` : 'early';

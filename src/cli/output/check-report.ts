@@ -97,16 +97,15 @@ export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
 
 export function checkReportLines(report: CheckReport): readonly string[] {
   const { file, preset, seed, records, nodes, cutShort, properties, unknown } = report;
-  const size = `${formatThousands(records)} records of ${formatQuantity(nodes, 'node')}`;
+  const size = `${formatThousands(records)} records from ${formatQuantity(nodes, 'node')}`;
   const width = Math.max(...properties.map(({ property }) => property.length));
+  const unchecked = properties.filter(({ state }) => state === 'not checked').map(({ property }) => property);
   return [
-    `${file}: ${preset}, seed ${seed}, ${size}${cutShort ? ', cut short' : ''}`,
+    `${file}: ${preset}, seed ${seed}, ${size}${cutShort ? ' (the file is incomplete)' : ''}`,
     ...(report.core === null ? [] : [decidedValuesText(report)]),
     '',
     ...properties.flatMap((finding) => propertyFindingLines(finding, width)),
-    ...(properties.some(({ state }) => state === 'not checked')
-      ? [`("unchecked" means that ${notCheckedReason})`]
-      : []),
+    ...(unchecked.length === 0 ? [] : [`(unchecked: ${notCheckedReason(unchecked)})`]),
     '',
     ...(report.core === null ? [] : [...replayFindingLines(report.core), '']),
     ...unknown.map((reason) => `unknown: ${reason}`),

@@ -32,10 +32,11 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     unknown: `safety is unknown: ${verdict.unknown[0]}`,
   }[verdict.state];
   const violations = verdict.violations.flatMap(({ property, text, evidence }) => [
-    `${property}: ${text}`,
+    `VIOLATED ${property}: ${text}`,
     ...evidence.map(({ atMs, text: shown }) => `  ${(atMs / 1000).toFixed(3)} s: ${shown}`),
   ]);
-  const unchecked = notChecked.length === 0 ? [] : [`not checked: ${notChecked.join(', ')} (${notCheckedReason})`];
+  const unchecked =
+    notChecked.length === 0 ? [] : [`not checked: ${notChecked.join(', ')} (${notCheckedReason(notChecked)})`];
   // A violation may well explain why the run is stuck. So if we print one, we omit `noReasonFoundText`.
   const hasNoReason = result.stuck === null || (verdict.state === 'violated' && result.stuck === noReasonFoundText);
   const reason = hasNoReason ? [] : [`why: ${result.stuck}`];
@@ -46,7 +47,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
       ...unchecked,
       ...(verdict.limits ?? []),
       ...(result.checks ?? []).map(courseCheckText),
-      // If safety was violated, omit the words "the expectation held": they would read like a success.
+      // If safety was violated, omit the words "as expected": they would read like a success.
       verdict.state === 'violated' && result.expectation.state === 'held'
         ? result.expectation.text
         : expectationText(result.expectation),
@@ -59,11 +60,14 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
 
 /** Returns the seed of a run of real processes. Unlike in a simulation, the seed does not fix the whole run. */
 export const liveSeedText = (seed: number): string =>
-  `${seed} (--seed ${seed} repeats the random choices, but not the timing, so the run may differ)`;
+  `${seed} (--seed ${seed} repeats the random choices; the timing may still differ)`;
 
 export const nothingCheckedText = 'safety was not checked: only statistics were recorded, not the events themselves';
 
-export const notCheckedReason = 'the recording has too little detail, or the property does not apply to this run';
+export const notCheckedReason = (names: readonly string[]): string =>
+  names.every((name) => name === 'bank-total')
+    ? 'this property applies only to the app "bank"'
+    : 'the recording has too little detail, or the property does not apply to this run';
 
 /**
  * Formats the result of a check like the course's own script, which knows only "OK" and "Failed!". We therefore print
@@ -75,7 +79,7 @@ function courseCheckText({ name, state, text }: LearnerOutputCheck): string {
 
 function expectationText({ state, text }: RunResult['expectation']): string {
   if (state === 'unknown') return `the preset's expected outcome could not be checked: ${text}`;
-  return `the expectation ${state === 'held' ? 'held' : 'does not hold'}: ${text}`;
+  return `the outcome is ${state === 'held' ? 'as expected' : 'not as expected'}: ${text}`;
 }
 
 /** Prints lines on stdout, or on stderr if stdout is used for the trace. */

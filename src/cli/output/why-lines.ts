@@ -87,7 +87,7 @@ function evidenceBlock(
   label: FormatNodeLabel,
 ): readonly string[] {
   const who = node === null ? 'the supervisor' : label(node);
-  return [`${secondsText(atMs)}: ${text}`, `  report ${sequence} of ${who}, incarnation ${incarnation}`];
+  return [`${secondsText(atMs)}: ${text}`, `  recorded by ${who} (incarnation ${incarnation}, record ${sequence})`];
 }
 
 /** Wraps a paragraph and indents it by two columns. */

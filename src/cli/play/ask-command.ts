@@ -6,16 +6,16 @@ import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 
 const helpText = `
-Each question comes with an answer and an example run. An answer relies on one
-or more rules of Paxos. To see what goes wrong if the nodes break such a rule,
-add --without-rule.
+Each question comes with an answer and an example run. The run shows one or more
+rules of Paxos at work. To see what goes wrong without such a rule, add
+--without-rule.
 
 Examples:
   paxos-tui ask                        list all questions
   paxos-tui ask partition              search for the word "partition"
   paxos-tui ask 45                     show question 45 and its example run
-  paxos-tui ask 45 --without-rule      show what goes wrong if the nodes break
-                                       a rule that the answer relies on
+  paxos-tui ask 45 --without-rule      show the same run, with one rule of
+                                       Paxos broken
   paxos-tui ask 45 --without-rule 3    if the answer relies on several rules of
                                        Paxos, break the third one
 
@@ -29,8 +29,7 @@ export function addAskCommand(program: Command, installation: Installation, setE
     .argument('[question...]', 'a few keywords to search for, or the number of a question')
     .option(
       '--without-rule [number]',
-      'show what goes wrong if the nodes break a rule of Paxos; ' +
-        'if the answer relies on several rules, choose one by number (default: 1)',
+      'show what goes wrong if the nodes break a rule of Paxos. Give a number to pick the rule (default: 1)',
     )
     .addHelpText('after', helpText)
     .action(async (words: readonly string[], { withoutRule }: { readonly withoutRule?: true | string }) => {

@@ -41,7 +41,7 @@ that your students should read during the pause. You can pause at:
   a ballot                   until 1.p1
   a slot                     until slot 7
   an event                   until event 92
-  any text in the event log  until r0 leads
+  a phrase in the log        until r0 leads
 `;
 
 type LectureOptions = { readonly figures?: string; readonly handout?: string };

@@ -19,7 +19,7 @@ scenario: a file that you can open again later.
 
 Examples:
   paxos-tui play                 five friends; you choose every step
-  paxos-tui play case-1          a value is chosen; what may be proposed next?
+  paxos-tui play case-1          a chosen value stays chosen
   paxos-tui play case-2          a promise reports an accepted value
   paxos-tui play case-3          no promise reports an accepted value
   paxos-tui play case-1 --print  print all steps and their explanations
@@ -47,7 +47,7 @@ export function addPlayCommand(
     .description('play Paxos by hand: you decide what happens to each message')
     .argument('[scenario]', 'name of a scenario (such as case-1, case-2 or case-3), or a file')
     .option('--print', 'print all steps of a scenario (the default if there is no terminal)')
-    .addOption(new Option('--as <format>', 'export a web page that lets you play in a browser').choices(['html']))
+    .addOption(new Option('--as <format>', 'export the game as a web page').choices(['html']))
     .option('--out <file>', 'with --as html: write the web page to this file')
     .option('--acceptors <n>', 'number of acceptors, if you give no scenario (default: 5)', parseCount)
     .option('--proposers <n>', 'number of nodes that may propose, if you give no scenario (default: all)', parseCount)

@@ -1,6 +1,8 @@
 /** paxos-tui play: opens a playground in the terminal, or prints the steps of a scenario. */
 import { createMachine } from '../../paxos/machine.js';
 import { createPlayground } from '../../sim/play/playground.js';
+import { commandSentence } from '../../sim/play/script.js';
+import { createEventLog } from '../../views/sentences/event-log.js';
 import { wrapText } from '../../tui/terminal/width.js';
 import { printable } from '../../views/words/printable.js';
 import type { Installation } from '../basics/installation.js';
@@ -48,7 +50,7 @@ export async function playByHand(
     return problem === null ? writePlayPage(source, options.out, installation) : exitWithUsageError(problem);
   }
   if (source.script === null) {
-    if (prints) return printReplay(source.text);
+    if (prints) return printReplay(source);
     const { showTarget } = await import('../dashboard/dashboard.js');
     return showTarget({ type: 'play', scenario: name }, options, installation);
   }
@@ -67,18 +69,36 @@ function printPlayedScenario(playground: Playground, closing: readonly string[])
   while (refusal === null && playground.state().scenarioProgress?.nextCommand != null)
     refusal = playground.playNextStep();
   const state = playground.state();
-  const lines = [...playedCommandLines(state, closing), ...summaryLines(state)];
+  const lines = [...playedCommandLines(state.playedCommands, closing), ...summaryLines(state)];
   process.stdout.write(`${lines.map(printable).join('\n')}\n`);
   return state.verdict.state === 'violated' ? exitCodes.propertyViolated : exitCodes.success;
 }
 
-/** Prints a scenario for a replicated log or a broadcast: each command with its output. Returns the exit code. */
-function printReplay(text: string): number {
-  process.stdout.write(text.split('\n').map(printable).join('\n'));
+/** Prints a scenario for a replicated log or a broadcast. The event log explains each step. Returns the exit code. */
+function printReplay({ steps: script, trace, outputs }: Extract<PlayScriptResult, { script: null }>): number {
+  const { steps, closingComment } = script;
+  const log = createEventLog(Number.POSITIVE_INFINITY);
+  for (const record of trace) log.fold(record);
+  const explained = steps.map(({ command, comment, eventCount }, index) => {
+    const before = steps[index - 1]?.eventCount ?? 0;
+    // A command such as `verdict` causes no events, and only prints something.
+    if (eventCount === before) return { command, comment, explanation: outputs[index] ?? [] };
+    const sentences = log.lines
+      .filter(({ event, level, label }) => event > before && event <= eventCount && level !== 'debug' && label !== '')
+      .map(({ label, text }) => `${label} ${text}.`);
+    const explanation = sentences.length > 0 ? sentences : [commandSentence(command, trace.slice(before, eventCount))];
+    return { command, comment, explanation };
+  });
+  process.stdout.write(playedCommandLines(explained, closingComment).map(printable).join('\n'));
   return exitCodes.success;
 }
 
-function playedCommandLines({ playedCommands }: PlayState, closing: readonly string[]): readonly string[] {
+type ExplainedCommand = Pick<PlayState['playedCommands'][number], 'command' | 'comment' | 'explanation'>;
+
+function playedCommandLines(
+  playedCommands: readonly ExplainedCommand[],
+  closing: readonly string[],
+): readonly string[] {
   const lines: string[] = [];
   for (const [place, { command, comment, explanation }] of playedCommands.entries()) {
     for (const paragraph of comment) lines.push(...wrapText(paragraph, textColumns), '');

@@ -23,7 +23,7 @@ General options that also apply:
   --json             print each event as a line of JSON, and the verdict on
                      stderr. With --seeds or --shrink, print only the result,
                      as one JSON object.
-  --record <file>    record the run for the commands check, why and replay
+  --record <file>    save the run, for "check", "why" and "replay"
 
 Examples:
   paxos-tui sim run2 --seed 6          print every message, then the verdict
@@ -49,8 +49,8 @@ Random faults (--seeds, --swarm):
   many runs, and --swarm for a single run. Each run begins with these faults:
   - Messages are lost (up to 30 %), duplicated (up to 50 %), delayed and
     reordered. Links are cut, and the network is partitioned.
-  - Nodes are killed, crash in the middle of a step, restart, pause and lose
-    their disks.
+  - Nodes crash, even in the middle of a step, and then restart. Some are
+    paused, and some lose their disks.
   Safety is checked after every step. Then the faults stop, and a majority of
   the nodes comes back. Now the cluster is expected to make progress: it must
   decide on a value within a minute of simulated time.
@@ -166,8 +166,11 @@ export function addSimCommand(program: Command, installation: Installation, setE
       parseRange,
     )
     .option('--swarm', `replace the preset's faults with random ones (see "Random faults" below)`)
-    .option('--strokes', 'test a replicated log or an atomic broadcast with random steps (see below)')
-    .option('--small', 'for a replicated log: use fewer replicas, commands and slots, so that rare cases happen sooner')
+    .option(
+      '--strokes',
+      'simulate without a clock, and pick each event at random (see "Testing with random steps" below)',
+    )
+    .option('--small', 'for a replicated log: use a small cluster and a short log, which makes rare cases more likely')
     .option('--shrink', 'if a property is violated, shorten the run and print its steps as a scenario')
     .option('--out <file>', 'with --shrink: save the shortened run in this file')
     .option(
@@ -178,14 +181,15 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--keep-going', 'with --seeds: continue after a failure')
     .option(
       '--repeat-every <n>',
-      'with --seeds: simulate every n-th seed twice, to check that both runs are the same. ' +
-        '0 turns the check off (default: 1, every seed)',
+      'with --seeds: run every n-th seed twice, to check that the result is repeatable. Use 0 for never (default: ' +
+        '1)',
       wholeNumberParser(0, 999_999),
     )
     .option('--cores <n>', 'with --seeds: number of cores to use (default: all)', wholeNumberParser(1, 999_999))
     .option(
       '--shard <k/n>',
-      'with --seeds: share the work among machines; 3/8 splits the seeds into 8 parts and simulates part 3',
+      'with --seeds: run only a part of the seeds, such as 3/8 for part 3 of 8. Use this to share the work among ' +
+        'machines',
       parseShard,
     )
     .option(
@@ -207,9 +211,9 @@ export function addScenarioCommand(
 ): void {
   program
     .command('scenario')
-    .description('replay scenarios (scripted runs that each show one rule of Paxos); list them if no name is given')
+    .description('list or replay scenarios: scripted runs that each show one rule of Paxos')
     .argument('[name...]', 'the scenarios to replay: built-in ones, or files of your own')
-    .option('--write', 'save the output of each step in the scenario file, as its expected output')
+    .option('--write', 'replace the expected output in the scenario file with the actual output')
     .option('--quiet', 'print only the output that differs from the expected output')
     .addHelpText('after', scenarioHelpText)
     .action(async (names: readonly string[], own: ScenarioOptions) => {
@@ -258,7 +262,7 @@ Examples:
 
 Exit codes:
   0  the list was printed, or the run was shown in the dashboard
-  1  a run was printed as text; every run in the gallery violates a property
+  1  the printed run violates a property, as intended
   2  bad usage
 `;
 
@@ -288,10 +292,9 @@ crashes. If the search finds a violation, it prints the shortest run that leads
 there. To see it find a bug, choose a broken version of Paxos with --quirk.
 
 The size of the search:
-  The number of states grows very fast with more proposers, rounds (ballots per
-  proposer), learners, crashes or duplicates. To limit the search, set
-  --states-max. In the progress line, "depth" is the number of steps from the
-  start to the states that are being checked.
+  The number of states grows very fast with more proposers, rounds, learners,
+  crashes or duplicates. To limit the search, set --states-max. In the progress
+  line, "depth" is the length of the runs that are being checked, in steps.
 
 General options that also apply:
   --json  print one object: how the search ended, its bounds and counts, and the
@@ -307,7 +310,7 @@ What is explored for single-decree Paxos (the nodes agree on one value):
     explored (symmetry reduction).
 
 What is explored with --log:
-  - The nodes are replicas of a log. --acceptors sets the number of replicas.
+  - The nodes are replicas of a log. Set their number with --acceptors.
   - Only some replicas try to become leader. Set their number with --proposers.
     Each of these proposers has one client.
   - A proposer's message may arrive late, several times, or never.
@@ -346,21 +349,16 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     .option('--log', 'explore a replicated log instead of single-decree Paxos')
     .option(
       '--acceptors <n>',
-      'number of acceptors (default: 3), or of replicas with --log (default: 5)',
+      'number of acceptors (default: 3). With --log: number of replicas (default: 5)',
       wholeNumberParser(1, acceptors),
     )
     .option('--proposers <n>', 'number of proposers, each with its own value', wholeNumberParser(1, proposers), 2)
     .option(
       '--learners <n>',
-      'number of separate learners (default: 0, since proposers also learn the chosen value)',
+      'number of extra nodes that are only learners (default: 0)',
       wholeNumberParser(0, learners),
     )
-    .option(
-      '--rounds <n>',
-      'highest round of a ballot; 2 allows the ballots 1.p0 and 2.p0, but not 3.p0',
-      wholeNumberParser(1, rounds),
-      1,
-    )
+    .option('--rounds <n>', 'highest round that a proposer may use in its ballots', wholeNumberParser(1, rounds), 1)
     .option('--duplicate <n>', 'maximum number of duplicated messages per run, or "any" (default: 0)', parseDuplicates)
     .option('--crash <n>', 'maximum number of crashes per run', wholeNumberParser(0, crashes), 0)
     .option(
@@ -370,8 +368,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--loss',
-      'add steps that drop a message. This slows the search and does not change the verdict, ' +
-        'because the search already tries runs in which a message never arrives',
+      'drop messages explicitly. Rarely needed: the search always includes runs in which messages never arrive',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(

@@ -219,9 +219,8 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
     `${name}, seeds ${first} to ${last}: ${runs} finished, ${held}`,
     `in total there were ${formatThousands(events)} events and ${formatThousands(decrees)} ${slotWord}`,
     repeatedSeedsText(seeds, repeated),
-    `${sights.length - unseen.length} of ${sights.length} known corner cases of Paxos occurred in these runs${
-      unseen.length === 0 ? '' : '. These did not occur:'
-    }`,
+    `these runs tested ${sights.length - unseen.length} of ${sights.length} rare ` +
+      `situations${unseen.length === 0 ? '' : '. These were not tested:'}`,
     ...[...missing, ...more].map((goal) => `  - ${goal}`),
     ...(isTame ? [unreachableGoalHint] : []),
   ];

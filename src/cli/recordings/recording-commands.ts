@@ -8,7 +8,7 @@ import { parseAcceptors, wholeNumberParser } from '../basics/option-parsers.js';
 import type { RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError } from '../basics/say.js';
 
-const recordingArgument = 'a recording; an incomplete one works too';
+const recordingArgument = 'a recording of a run (it may be incomplete)';
 
 const replayHelpText = `
 General options that also apply:
@@ -38,7 +38,7 @@ For a recording, paxos-tui checks the properties of Paxos. It also replays the
 recorded steps, to see whether they give the same results.
 
 Checking the output of your own Paxos (--course):
-  Give the files that your learners wrote. paxos-tui runs the three checks of a
+  Give the files that your learners wrote. They get the three checks of a
   university course on atomic broadcast:
   1. All learners wrote the same file.
   2. The file contains only proposed values.
@@ -47,16 +47,16 @@ Checking the output of your own Paxos (--course):
   proposed, and that no file ends in the middle of a line.
 
   Without a quorum of acceptors, Paxos must not decide anything. So if too few
-  acceptors ran (see --acceptors), paxos-tui expects the learners' files to be
-  empty. With empty files the third check fails, but the exit code is still 0.
+  acceptors ran (see --acceptors), the learners' files must be empty. Empty
+  files are then the correct result, and give exit code 0.
 
 Exit codes:
   0  every property holds
   1  a property is violated, or (with --course) the learners' files are wrong
   2  bad usage or input
   4  the verdict is unknown, because events are missing from the recording
-  5  a replay of the run differs from the recording, although the same version
-     of paxos-tui recorded it
+  5  replaying the recorded steps gave different results (applies only to
+     recordings made by this version of paxos-tui)
 `;
 
 const whyHelpText = `
@@ -70,7 +70,7 @@ Examples:
   paxos-tui why run3.ndjson 0    explain decree (or slot) number 0
 
 Exit codes:
-  0  a value was decided, or no decision was expected
+  0  a value was decided, or the run was not meant to decide one
   1  a property is violated
   2  bad usage or input
   3  an expected decision was not reached
@@ -118,15 +118,15 @@ export function addRecordingCommands(
     });
   program
     .command('check')
-    .description('check that a recorded run was safe; with --course, check the output of learner processes')
+    .description('check that a recorded run was safe, or check what your own learners printed (--course)')
     .argument('[file]', recordingArgument)
     .option('--junit', 'print a JUnit report in XML, with a test case for each property')
     .option('--course <file...>', 'check what the learners wrote: one file per learner, one value per line')
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many acceptors were running (default: all). ' +
-        'For example, 2 means two out of three acceptors, and 4/5 means four out of five',
+      'with --course: how many acceptors were running (default: all). If the cluster has five acceptors and four ' +
+        'ran, write 4/5',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)

@@ -158,7 +158,7 @@ export async function openQuestion(
   const where =
     openingStepCount <= setUpStepCount
       ? 'An example run begins below.'
-      : 'The run below is paused just before the key moment.';
+      : 'The example run below is paused just before the important step.';
   const opening = isBroken
     ? `${brokenVersionOf(rule.bug).sentence} Press Space until the run goes wrong. ${next}`
     : `${answer} ${where} Press Space to step forward. ${next}`;

@@ -12,16 +12,14 @@ import { locateScenario, readScenarioText, unknownScenarioText } from './shipped
 
 export type PlayScriptResult =
   | { readonly ok: true; readonly title: string; readonly script: ScenarioScript }
-  /**
-   * A scenario for a replicated log or a broadcast. The user can only step through it, not deliver messages by hand.
-   * `text` lists each scenario command with its output.
-   */
+  /** A scenario for a log or a broadcast. The user can only step through it, not deliver messages by hand. */
   | {
       readonly ok: true;
       readonly script: null;
       readonly steps: ScenarioScript;
       readonly trace: readonly TraceRecord[];
-      readonly text: string;
+      /** The output of each step's command, as the scenario file shows it. */
+      readonly outputs: readonly (readonly string[])[];
     }
   | { readonly ok: false; readonly reason: string };
 
@@ -94,7 +92,7 @@ function replayAsScript(text: string): ParsedScript {
   }
   const steps = parseScript(text, replay.blocks);
   if (isPlayable(steps)) return { ok: true, script: steps };
-  return { ok: true, script: null, steps, trace: replay.trace, text: replay.text };
+  return { ok: true, script: null, steps, trace: replay.trace, outputs: replay.blocks.map((each) => each.actualLines) };
 }
 
 /** Whether a user can play the scenario by hand. This works for single decrees, but not for a log or a broadcast. */

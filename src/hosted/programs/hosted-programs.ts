@@ -48,7 +48,7 @@ export function summarizeFailures(results: readonly (StartFailure | null)[]): St
   const [first, ...others] = results.filter((failure) => failure !== null);
   if (first === undefined || others.length === 0) return first ?? null;
   const more = formatQuantity(others.length, 'more program');
-  return { ...first, reason: `${first.reason}; ${more} did not start either` };
+  return { ...first, reason: `${first.reason}. ${more} failed to start, too` };
 }
 
 export function exitEvent(program: Program, { code, signal }: ProgramExit): ProcessEvent {

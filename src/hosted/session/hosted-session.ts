@@ -370,8 +370,8 @@ class HostedSession {
 
   #warnOfDelayedAnswers({ name }: HostedNode): void {
     this.#warnOnce(
-      `${name} answers each request only when the next one arrives. Perhaps it reads several lines at once, ` +
-        'but handles only the first. Handle every line that you have read before you wait for more input',
+      `${name} answers each request only when the next one arrives. Perhaps it reads several lines at once, but ` +
+        'handles only the first. Make it handle all of them before it reads again',
     );
   }
 

@@ -88,10 +88,7 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
     'normal',
   ),
   headless: v.optional(
-    describe(
-      oneOfShape(paceNames),
-      'When you start a run with --headless, this setting gives the speed of the run, in place of the setting "pace".',
-    ),
+    describe(oneOfShape(paceNames), 'Speed of the run when there is no dashboard (--headless).'),
     'full',
   ),
   seed: v.optional(

@@ -156,8 +156,8 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. The window also delays membership changes: ' +
-        'with a window of 10, a new member starts to vote 10 slots after the change is decided.',
+      'How many slots the leader may work on at the same time. A membership change takes effect this many slots ' +
+        'after it is decided.',
     ),
     defaultLogSettings.window,
   ),

@@ -135,8 +135,8 @@ const broadcastSettingsShape = sectionShape({
   'acceptors-max': v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'Upper limit for the number of acceptors. A quorum is a majority of this limit, even if you start fewer ' +
-        'acceptors.',
+      'Upper limit for the number of acceptors. This limit sets the quorum size: with a limit of 5, a quorum needs ' +
+        '3 acceptors, however many are running.',
     ),
   ),
 });

@@ -100,8 +100,7 @@ const lossBurstShape = sectionShape({
     'The chance that a message starts a burst, such as 5% or 0.05. A burst is a period in which messages are lost.',
   ),
   leave: ratioShape(
-    'During a burst of losses, each message has this chance of ending the burst. With 25% (1 in 4), a burst lasts ' +
-      'about 4 messages.',
+    'The chance that a burst of losses ends after each message. With 25%, a burst lasts about 4 messages.',
   ),
   loss: v.optional(ratioShape('Probability that a message is lost during a burst.'), 1),
 });

@@ -32,8 +32,8 @@ const clientShape = sectionShape({
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
-      'The proposer that this client asks first. Proposers are counted from 0. If the number is too large, ' +
-        'it wraps around to the start of the list of proposers.',
+      'The proposer that this client asks first, counting from 0. Larger numbers wrap around: with three ' +
+        'proposers, 3 means proposer 0.',
     ),
     0,
   ),

@@ -38,7 +38,7 @@ export function marksOfStep(
     effects.flatMap((effect) => markByProtocol[protocol](readEffect(effect), ballotText) ?? []),
   );
   if (input.type !== 'boot' || input.incarnation === 1) return marks;
-  return [{ type: 'restart', text: input.canVote ? 'restarted' : 'restarted, no vote' }, ...marks];
+  return [{ type: 'restart', text: input.canVote ? 'restarted' : 'restarted without disk' }, ...marks];
 }
 
 /**

@@ -45,8 +45,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'accept-keeps-promise': describeBug(
     'accept-respects-promise',
-    'After accepting a value in one ballot, an acceptor must reject all lower ballots. Bug: it does not, so an ' +
-      'older proposal can overwrite the value.',
+    'Bug: an acceptor that has voted in one ballot still accepts lower ballots. So an older proposal can overwrite ' +
+      'its vote.',
     'The database ScyllaDB had this bug in its Paxos-based transactions. A node could accept a lower ballot after ' +
       'accepting a higher one (issue 6139, 2020).',
   ),
@@ -62,8 +62,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'reports-promised-ballot': describeBug(
     'safe-at',
-    'An acceptor accepts x in ballot 1, and later promises ballot 3. Bug: it reports that it accepted x in ' +
-      'ballot 3. So the old value x may look like the newest.',
+    'Bug: an acceptor reports its vote with the wrong ballot: the ballot that it promised, not the one that it ' +
+      'voted in. So an old vote can look like the newest.',
   ),
   'votes-while-refusing': describeBug(
     'accept-respects-promise',
@@ -98,8 +98,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'small-phase-2-quorum': describeBug(
     'chosen-means-quorum',
-    'A value is chosen only when a quorum has voted for it. Bug: a value is treated as chosen with one vote too few. ' +
-      'So a later ballot may choose a different value.',
+    'Bug: a value is treated as chosen with one vote less than a quorum. So a later ballot may choose a different ' +
+      'value.',
   ),
   'skips-prepare': describeBug(
     'safe-at',
@@ -136,12 +136,13 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'counts-late-promises': describeBug(
     'safe-at',
-    'Bug: a proposer counts late promises for its earlier ballot as promises for its new ballot.',
+    'A proposer starts a new ballot. Then promises for its old ballot arrive late. Bug: it counts them for the new ' +
+      'ballot.',
   ),
   'counts-promises-by-message': describeBug(
     'safe-at',
-    'Bug: if the network duplicates a promise, a proposer counts it twice. So too few acceptors can look like a ' +
-      'quorum.',
+    'Bug: if the network duplicates a promise, a proposer counts it twice. So it may see a quorum where there is ' +
+      'none.',
   ),
   'takes-rejection-for-promise': describeBug(
     'safe-at',
@@ -172,8 +173,7 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'counts-votes-by-message': describeBug(
     'learned-means-chosen',
-    'Bug: if the network duplicates a vote, a learner counts it twice. So too few acceptors can look like a ' +
-      'quorum.',
+    'Bug: if the network duplicates a vote, a learner counts it twice. So it may see a quorum where there is none.',
   ),
   'counts-across-ballots': describeBug(
     'learned-means-chosen',
@@ -184,7 +184,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'answers-with-a-vote': describeBug(
     'learned-means-chosen',
-    'Bug: when asked which value is chosen, a learner names a value for which it has seen no quorum of votes.',
+    'A learner is asked which value is chosen. Bug: it names a value, although it has not seen a quorum of votes ' +
+      'for it.',
   ),
   'never-asks-itself': describeBug(
     'progress',
@@ -209,8 +210,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'forgets-mark': describeLogBug(
     'safe-at',
-    'An acceptor deletes old slots after taking a snapshot (a copy of the state). Bug: its promise does not say ' +
-      'that they were deleted. So a new leader believes that these slots are empty.',
+    'An acceptor deletes old slots to save space. Bug: it does not tell a new leader about this. So the leader ' +
+      'believes that these slots were never used.',
   ),
   'one-part-is-a-promise': describeLogBug(
     'safe-at',
@@ -232,9 +233,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'If a replica reports a slot as deleted, a new leader proposes nothing there, and waits for the decision. ' +
-      'Bug: a restarted replica reports a slot as deleted too early, before any other replica knows the decision. ' +
-      'If this replica crashes, the leader waits forever.',
+    'Bug: after a restart, a replica claims to have deleted a slot that the others still need. A new leader may ' +
+      'not propose in a deleted slot, and must ask for the decision instead. If the only replica that knows the ' +
+      'decision crashes, no answer ever comes.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -277,8 +278,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
-    'While a replica waits for promises, it learns that a newer leader got y chosen in a slot. Bug: the replica ' +
-      'becomes leader anyway, and proposes x for that slot.',
+    'A replica is trying to become leader. Meanwhile a newer leader gets the value y chosen for a slot, and the ' +
+      'replica hears of this. Bug: the replica becomes leader anyway, and proposes x for that slot.',
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
@@ -311,8 +312,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'snapshot-without-clients': describeLogBug(
     'executed-once',
-    'Replicas remember which commands they executed, to detect duplicates. Bug: a snapshot (a copy of the state) ' +
-      'leaves this out. After loading a snapshot, a replica executes a resent command a second time.',
+    'To detect duplicates, replicas keep a list of the commands that they have executed. Bug: snapshots leave out ' +
+      'this list. After loading a snapshot, a replica executes a resent command a second time.',
   ),
   'answers-end-once': describeLogBug(
     'progress',
@@ -325,8 +326,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A membership change must not affect slots that may already be in progress. Bug: the change applies from the ' +
-      'very next slot. So the vote of a removed replica may decide a slot.',
+    'A membership change must take effect only some slots later. Bug: the change applies at once. So a slot in ' +
+      'progress may be decided with the vote of a removed replica.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -375,7 +376,7 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
     breaks: 'agreement',
     sentence:
       'The cluster was set up again from scratch, but one old proposer is still running. Bug: the new acceptors ' +
-      'obey this proposer. So in a slot where x is already chosen, the old proposer can get y chosen too.',
+      'obey this proposer. So the old proposer can overwrite a value that the new cluster has chosen.',
     known: null,
   },
   'tells-unwritten-knowledge': {
@@ -389,16 +390,15 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'counts-twins-promises': {
     breaks: 'agreement',
     sentence:
-      'Two proposers were started with the same id, so they can pick the same ballot. Bug: each also counts the ' +
-      'promises given to the other, so both lead with that ballot.',
+      'Two proposers were started with the same id, so they can pick the same ballot. Bug: each one also counts ' +
+      'the promises that were meant for the other. So both become leader with the same ballot.',
     known: null,
   },
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer has forgotten its old ballots, so it must pick a ballot above all that the acceptors ' +
-      'have promised. Bug: it ignores an acceptor that is not yet on its list of members. So it may use an old ' +
-      'ballot again, for a different value.',
+      'A restarted proposer has forgotten which ballots it used, so it asks the acceptors. Bug: the proposer ' +
+      'ignores the answer of a recently added acceptor. So it may use an old ballot again, for a different value.',
     known: null,
   },
   'counts-votes-without-digest': {

@@ -217,6 +217,7 @@ class PlaygroundSession implements Playground {
       scenarioProgress: this.options.script.steps.length > 1 ? script : null,
       chosenValues: votingStatus.chosenProposals.map((proposal) => ({
         proposal: formatProposal(proposal, cluster.ballotText),
+        value: proposal.value,
         learnedBy: votingStatus.nodesThatLearned(proposal.value).map(cluster.label),
       })),
       verdict: playVerdictOf(judge, lenientJudge),
@@ -293,7 +294,8 @@ function explainMessageCommand(
   }
   const [text = ''] = lines;
   const idle = lines.length === 1 && taken.length === 1;
-  if (idle && text.endsWith(' finds nobody')) return explainManualMoves(taken, 'nobody', cluster);
+  if (idle && text.startsWith('lost, because the receiver is down: '))
+    return explainManualMoves(taken, 'nobody', cluster);
   return idle && text.endsWith(' waits') ? explainManualMoves(taken, 'waits', cluster) : [];
 }
 

@@ -81,13 +81,8 @@ type CommandPattern = readonly [pattern: RegExp, sentence: (...parts: readonly s
 
 /** Returns a sentence's subject, such as `The message "prepare 1.0" from p0 to a2`. `words` may be empty. */
 const messageWords = (from = '', to = '', words = ''): string =>
-  `${words.trim() === '' ? 'A message' : `The message "${words.trim()}"`} from ${from} to ${to}`;
-
-/**
- * Turns the description of a message into a noun phrase. "Amy's accepted 1.Amy" would be hard to read, so `accepted`
- * and `rejected` are quoted: `Amy's message "accepted 1.Amy"`.
- */
-const messageAsNoun = (words = ''): string => (/^(?:accepted|rejected)\b/.test(words) ? `message "${words}"` : words);
+  `${words.trim() === '' ? 'A message' : `The message "${words.trim()}"`} from ${from} ` +
+  `${from === to ? '(sent to self)' : `to ${to}`}`;
 
 const processActionTexts = {
   kill: 'crashes',
@@ -121,8 +116,8 @@ const commandPatterns: readonly CommandPattern[] = [
     /^drop all (\S+)(.*)$/,
     (type = '', link = '') => `All ${messageNoun(type)}s${linkWords(link) || ' in flight'} are lost.`,
   ],
-  [/^deliver (\S+)->\1 (.+?):?$/, (node, message) => `${node}'s own ${messageAsNoun(message)} arrives.`],
-  [/^deliver (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${to} receives ${from}'s ${messageAsNoun(message)}.`],
+  [/^deliver (\S+)->\1 (.+?):?$/, (node, message) => `${node} receives "${message}" (sent to self).`],
+  [/^deliver (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${to} receives "${message}" from ${from}.`],
   [/^deliver (\S+)->(\S+)$/, (from, to) => `${to} receives ${from}'s message.`],
   [/^drop (\S+)->(\S+) (.+?):?$/, (from, to, message) => `${messageWords(from, to, message)} is lost.`],
   [/^wait ([\d.]+)s$/, (seconds) => `${seconds} s pass.`],

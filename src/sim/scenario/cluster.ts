@@ -23,8 +23,8 @@ type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
 const clusterUsage =
   'expected proposers=N, acceptors=N, learners=N or clients=N. For a replicated log, write "cluster replicas=3". ' +
-  'For an atomic broadcast, write "cluster broadcast". ' +
-  'docs/scenarios.md explains the other options: friends=, quorum=, storage=, late=, quirk= and crash=';
+  'For an atomic broadcast, write "cluster broadcast". The other options (friends, quorum, storage, late, quirk, ' +
+  'crash) are explained in docs/scenarios.md';
 const broadcastClusterUsage =
   'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N, window=N or batch=N';
 const crashUsage =

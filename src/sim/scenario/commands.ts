@@ -131,7 +131,7 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
   duplicate: (scenario, cluster, words) =>
     forEachSelectedMessage(scenario, cluster, words, (datagram) => {
       duplicateMessage(cluster.world, datagram);
-      return [`${describeDatagram(cluster, datagram)} is in flight twice`];
+      return [`duplicated: ${describeDatagram(cluster, datagram)}`];
     }),
   inject: (_stage, cluster, words) => injectCommand(cluster, words),
   timer: (scenario, cluster, words) => timerCommand(scenario, cluster, words),
@@ -214,7 +214,7 @@ function dropCommand(scenario: ScenarioState, cluster: ScenarioCluster, words: r
     return [];
   });
   if (!played.ok || scenario.showsOnlyMilestones) return played;
-  return commandSucceeded(datagramLines(cluster, dropped).map((line) => `${line} is lost`));
+  return commandSucceeded(datagramLines(cluster, dropped).map((line) => `lost: ${line}`));
 }
 
 /**
@@ -441,7 +441,7 @@ function startCommand(
     if (how === undefined) {
       return isDown(nodes, place)
         ? restartAndDescribe(scenario, cluster, place, false)
-        : requestRejected(`${name} runs already`);
+        : requestRejected(`${name} is already running`);
     }
     const node = nodeOfProcess(place);
     if (multicastGroupOf(cluster.preset.configuration, node) !== 'proposers') {

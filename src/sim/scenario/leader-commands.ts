@@ -132,8 +132,8 @@ function campaign(election: ScenarioElection): string | null {
   deliverElectionMessages(election, ['pre-vote', 'pre-vote-reply']);
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} could not start phase 1. It first asked the other replicas whether the leader ` +
-        'is gone (a pre-vote), and too few answered yes';
+    : `${cluster.label(candidate)} could not start phase 1. Too few replicas agreed that the leader is gone ` +
+        '(pre-vote)';
 }
 
 function becomeLeader(election: ScenarioElection): string | null {

@@ -64,7 +64,7 @@ export function deliverAndDescribe(
   const fate = faultOnDelivery(cluster.world, datagram);
   const isHeard = deliverMessage(cluster.world, datagram);
   if (scenario.showsOnlyMilestones) return takeRecordLines(scenario, cluster);
-  if (!isHeard) return [`${describeDatagram(cluster, datagram)} finds nobody`];
+  if (!isHeard) return [`lost, because the receiver is down: ${describeDatagram(cluster, datagram)}`];
   const lines = takeRecordLines(scenario, cluster);
   if (fate !== null) return [`${describeDatagram(cluster, datagram)} is ${fate.fate}`];
   return lines.length === 0 ? [`${describeDatagram(cluster, datagram)} waits`] : lines;

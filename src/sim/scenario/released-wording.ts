@@ -59,7 +59,8 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     'asked to vote, but this node has lost the disk with its promises',
   ],
   ['join let me in', 'join asks to join'],
-  ['redirect nobody that I know', 'redirect unknown'],
+  [' are up and know nobody', ' are up and have not heard of each other yet'],
+  [/(?<= is asked to propose .+) at (?=\S+(?: in decree \d+)?$)/, ' via '],
   [' wakes for ', ' handles timer '],
   ['passes over ', 'skips '],
   ['says something', 'prints or sends something'],
@@ -152,6 +153,10 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [' gets not understood: open ACCOUNT, balance A…', syntaxErrorOf('bank', '?')],
   [' gets not understood: read, write VALUE or ca…', syntaxErrorOf('register', '?')],
   [' gets not understood: an operation is one lin…', syntaxErrorOf('kv', '"')],
+  [/(?<=^\S+|^ ) proposes (\S+) = (.*) in slot (\d+)(?:, its own value)?/, ' proposes $2 for slot $3 in ballot $1'],
+  [/ proposes (\S+) = (.*), its own value/, ' proposes its own value $2 in ballot $1'],
+  [/ proposes (\S+) = (.*)(?=, adopted from )/, ' proposes $2 in ballot $1'],
+  [/(?<=, adopted from )(?=\d)/, 'ballot '],
   ['is asked for a load', 'starts sending a stream of requests'],
   ['is asked to end its load', 'stops sending its stream of requests'],
 
@@ -171,6 +176,10 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   [
     /knows that from slot (\d+) on, the members are (.+) \(configuration (\d+)\)$/,
     'knows that configuration $3 starts at slot $1 and has the members $2',
+  ],
+  [
+    /knows that configuration (\d+) starts at slot (\d+) and has the members (.+)$/,
+    'knows that from slot $2 on, the members are $3 (configuration $1)',
   ],
   [/(knows that configuration .+) is in force$/, '$1 is active'],
   [/(knows that configuration \d+) of (.+) is active$/, '$1 is active, with the acceptors $2'],
@@ -242,7 +251,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
   // Verdicts, and explanations of why nothing is decided:
   [/ \([RAC]\d(?:, [RAC]\d)?\)$/, ''],
   [/^(?:not everything is known|the check is incomplete): /, 'the check is incomplete, because '],
-  ['nobody leads yet: ', 'there is no leader yet: '],
+  [/(?:nobody leads|there is no leader) yet: /, 'there is no leader yet, because '],
   ['nobody leads yet, and START was not heard: the ring election goes on', obstacleWords.noWinner],
   ['the node that assigns the roles is not elected yet', obstacleWords.noWinner],
   [': propose one with p', ': press p to propose one'],
@@ -256,6 +265,7 @@ const replacedTexts: readonly (readonly [released: string | RegExp, current: str
     'the log was founded by others than it should',
     'the cluster did not start with the members and quorum sizes that the preset asks for',
   ],
+  [/the recording is missing the cause of one event/, missingCauseText(1)],
   ['a report is missing that another one depends on', missingCauseText(1)],
   ['a recorded event was caused by an event that is missing from the recording', missingCauseText(1)],
   ['the recording has a gap: one event is recorded, but the step that led to it is missing', missingCauseText(1)],
@@ -279,10 +289,27 @@ const newQuotePatterns: readonly RegExp[] = [
   /(delays the command )"(members [^"]*)"( until)/,
 ];
 
+/**
+ * The current output has more punctuation than that of earlier releases, and puts a message last in its line. This
+ * table restores the released form, and is applied before `replacedTexts`.
+ */
+const releasedForms: readonly (readonly [current: RegExp, released: string])[] = [
+  [/^(\S+) receives from (\S+): (.*)$/, '$1 receives $3 from $2'],
+  [/^lost: (.*)$/, '$1 is lost'],
+  [/^duplicated: (.*)$/, '$1 is in flight twice'],
+  [/^lost, because the receiver is down: (.*)$/, '$1 finds nobody'],
+
+  [/ sets timer "(.*)" to fire in /, ' sets $1 to '],
+  [/( handles timer | is asked to propose | invokes )"(.*)"/, '$1$2'],
+  [/^((?:\S+| ) proposes )"(.*)"( for slot )/, '$1$2$3'],
+  [/( is decided: | was decided in ballot \S+: )"(.*)"$/, '$1$2'],
+];
+
 /** Normalizes a line of output of `command`. The old and the current wording of a line give the same result. */
 export function comparableAnswerLine(line: string, command: string, { protocol, nodesByName }: NamesOfCluster): string {
+  const form = releasedForms.reduce((before, [current, released]) => before.replace(current, released), line);
   const named = withNodeNumbers(
-    withCurrentMessageDetails(withCurrentPromiseWords(withCurrentNames(withCurrentConfigurationWords(line), protocol))),
+    withCurrentMessageDetails(withCurrentPromiseWords(withCurrentNames(withCurrentConfigurationWords(form), protocol))),
     nodesByName,
   );
   const reworded = replacedTexts.reduce((before, [released, current]) => before.replace(released, current), named);

@@ -130,7 +130,8 @@ const clusterSetups: { readonly [Name in PaxosProtocol]: ClusterSetup } = {
   log: { decodeValues: (line) => line, startCluster: startLogCluster },
   broadcast: {
     decodeValues: textOfBytes,
-    startCluster: (scenario, cluster, ids) => reportClusterStarted(scenario, cluster, ids, 'know nobody'),
+    startCluster: (scenario, cluster, ids) =>
+      reportClusterStarted(scenario, cluster, ids, 'have not heard of each other yet'),
   },
 };
 

@@ -173,7 +173,7 @@ export function withCurrentMessageName(words: string, protocol: PaxosProtocol): 
 }
 
 /**
- * Translates the descriptions of two messages from the wording of earlier releases to the current one.
+ * Translates the descriptions of messages from the wording of earlier releases to the current one. Two examples:
  *
  * A probe of an acceptor:
  * - Old: "acceptor-probe configuration ... is in force"
@@ -188,7 +188,12 @@ export const withCurrentMessageDetails = (text: string): string =>
     .replace(/(?<=acceptor-probe )configuration\b/, 'announcing $&')
     .replace(/(?<=acceptor-probe announcing .+) is in force\b/, '')
     .replace(/\bno (?:slot from (\d+) on\b|slots \(starting at (\d+)\))/, 'none for slot $1$2')
-    .replace(/^decisions no(?: slots?)?$/, 'decisions none');
+    .replace(/^decisions no(?: slots?)?$/, 'decisions none')
+    .replace(/(?<=rejected \S+ )for\b/, 'promised')
+    .replace(/(?<=redirect )(?:unknown|nobody(?: that(?: I(?: know)?)?)?)/, 'leader unknown')
+    .replace(/(?<=pre-vote )a(?: leader\?|$)/, 'is there a leader?')
+    .replace(/(?<=bootstrap-probe )any(?: members\?|$)/, 'is there a cluster?')
+    .replace(/(?<=bootstrap-empty knows )no(?: members|$)/, 'of no cluster');
 
 const typesWithConfiguration: ReadonlySet<MessageType> = new Set(['acceptor-status', 'acceptor-probe', 'slot-prepare']);
 

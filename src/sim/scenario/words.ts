@@ -11,11 +11,11 @@ import {
   unreachable,
 } from '../../paxos/effect.js';
 import type { Protocol } from '../../paxos/configuration.js';
-import { noOp } from '../../paxos/encoding/command.js';
+
 import {
-  batchWords,
   logEffectWords,
   logTimerWords,
+  quotedBatchWords,
   shortOperation,
   slotValueWords,
   slotWords,
@@ -207,11 +207,11 @@ function describeInput(input: Input, label: NodeLabel, ballotText: BallotFormatt
       return `starts with ${disk}${input.canVote ? '' : formattersByProtocol[protocol].notMemberText}`;
     }
     case 'message':
-      return `receives ${formatMessage(input.message, ballotText)} from ${label(input.from)}`;
+      return `receives from ${label(input.from)}: ${formatMessage(input.message, ballotText)}`;
     case 'timer':
-      return `handles timer ${formatTimer(input.timer, ballotText)}`;
+      return `handles timer "${formatTimer(input.timer, ballotText)}"`;
     case 'propose': {
-      const at = input.proposer === null ? '' : ` at ${label(input.proposer)}`;
+      const at = input.proposer === null ? '' : ` via ${label(input.proposer)}`;
       return `is asked to ${formattersByProtocol[protocol].request(input.value)}${at}${decreeSuffix(input.decree)}`;
     }
     case 'open-decree':
@@ -225,7 +225,7 @@ function describeInput(input: Input, label: NodeLabel, ballotText: BallotFormatt
   }
 }
 
-/** Describes an effect, such as "proposes 1.0 = x, its own value". */
+/** Describes an effect, such as "wins election 1". */
 export function describeEffect(
   node: NodeId,
   effect: Effect,
@@ -244,7 +244,7 @@ export function describeEffect(
     case 'persist':
       return `persists ${formatPersist(effect.record, ballotText, protocol)}`;
     case 'set-timer':
-      return `sets ${formatTimer(effect.timer, ballotText)} to ${effect.minMs}-${effect.maxMs} ms`;
+      return `sets timer "${formatTimer(effect.timer, ballotText)}" to fire in ${effect.minMs}-${effect.maxMs} ms`;
     case 'elected':
       return `wins election ${effect.election}`;
     case 'started': {
@@ -258,8 +258,9 @@ export function describeEffect(
       return `${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}${where}`;
     }
     case 'propose': {
-      const source = effect.adoptedFrom === null ? 'its own value' : `adopted from ${ballotText(effect.adoptedFrom)}`;
-      return `proposes ${formatProposal(effect.proposal, ballotText)}, ${source}${decree}`;
+      const proposal = `${effect.proposal.value} in ballot ${ballotText(effect.proposal.ballot)}`;
+      if (effect.adoptedFrom === null) return `proposes its own value ${proposal}${decree}`;
+      return `proposes ${proposal}, adopted from ballot ${ballotText(effect.adoptedFrom)}${decree}`;
     }
     case 'chosen':
       return `${hasQuorumWords(effect.proposal, ballotText)}, so the value ${effect.proposal.value} is chosen${decree}`;
@@ -281,22 +282,19 @@ export function describeEffect(
   }
 }
 
-/**
- * Describes a proposal or decision in a slot. The text of a proposal ends with the origin of the value, for example
- * "adopted from 2.r0" or "its own value". If the leader itself fills a slot with a no-op, no origin is printed.
- */
+/** Describes a proposal or decision in a slot. */
 function describeSlotEffect(effect: Effect, ballotText: BallotFormatter): string | null {
   if (effect.type !== 'propose' && effect.type !== 'decide') return null;
   if (effect.type === 'decide') {
     const { decree: slot, proposal } = effect;
-    const batch = batchWords(proposal.value);
+    const batch = quotedBatchWords(proposal.value);
     return effect.counted
       ? `${hasQuorumWords(proposal, ballotText)}, so slot ${slot} is decided: ${batch}`
       : `is told that slot ${slot} was decided in ballot ${ballotText(proposal.ballot)}: ${batch}`;
   }
   const value = slotValueWords(effect.decree, effect.proposal, ballotText);
-  const own = effect.proposal.value === noOp ? '' : ', its own value';
-  return `proposes ${value}${effect.adoptedFrom === null ? own : `, adopted from ${ballotText(effect.adoptedFrom)}`}`;
+  const origin = effect.adoptedFrom === null ? '' : `, adopted from ballot ${ballotText(effect.adoptedFrom)}`;
+  return `proposes ${value}${origin}`;
 }
 
 const hasQuorumWords = ({ ballot }: Proposal, ballotText: BallotFormatter): string =>
@@ -310,7 +308,7 @@ const logFormatter: ProtocolFormatter = {
   effect: describeSlotEffect,
   milestoneTypes,
   notMemberText: ' (it has lost its original disk)',
-  request: (value) => `propose ${shortOperation(value)}`,
+  request: (value) => `propose "${shortOperation(value)}"`,
   preemptedIn: () => '',
 };
 

@@ -107,7 +107,11 @@ function runCampaignOf(
     walk.deliverAll(deliveryFilter);
   }
   if (turns === 0) return null;
-  const outcome = walk.isLeader(node) ? ' and leads' : walk.isCandidateOrLeader(node) ? ' and campaigns' : '';
+  const outcome = walk.isLeader(node)
+    ? ' and leads'
+    : walk.isCandidateOrLeader(node)
+      ? ' and tries to become leader'
+      : '';
   return `${node.name} looks for acceptors${outcome}`;
 }
 
@@ -163,7 +167,7 @@ const replaceLeader: BroadcastWalkStep = (broadcastWalk) => {
   const told = runCampaignOf(broadcastWalk, next, { lostTypes });
   const isCut = walk.chanceOneIn(2);
   if (isCut) restartAcceptors(broadcastWalk);
-  const outcome = told ?? `${next.name} does not campaign`;
+  const outcome = told ?? `${next.name} does not try to become leader`;
   return `${leader.name} stops, and ${outcome}${isCut ? '; all acceptors restart' : ''}`;
 };
 

@@ -113,7 +113,7 @@ export class QuickChecker {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
         `a replica reported slot ${applied} as executed, but then lost that slot in a restart. Other replicas may ` +
-        'have trusted the report and deleted the slot';
+        'already have deleted their copies of the slot';
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {

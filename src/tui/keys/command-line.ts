@@ -206,8 +206,8 @@ const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 export const commandNotes: ReadonlyMap<string, string> = new Map([
   [
     membersUsage,
-    'changes which replicas vote, as in "members add r3". After "quorums", give the quorum sizes of phase 1 ' +
-      'and phase 2, joined by "+"',
+    'changes which replicas vote, as in "members add r3". The two numbers in "quorums 2+2" are the quorum sizes of ' +
+      'phase 1 and phase 2',
   ],
 ]);
 

@@ -71,7 +71,7 @@ export const faultKeys: readonly KeySection[] = [
         effect: removeChosenFault,
         whyUnavailable: mayRemoveFault,
       },
-      { ...showHeldMessagesKey, hint: 'held' },
+      { ...showHeldMessagesKey, hint: 'held messages' },
     ],
   },
   {

@@ -98,7 +98,8 @@ const areSameNetworkFaults = (one: NetworkFaults, other: NetworkFaults): boolean
 
 export function setLossRatio(state: State, facts: RunFacts, node: NodeId | null, lossRatio: number): ScreenCommand {
   const where = node === null ? 'all links' : `the links of ${nodeLabelIn(facts, node)}`;
-  const text = lossRatio === 0 ? `no loss on ${where}` : `loss of ${formatRatio(lossRatio)} on ${where}`;
+  const text =
+    lossRatio === 0 ? `no loss on ${where}` : `${formatRatio(lossRatio)} of the messages are lost on ${where}`;
   const before = expectedNetworkFaults(state, facts);
   const after = { ...before, rules: withLossRatio(before.rules, node, lossRatio) };
   return {
@@ -114,7 +115,7 @@ export function setLossRatio(state: State, facts: RunFacts, node: NodeId | null,
 function addFault(state: State, facts: RunFacts, fault: Fault, replaced: Fault | null): ScreenCommand {
   if (isNodeFault(fault)) return setNodeFault(facts, fault);
   const sentence = faultSentence(fault, nodesOf(facts), facts.cluster.pace);
-  const done = `In force: ${sentence}.`;
+  const done = `Fault added: ${sentence}.`;
   const before = expectedNetworkFaults(state, facts);
   const kept = replaced === null ? before : withoutNetworkFault(before, replaced);
   const simple = replaced === null && fault.type === 'links' ? lossSettingOf(fault) : null;
@@ -144,7 +145,7 @@ function setNodeFault(facts: RunFacts, request: NodeFaultRequest): ScreenCommand
   const text = `${nodeLabelIn(facts, node)} ${nodeFaultStateText(after)}`;
   const view = nodeOf(facts, node);
   const before = view === null ? inactiveFaultOf(after.type) : currentNodeFault(after.type, view);
-  const doneText = isActiveFault(after) ? `In force: ${text}.` : `${text}.`;
+  const doneText = isActiveFault(after) ? `Fault added: ${text}.` : `${text}.`;
   return { type: 'request', request, doneText, undoableChange: { type: 'within', text, node, before, after } };
 }
 

@@ -43,7 +43,7 @@ export const diagramKeys: KeySection = {
     },
     {
       keys: 'O',
-      hint: 'columns',
+      hint: 'more columns',
       label: 'in the diagram, give each client and learner its own column. Press again to switch this off',
       effect: (state) =>
         transitionTo({ ...state, diagram: { ...state.diagram, showsAllColumns: !state.diagram.showsAllColumns } }),
@@ -148,23 +148,21 @@ export const filterKeys: readonly KeySection[] = [
       },
       {
         keys: 'F',
-        hint: 'follow',
+        hint: 'auto-scroll',
         label: 'turn automatic scrolling to the newest line on or off',
         effect: toggleFollow,
       },
       {
         keys: 'o',
-        hint: 'only node',
+        hint: 'show one node',
         label: 'show only the log lines and messages of the selected node; press again to show all nodes',
         effect: (state) =>
           transitionTo(withEventLogSettings(state, { onlySelectedNode: !state.eventLog.onlySelectedNode })),
       },
       {
         keys: 'e',
-        hint: 'level',
-        label:
-          'change how much the event log shows: normal (info), only warnings and errors, only errors, or ' +
-          'everything (debug)',
+        hint: 'log level',
+        label: 'change how much the event log shows. The levels are debug (everything), info, warning and error',
         effect: (state) => transitionTo(withEventLogSettings(state, { level: nextLogLevel(state.eventLog.level) })),
       },
       {

@@ -105,7 +105,7 @@ export const nodeKeys: KeySection = {
     },
     {
       keys: 'z space',
-      hint: 'pause',
+      hint: 'pause node',
       currentHint: (state, facts) => (nodeOf(facts, state.selected)?.processState === 'paused' ? 'resume' : null),
       label: 'pause the selected node (SIGSTOP), or resume it',
       effect: withSelectedNode((node) => (node.processState === 'paused' ? resumeNode(node) : pauseNode(node))),
@@ -113,7 +113,7 @@ export const nodeKeys: KeySection = {
     },
     {
       keys: 'l',
-      hint: 'loss',
+      hint: 'set loss',
       label: 'set the loss rate for messages to and from the selected node',
       effect: ask('node-loss'),
       whyUnavailable: checkSelectedNode(() => null),
@@ -155,8 +155,7 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (!wipe && !isRisky) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const warning = isRisky
-    ? 'This is unsafe: too many acceptors would then be without data. Together they could form a quorum and ' +
-      'decide a slot again, with a different value.'
+    ? 'This is unsafe: a whole quorum of acceptors would have no data. They could overwrite a decision.'
     : protocolScreenOf(facts).wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

@@ -152,8 +152,8 @@ export const playKeys: readonly KeySection[] = [
         hint: 'continue',
         currentHint: enterKeyHint,
         label:
-          'do the selected move: deliver the message, let the timer expire, or let the node propose.\nIn a ' +
-          'scenario: play its next move.\nIn the diagram: undo all moves after the selected row',
+          'deliver the selected message, fire the selected timer, or let the selected node propose.\nIn a ' +
+          'scenario: play its next move.\nIn the diagram: rewind to the selected row',
         effect: continuePlay,
         whyUnavailable: mayContinuePlay,
       },
@@ -216,7 +216,7 @@ export const playKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'a',
-        hint: 'deliver similar',
+        hint: 'deliver same kind',
         label: 'deliver all messages that have the same type and receiver as the selected message',
         effect: playMessageCommand('deliverSameTypeCommand'),
         whyUnavailable: mayHandleMessage,
@@ -248,7 +248,7 @@ export const playKeys: readonly KeySection[] = [
       },
       {
         keys: 'D',
-        hint: 'drop all',
+        hint: 'drop same kind',
         label: 'drop all messages that have the same type as the selected message',
         effect: playMessageCommand('dropSameTypeCommand'),
         whyUnavailable: mayHandleMessage,
@@ -342,7 +342,7 @@ export const playKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'tab',
-        hint: 'other lists',
+        hint: 'next list',
         label: 'go to the next list: messages, timers, nodes, diagram',
         effect: focusNextList(1),
       },

@@ -78,8 +78,7 @@ export function openChosenEntry(before: State, isSimulated: boolean): Transition
   return { state, commands: [{ type: 'open', to: to.type === 'preset' && isSimulated ? { ...to, isSimulated } : to }] };
 }
 
-const leaveKeyLabel =
-  'close this page. On the page of an event, a message or a violation, this key also jumps to that moment of the run';
+const leaveKeyLabel = 'close the page. If the page is about an event, also jump to that event';
 const closeKeyLabel = 'close the open page, or clear the search and the filter. This key never quits the program';
 
 export const programKeys: readonly KeySection[] = [

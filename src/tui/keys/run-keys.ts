@@ -82,15 +82,13 @@ const controlKeys: KeySection = {
     {
       keys: 'p',
       hint: 'propose',
-      label:
-        'propose a value. In a replicated log, the value is a command or a read; in an atomic broadcast, a line ' +
-        'of text',
+      label: 'propose a value: type it, and a client sends it to the cluster',
       effect: ask('propose'),
       whyUnavailable: mayPropose,
     },
     {
       keys: 'b',
-      hint: 'load',
+      hint: 'add load',
       label: 'generate load in a replicated log: all clients keep sending operations until you press this key again',
       effect: (state, facts) => transitionTo(state, toggleLoad(facts)),
       whyUnavailable: mayToggleLoad,

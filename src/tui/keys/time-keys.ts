@@ -84,13 +84,13 @@ export const timeKeys: KeySection = {
     {
       keys: '. right',
       hint: 'next event',
-      label: 'go one event forward. In a simulation that you have stopped with s, each press runs one more event',
+      label: 'go one event forward. In a stopped simulation, this runs the next event',
       effect: stepEvents(1),
       whyUnavailable: mayStep(1),
     },
     {
       keys: ', left',
-      hint: 'back',
+      hint: 'previous event',
       label: 'go one event back: all panes show the run as it was then',
       effect: stepEvents(-1),
       whyUnavailable: mayStep(-1),
@@ -99,14 +99,12 @@ export const timeKeys: KeySection = {
       keys: 's',
       hint: 'stop or run',
       currentHint(_state, { clockState, viewedEvent }) {
-        if (clockState !== null) return clockState === 'running' ? 'stop' : 'run';
+        if (clockState !== null) return clockState === 'running' ? 'stop the clock' : 'run';
         // A run of real processes has no clock to stop, so this key only freezes the screen. If the screen is already
         // frozen or shows a past event, there is nothing to freeze, and we hide the hint.
         return viewedEvent === null ? 'freeze' : '';
       },
-      label:
-        'in a simulation: stop or resume the run. With real processes: freeze only the screen, while the nodes ' +
-        'keep running',
+      label: 'stop or resume a simulation. If the nodes are real processes, only the screen freezes',
       effect: toggleClock,
       whyUnavailable: mayToggleClock,
     },
@@ -119,9 +117,9 @@ export const timeKeys: KeySection = {
     },
     {
       keys: 'A',
-      hint: 'continue here',
+      hint: 'branch from here',
       label:
-        'start a branch: go back in time first, then press this key to try other faults from there. The original run ' +
+        'rerun a simulation from a past event, to try other faults. The rerun is called a branch; the original run ' +
         'is kept',
       effect: branch,
       whyUnavailable: mayBranch,
@@ -130,9 +128,7 @@ export const timeKeys: KeySection = {
       keys: 'V',
       hint: 'compare',
       currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other branch' : null),
-      label:
-        'compare your branch with the original run. Press V again to switch between the two. To start a branch, ' +
-        'press A',
+      label: 'compare a branch (see A) with the original run. Press V again to switch between the two',
       effect: compareBranches,
       whyUnavailable: mayCompareBranches,
     },
@@ -146,7 +142,7 @@ export const timeKeys: KeySection = {
     { keys: '<', label: 'a hundred events back', effect: stepEvents(-100), whyUnavailable: mayStep(-1) },
     {
       keys: 'm',
-      hint: 'play',
+      hint: 'autoplay',
       currentHint: ({ playbackSpeed }) => (playbackSpeed === null ? null : 'hold'),
       label: 'replay the run from this event, or pause the replay; + and - change the speed',
       effect: togglePlayback,
@@ -156,7 +152,7 @@ export const timeKeys: KeySection = {
       keys: 'E',
       hint: 'back to now',
       currentHint: (_state, { kind }) => (kind === 'recorded' ? 'to the end' : null),
-      label: 'back to now',
+      label: 'return to the newest event',
       effect: returnToPresent,
       whyUnavailable: mayReturnToPresent,
     },
@@ -337,7 +333,7 @@ const searchedEventsMax = 200_000;
 function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedCommand {
   const { events } = facts;
   const examples = (): string => momentExamplesOf(events.recordsUntil(Math.min(events.total, searchedEventsMax)));
-  if (text === '') return requestRejected(`Where to? Write ${examples()}.`);
+  if (text === '') return requestRejected(`After "goto", type ${examples()}.`);
   if (/^\d+(?:\.\d+)? ?m?s$/.test(text)) return parseTime(text.replace(' ', ''), facts);
   if (/^event \d+$/.test(text)) return parseEvent(text.slice('event '.length), facts);
   if (events.total - events.discarded > searchedEventsMax) {

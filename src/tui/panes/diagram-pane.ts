@@ -104,7 +104,7 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
     isFocused: isDiagramFocused(state),
     parts: listTitleParts(list, {
       followKey: isPlayground ? 'Esc' : 'F',
-      hint: hasHint ? `f: show only ${filterExample(facts)}` : '',
+      hint: hasHint ? `f filter (such as ${filterExample(facts)})` : '',
     }),
     countText: listCountText(list, facts),
     headRows: layout === null ? [] : [paintColumnNames(layout, state)],

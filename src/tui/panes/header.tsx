@@ -4,8 +4,8 @@ import { tableOrder } from '../../views/cluster/node-cells.js';
 import { Box } from 'ink';
 import { type RunFacts, nodesOf } from '../state/facts.js';
 import type { State } from '../state/state.js';
-import { looks } from '../terminal/look.js';
-import { Backdrop, Paragraph, SegmentRow, type Segment } from '../parts/rows.js';
+import { type Glyphs, looks } from '../terminal/look.js';
+import { Backdrop, Paragraph, SegmentRow, type Segment, segmentGapWidth } from '../parts/rows.js';
 import { formatQuantity, formatSeconds } from '../../views/words/words.js';
 import { faultsInForce } from '../state/faults-in-force.js';
 import { targetName } from '../state/menu.js';
@@ -20,9 +20,10 @@ type Props = {
   readonly facts: RunFacts;
   /** Number of rows: three on a screen with at least 18 rows, else one. A long status text may add a row. */
   readonly rows: number;
+  readonly glyphs: Glyphs;
 };
 
-export function Header({ state, facts, rows }: Props) {
+export function Header({ state, facts, rows, glyphs }: Props) {
   const isViolated = facts.verdict.state === 'violated';
   const sentence = headerSentence(state, facts);
   const isOneRow = rows === 1 || (rows === 2 && (sentence.isUrgent || isViolated));
@@ -36,7 +37,7 @@ export function Header({ state, facts, rows }: Props) {
       {alarm !== null && <Backdrop columns={state.columns} rows={rows} {...alarm} />}
       {lines.map((segments, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: lines have no id; the position identifies a line.
-        <SegmentRow key={index} segments={segments} columns={state.columns} look={alarm} />
+        <SegmentRow key={index} segments={segments} columns={state.columns} glyphs={glyphs} look={alarm} />
       ))}
       {rows > lines.length && (
         <Box paddingLeft={1}>
@@ -64,20 +65,24 @@ function runSegments(state: State, facts: RunFacts): readonly Segment[] {
     ...(facts.branchComparison === null
       ? []
       : [{ text: `branched at event ${facts.branchComparison.event}`, look: looks.accent }]),
-    { text: runningNodesText(facts), look: cluster.upNodesCount === cluster.nodes.size ? looks.plain : looks.warn },
-    ...(protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null
-      ? [{ text: `pace ${facts.pace}`, look: looks.plain }]
+    {
+      text: runningNodesText(facts, state.columns >= 100),
+      look: cluster.upNodesCount === cluster.nodes.size ? looks.plain : looks.warn,
+    },
+    ...(protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null && facts.kind !== 'recorded'
+      ? [{ text: `${facts.pace} pace`, look: looks.plain }]
       : []),
     ...(decree === null ? [] : [{ text: `decree ${decree}`, look: looks.plain }]),
     ...(facts.viewedEvent === null ? [{ text: timeText(facts), look: looks.plain }] : []),
-    { text: cluster.preset.title, look: looks.dim },
+    // The title of a broken version only repeats its name.
+    { text: cluster.preset.title.endsWith(`: ${name}`) ? '' : cluster.preset.title, look: looks.dim },
   ];
 }
 
 function resultSegments(facts: RunFacts, width: number): readonly Segment[] {
   const whole = verdictFaultsAndOutcome(facts, false);
-  const columns = whole.reduce((sum, { text }) => sum + (text === '' ? 0 : widthOf(text) + 2), 0);
-  return columns <= width ? whole : verdictFaultsAndOutcome(facts, true);
+  const columns = whole.reduce((sum, { text }) => sum + (text === '' ? 0 : widthOf(text) + segmentGapWidth), 0);
+  return columns - 2 <= width ? whole : verdictFaultsAndOutcome(facts, true);
 }
 
 /** The faults come before the outcome, so that a narrow screen never hides them. */
@@ -113,7 +118,7 @@ function oneRowHeaderSegments(state: State, facts: RunFacts): readonly Segment[]
     ...faultSegments(facts, true),
     ...(facts.kind === 'simulated' ? [{ text: 'simulation', look: looks.accent }] : []),
     ...protocolScreenOf(facts).outcomeSegments(facts, true),
-    { text: runningNodesText(facts), look: looks.plain },
+    { text: runningNodesText(facts, false), look: looks.plain },
     ...(protocolScreenOf(facts).unavailableReasons.whyNoPaceChange === null
       ? [{ text: facts.pace, look: looks.plain }]
       : []),
@@ -138,14 +143,15 @@ function sessionKindSegments({ kind, mayControl, cluster }: RunFacts): readonly 
 function viewedEventSegments({ playbackSpeed }: State, { viewedEvent, events, kind }: RunFacts): readonly Segment[] {
   if (viewedEvent === null) return [];
   const kept = events.discarded === 0 ? '' : ` (kept from ${events.first} on)`;
-  const place = `event ${viewedEvent.event} of ${events.total}${kept}, ${formatSeconds(viewedEvent.atMs)} s`;
+  const time = viewedEvent.atMs === 0 ? '' : ` at ${formatSeconds(viewedEvent.atMs)} s`;
+  const place = `event ${viewedEvent.event} of ${events.total}${kept}${time}`;
   if (playbackSpeed !== null) {
     const pace = playbackSpeed >= 1 ? `${playbackSpeed}x` : `1/${1 / playbackSpeed}x`;
-    return [{ text: ` ${place}: plays ${pace}, m pauses `, look: looks.warnChip }];
+    return [{ text: ` ${place}, playing at ${pace} (m: pause) `, look: looks.warnChip }];
   }
   if (viewedEvent.isPast)
-    return [{ text: ` ${place}: E returns to ${kind === 'recorded' ? 'the end' : 'now'} `, look: looks.warnChip }];
-  return [{ text: ` ${place}: press s to resume `, look: looks.warnChip }];
+    return [{ text: ` ${place} (E: go to ${kind === 'recorded' ? 'the end' : 'the present'}) `, look: looks.warnChip }];
+  return [{ text: ` ${place} (s: resume) `, look: looks.warnChip }];
 }
 
 /**
@@ -159,14 +165,17 @@ function faultSegments(facts: RunFacts, isShort: boolean): readonly Segment[] {
   const faults = others > 0 ? [...loss, formatQuantity(others, loss.length > 0 ? 'more fault' : 'fault')] : loss;
   const held = facts.heldMessages.length;
   return [
-    ...(faults.length > 0 ? [{ text: `${faults.join(', ')} (press B)`, look: looks.warn }] : []),
+    ...(faults.length > 0
+      ? [{ text: `${faults.join(', ')} (${isShort ? 'press B' : 'press B for details'})`, look: looks.warn }]
+      : []),
     ...(held > 0 ? [{ text: `${held} held (h)`, look: looks.warn }] : []),
   ];
 }
 
-function runningNodesText({ cluster }: RunFacts): string {
+function runningNodesText({ cluster }: RunFacts, isWide: boolean): string {
   const nodes = tableOrder(cluster.nodes.values());
-  return `${nodes.filter(({ processState }) => processState === 'up').length}/${nodes.length} up`;
+  const running = nodes.filter(({ processState }) => processState === 'up');
+  return `${running.length}/${nodes.length} ${isWide ? 'nodes up' : 'up'}`;
 }
 
 function verdictSegment(facts: RunFacts): Segment {
@@ -174,12 +183,12 @@ function verdictSegment(facts: RunFacts): Segment {
   const isHeard = [...cluster.nodes.values()].some(({ processState }) => processState !== 'unheard');
   if (!isHeard && verdict.state === 'holds') return { text: 'nothing to check yet', look: looks.dim };
   if (verdict.state === 'violated') {
-    const more = verdict.violationCount > 1 ? ` and ${verdict.violationCount - 1} more` : '';
-    return { text: `VIOLATED ${verdict.violations[0]?.property ?? ''}${more} (press v)`, look: looks.alarm };
+    const shows = verdict.violationCount > 1 ? `${verdict.violationCount} violations` : 'details';
+    return { text: `VIOLATED ${verdict.violations[0]?.property ?? ''} (v: ${shows})`, look: looks.alarm };
   }
   if (verdict.isOnlyUnwatched) return { text: ' no violation seen ', look: looks.warnChip };
   if (verdict.state === 'unknown') return { text: ' unknown ', look: looks.warnChip };
-  if (verdict.checked.length === 0) return { text: ' not checked ', look: looks.warnChip };
+  if (verdict.checked.length === 0) return { text: ' safety not checked ', look: looks.warnChip };
   return isVerdictLate(facts)
     ? { text: ' safe so far ', look: looks.warnChip }
     : { text: ' safe ', look: looks.goodChip };
@@ -187,7 +196,7 @@ function verdictSegment(facts: RunFacts): Segment {
 
 /** Formats the time of the run. Virtual time is shown exactly. */
 const timeText = ({ kind, elapsedMs }: RunFacts): string =>
-  kind === 'simulated' ? `virtual ${formatSeconds(elapsedMs)} s` : elapsedText(elapsedMs);
+  kind === 'simulated' ? `time ${formatSeconds(elapsedMs)} s` : elapsedText(elapsedMs);
 
 function elapsedText(elapsedMs: number): string {
   const seconds = Math.floor(elapsedMs / 1_000);

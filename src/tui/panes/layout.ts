@@ -55,7 +55,7 @@ export function isScreenTooSmall(columns: number, rows: number): boolean {
 
 /**
  * Divides the screen among its parts. If room is short, a node gets a small cell instead of a whole table row. Nodes
- * that run the protocol keep their rows longest. `voterCount` is the number of those nodes (see `prefersWholeRow`).
+ * that run the protocol are the last to lose their rows, and `voterCount` counts them (see `prefersWholeRow`).
  */
 export function screenLayoutOf(options: {
   readonly columns: number;

@@ -180,7 +180,7 @@ function momentText(
     event,
     mergedEvents: [],
     atMs: first.atMs,
-    nodes: [],
+    nodes: first.node === null ? [] : [first.node],
     lines,
     turningPoint: null,
     presence: new Map(),
@@ -190,5 +190,5 @@ function momentText(
   return [
     rowSentence({ ...row, messages: sent }, diagramNames),
     ...(isTurned ? [turningPointWords(turn, diagramNames)] : []),
-  ].join('; ');
+  ].join('. ');
 }

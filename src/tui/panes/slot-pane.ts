@@ -250,7 +250,7 @@ function slotText(slot: SlotView | null, facts: RunFacts): string {
 }
 
 function slotValueAndNotes(slot: SlotView | null, facts: RunFacts): { readonly value: string; readonly notes: string } {
-  if (slot === null) return { value: 'no information', notes: '' };
+  if (slot === null) return { value: 'unknown', notes: '' };
   const marks: string[] = [];
   if (slot.configuration !== null) marks.push(`members from here on: ${memberLabels(slot.configuration, facts)}`);
   if (slot.nodesWithSnapshot.length > 0) marks.push(`snapshot ${nodeLabels(slot.nodesWithSnapshot, facts)}`);

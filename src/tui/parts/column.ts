@@ -154,7 +154,7 @@ export function stateCharacter(node: NodeView): string {
 function faultTexts(node: NodeView, facts: RunFacts): readonly string[] {
   const faults: string[] = [];
   if (node.exitReason !== null) faults.push(node.exitReason);
-  if (node.mustAbstain) faults.push('wiped: abstains');
+  if (node.mustAbstain) faults.push('wiped: no vote');
   faults.push(...nodeTableFaultTexts(node), ...linkFaultTexts(node, facts));
   if (node.refusedDatagrams > 0) faults.push(`${node.refusedDatagrams} refused`);
   return faults;

@@ -118,7 +118,12 @@ export function listTitleParts(
       ? null
       : { text: `paused, ${formatThousands(newerCount)} newer (${followKey} follows)`, paint: warn },
     onlyNode === null ? null : { text: `only ${onlyNode}`, paint: accent },
-    level === 'info' ? null : { text: level === 'debug' ? 'debug too' : `from ${level} up`, paint: accent },
+    level === 'info'
+      ? null
+      : {
+          text: level === 'debug' ? 'with debug lines' : level === 'warning' ? 'warnings and errors' : 'errors only',
+          paint: accent,
+        },
     ...notes,
     filter === '' ? null : { text: `filter: ${filter}`, paint: accent },
     progress === null ? null : { text: `searching older ${itemNoun}s: ${Math.floor(100 * progress)} %`, paint: warn },

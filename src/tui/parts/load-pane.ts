@@ -198,7 +198,7 @@ export function throughputSummary({ traffic, elapsedMs }: RunFacts, isShort: boo
   const { operationsPerSecond, p50Us, p99Us } = traffic.currentTraffic(elapsedMs);
   if (p50Us === null || p99Us === null) return '';
   const rate = rateText(operationsPerSecond);
-  return isShort
-    ? `${rate} ops/s, latency ${latencyText(p50Us)}, p99 ${latencyText(p99Us)}`
-    : `${rate} answers/s, median latency ${latencyText(p50Us)}, p99 ${latencyText(p99Us)}`;
+  // The 99th percentile says nothing about a handful of operations.
+  const p99 = operationsPerSecond < 100 ? '' : `, p99 ${latencyText(p99Us)}`;
+  return `${rate} ${isShort ? 'ops/s,' : 'answers/s, median'} latency ${latencyText(p50Us)}${p99}`;
 }

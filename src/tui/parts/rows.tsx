@@ -6,7 +6,7 @@ import { Box, Text } from 'ink';
 import { memo } from 'react';
 import { printable } from '../../views/words/printable.js';
 import { titleRow } from './list-pane.js';
-import type { Glyphs, Look } from '../terminal/look.js';
+import { type Glyphs, type Look, looks } from '../terminal/look.js';
 import { shorten, truncate, widthOf, wrapText } from '../terminal/width.js';
 
 export function Rows({ rows }: { readonly rows: readonly string[] }) {
@@ -71,20 +71,22 @@ export type Segment = { readonly text: string; readonly look: Look };
 type Props = {
   readonly segments: readonly Segment[];
   readonly columns: number;
+  readonly glyphs: Glyphs;
   /** A style that overrides the styles of all segments. */
   readonly look?: Look | null;
 };
 
 /** A row of short texts, the most important one first. Segments that do not fit are left out. */
-export function SegmentRow({ segments, columns, look = null }: Props) {
+export function SegmentRow({ segments, columns, glyphs, look = null }: Props) {
   const shown = fittingSegments(segments, columns - 1);
   return (
-    <Box height={1} paddingLeft={1} columnGap={segmentGapWidth}>
+    <Box height={1} paddingLeft={1}>
       {shown.map((segment, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: segments have no id; the position identifies a segment.
         <Box key={index} flexShrink={index === shown.length - 1 ? 1 : 0}>
-          <Text wrap="truncate" {...(look ?? segment.look)}>
-            {segment.text}
+          <Text wrap="truncate">
+            {index > 0 && <Text {...(look ?? looks.dim)}>{` ${glyphs.dot} `}</Text>}
+            <Text {...(look ?? segment.look)}>{segment.text}</Text>
           </Text>
         </Box>
       ))}
@@ -92,7 +94,8 @@ export function SegmentRow({ segments, columns, look = null }: Props) {
   );
 }
 
-const segmentGapWidth = 2;
+/** The width of the dot between two segments, with its spaces. */
+export const segmentGapWidth = 3;
 /** Minimum width of a truncated text. Anything shorter would be meaningless. */
 const truncatedTextWidthMin = 16;
 

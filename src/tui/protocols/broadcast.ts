@@ -96,7 +96,8 @@ export const broadcastScreen: ProtocolScreen = {
   unavailableReasons: {
     whyNoSlots: null,
     whyNoLoad: 'Only clients of a replicated log can generate load. Here, press p to submit one value.',
-    whyNoNextDecree: 'This cluster starts Paxos by itself whenever values arrive. Press p to submit a value.',
+    whyNoNextDecree:
+      'There is no next decree to start: the leader fills new slots automatically. Press p to submit a value.',
     whyNoMembershipChange: 'You cannot change the acceptors of this cluster by hand.',
     whyNoPaceChange: null,
     whyNoCertificate: null,
@@ -165,7 +166,7 @@ function clientRows({
   return [
     pageRow('submitted', formatCount(invokedOperations, 'value')),
     pageRow('acknowledged', `${formatCount(answeredOperations, 'value')} confirmed as decided`),
-    ...(invokedOperations === 0 ? [] : [pageRow('last one', lastOperation)]),
+    ...(invokedOperations === 0 ? [] : [pageRow('last value', lastOperation)]),
   ];
 }
 
@@ -193,7 +194,7 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
     leading: node.isLeader
       ? 'yes'
       : 'not any more. Another node has a higher ballot, but this node has not noticed yet',
-    following: 'no; this node believes that another proposer is the leader',
+    following: 'no, it follows another proposer',
   };
   return [
     pageRow('leader', node.processState === 'up' || node.processState === 'paused' ? parts[state] : 'no'),

@@ -83,7 +83,7 @@ export const decreesScreen: ProtocolScreen = {
   nextWordCompletions: () => [],
   unavailableReasons: {
     whyNoSlots: 'There are no slots here: this cluster runs single-decree Paxos, not a replicated log.',
-    whyNoLoad: 'Only clients of a replicated log can generate load.',
+    whyNoLoad: 'You cannot add load here, because this cluster is not a replicated log.',
     whyNoNextDecree: null,
     whyNoMembershipChange:
       'The members cannot be changed here: this cluster runs single-decree Paxos, not a replicated log.',
@@ -146,8 +146,8 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       pageRow(
         'election',
         node.isLeader
-          ? 'this node was elected at startup to hand out the roles. It is not a Paxos leader'
-          : 'at startup, one node is elected to hand out the roles. This node has not been elected',
+          ? 'this node won the startup election, and assigned the roles. It is not a Paxos leader'
+          : 'this node was not elected to assign the roles at startup',
       ),
       pageRow('disk', disk),
     ],

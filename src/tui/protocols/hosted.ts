@@ -96,7 +96,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
           `${formatThousands(client.invokedOperations)}, of which ` +
             `${formatThousands(client.answeredOperations)} were answered`,
         ),
-        pageRow('last one', client.lastOperation),
+        pageRow('last request', client.lastOperation),
         pageRow('its answer', client.lastResult === '' ? 'none yet' : client.lastResult),
       ],
     };

@@ -128,7 +128,9 @@ export const logScreen: ProtocolScreen = {
   unavailableReasons: {
     whyNoSlots: null,
     whyNoLoad: null,
-    whyNoNextDecree: 'This cluster starts Paxos by itself whenever commands arrive. Press p to propose a command.',
+    whyNoNextDecree:
+      'There is no next decree to start: each command gets its own slot automatically. Press p to propose a ' +
+      'command.',
     whyNoMembershipChange: null,
     whyNoPaceChange: null,
     whyNoCertificate: null,
@@ -191,7 +193,7 @@ function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterVie
     leading: node.isLeader
       ? 'yes'
       : 'not any more. Another replica has a higher ballot, but this replica has not noticed yet',
-    following: 'no; this replica believes that another replica is the leader',
+    following: 'no, it follows another replica',
   };
   return [
     pageRow('role', membershipTexts[membershipStatusOf(node.node, replica.diskId, log)]),
@@ -247,7 +249,7 @@ function clientRows({ client }: NodeView): readonly PageRow[] {
       'answered',
       `${formatThousands(answeredOperations)}, with ${formatThousands(invokedOperations - answeredOperations)} pending`,
     ),
-    ...(invokedOperations === 0 ? [] : [pageRow('last asked', lastOperation)]),
+    ...(invokedOperations === 0 ? [] : [pageRow('last request', lastOperation)]),
     ...(answeredOperations === 0 ? [] : [pageRow('last answer', plainResult(lastResult))]),
   ];
 }
@@ -274,14 +276,15 @@ function electionSegment(facts: RunFacts): Segment {
 
 /** The throughput: operations a second if clients report them, else slots a second. */
 function throughputText(facts: RunFacts, isShort: boolean): string {
-  if (facts.endReason !== null) return '';
+  if (facts.endReason !== null || electionSegment(facts).text !== '') return '';
   const { slotsPerSecond } = facts.traffic.currentTraffic(facts.elapsedMs);
   const text = throughputSummary(facts, isShort);
   if (text !== '') return text;
   return slotsPerSecond === 0 ? '' : `${rateText(slotsPerSecond)} slots/s`;
 }
 
-// Parses the operations that the user types. Each app has its own syntax. Errors are reported before anything is sent.
+// The functions below parse the operations that the user types, so that errors show before anything is sent.
+// Each app has its own syntax.
 
 const membersCommandUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 

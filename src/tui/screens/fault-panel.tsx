@@ -243,7 +243,7 @@ function paintHeldMessages(page: ListPage, options: PaneOptions): readonly strin
 function heldMessagesHeading(columns: number, { viewedEvent }: RunFacts): string {
   const what = viewedEvent?.isPast === true ? `Held at event ${viewedEvent.event}` : 'Held until you release them';
   if (columns >= sinceColumnsMin) return `${what}, the oldest first`;
-  return viewedEvent?.isPast === true ? what : 'The oldest first';
+  return viewedEvent?.isPast === true ? what : 'Oldest first';
 }
 
 /** The line of a held message, such as "a3 → p0 promise 1.p0 since 34.318 s, for 2 s". */

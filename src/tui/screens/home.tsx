@@ -119,7 +119,7 @@ function EntryName({ entry: { name, title }, isChosen, columns, nameColumns }: E
     <Box width={columns} columnGap={1}>
       {isChosen && <Backdrop columns={columns} {...looks.inverse} />}
       {name !== '' && (
-        <Box minWidth={nameColumns} flexShrink={0}>
+        <Box minWidth={nameColumns + 1} paddingRight={1} flexShrink={0}>
           <Line text={name} {...(isChosen ? looks.inverse : looks.plain)} />
         </Box>
       )}
@@ -260,7 +260,7 @@ function sectionSummary(name: SectionName, shown: readonly HomeEntry[], isWhole:
   if (first === undefined) return isWhole ? 'none yet: press W during a run to save one' : 'searching ...';
   if (name === 'Run') return `${entries.length} ${about}: ${entries.map((entry) => entry.name).join(', ')}`;
   if (about !== '') return `${entries.length} ${about}`;
-  return entries.length === 1 ? first.title : `${first.title} (first of ${entries.length})`;
+  return entries.length === 1 ? first.title : `${first.title} (${entries.length} entries in this section)`;
 }
 
 /** Minimum width of the list when the details are beside it. Most entries of the "Questions" section fit into it. */

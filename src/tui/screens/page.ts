@@ -62,7 +62,7 @@ export function runPage(state: State, facts: RunFacts): Page {
     kind === 'simulated'
       ? [
           pageRow(
-            'again',
+            'to repeat',
             `paxos-tui ${preset?.name ?? ''} --sim --seed ${preset?.seed ?? ''} --pace ${preset?.pace ?? ''}`,
           ),
         ]
@@ -72,7 +72,7 @@ export function runPage(state: State, facts: RunFacts): Page {
             pageRow('to watch', 'run this command in another terminal (read-only):'),
             pageRow(null, `paxos-tui attach '${url}'`),
           ];
-  if (preset === null) return { title: 'This run', rows: [pageRow('this dashboard', rights), ...attach] };
+  if (preset === null) return { title: 'This run', rows: [pageRow('your access', rights), ...attach] };
   const { expect } = preset;
   const { text: now, isUrgent } = headerSentence(state, facts);
   return {
@@ -81,13 +81,13 @@ export function runPage(state: State, facts: RunFacts): Page {
       ...(isUrgent ? [pageRow('now', now)] : []),
       pageRow('title', preset.title),
       pageRow('teaches', preset.teaches),
-      pageRow('this dashboard', rights),
+      pageRow('your access', rights),
       ...attach,
       pageRow('cluster', cluster.clusterId),
       pageRow('seed', String(preset.seed)),
       pageRow('storage', preset.storage),
       pageRow('events', eventCountText(facts)),
-      pageRow('expected', `${expect.outcome} within ${limitText(expect.withinMs, facts)}`),
+      pageRow('expected', `${expectedOutcomeTexts[expect.outcome]} within ${limitText(expect.withinMs, facts)}`),
       ...facts.verdict.unknown.map((reason, index) => pageRow(index === 0 ? 'unknown' : '', reason)),
       ...checkedPropertyRows(facts),
       ...faultRows(faultsInForce(facts), facts),
@@ -110,7 +110,7 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
   return [
     pageRow(
       'checked',
-      checked.length === 0 ? `nothing. This run records too few details (trace=${level})` : checked.join(', '),
+      checked.length === 0 ? `nothing. This run records too few details (trace=${level})` : `${checked.join(', ')}`,
     ),
     pageRow('not checked', `${names.join(', ')}${why}`),
   ];
@@ -126,10 +126,9 @@ function eventCountText({ events }: RunFacts): string {
 }
 
 function accessRightsText(kind: RunFacts['kind'], mayControl: boolean): string {
-  if (kind === 'recorded') return 'shows a recording';
-  if (kind === 'simulated')
-    return 'lets you watch and control the run, which is a simulation without real processes or real time';
-  return mayControl ? 'lets you watch and control the run' : 'lets you watch the run, but not control it';
+  if (kind === 'recorded') return 'you are watching a recording';
+  if (kind === 'simulated') return 'you can watch and control this simulation';
+  return mayControl ? 'you can watch and control the run' : 'you can watch the run, but not control it';
 }
 
 function violationPage(facts: RunFacts, index: number): Page {
@@ -192,16 +191,10 @@ function nodePage(node: NodeView, facts: RunFacts): Page {
         `${formatThousands(node.receivedMessages)} in, ${formatThousands(node.sentMessages)} ` +
           `out${messageCountNote}`,
       ),
-      pageRow('lost', `${formatCount(node.lostMessages, 'message')} addressed to this node`),
+      pageRow('lost', `${formatCount(node.lostMessages, 'message')} lost on the way to this node`),
       ...(isHosted
         ? []
-        : [
-            pageRow(
-              'refused',
-              `${formatThousands(node.refusedDatagrams)} network packets, which were invalid or not meant for this ` +
-                'node',
-            ),
-          ]),
+        : [pageRow('refused', `${formatThousands(node.refusedDatagrams)} invalid or misaddressed messages`)]),
       ...faultRows(
         faultsInForce(facts).filter((fault) => affectsNode(fault, node)),
         facts,
@@ -222,7 +215,7 @@ function faultRows(faults: readonly Fault[], facts: RunFacts): readonly PageRow[
 
 function expandedLinePage(facts: RunFacts): Page {
   const { expandedLine: shown } = facts;
-  if (shown === null) return { title: 'Nothing is here', rows: [pageRow(null, 'This pane has no lines yet.')] };
+  if (shown === null) return { title: 'No line is selected', rows: [pageRow(null, 'This pane has no lines yet.')] };
   const { event, explanation } = shown;
   const rows = shown.type === 'eventLog' ? logLineRows(shown.line) : messageRows(shown.message, facts);
   return {
@@ -327,7 +320,7 @@ function slotLines(view: SlotView, facts: RunFacts): readonly string[] {
               '(votes)',
           ),
         ]),
-    slotPageRow(executedTitles[0], appliedBy.length === 0 ? 'by nobody yet' : `by ${nodeLabels(appliedBy, facts)}`),
+    slotPageRow(executedTitles[0], appliedBy.length === 0 ? 'not yet' : `by ${nodeLabels(appliedBy, facts)}`),
     ...(nodesWithSnapshot.length === 0
       ? []
       : [
@@ -515,10 +508,14 @@ function branchOutcomeText(way: BranchOutcome, facts: RunFacts): string {
   return [`${formatSeconds(timeline.timeOf(timeline.total))} s: ${safety}`, ...outcome].join(', ');
 }
 
-/**
- * Formats a time limit, scaled for slow motion so that it matches the clock on the screen: "400 s (20 s at full pace)".
- */
+const expectedOutcomeTexts = {
+  decided: 'a value is decided',
+  undecided: 'nothing is decided',
+  answered: 'every request is answered',
+  learned: 'every value is learned',
+};
+
+/** Formats a time limit, stretched by slow motion so that it matches the clock on the screen. */
 function limitText(limitMs: number, { cluster: { pace } }: RunFacts): string {
-  const stretched = `${(limitMs * paces[pace].timeScale) / 1_000} s`;
-  return pace === 'full' ? stretched : `${stretched} (${limitMs / 1_000} s at normal speed)`;
+  return `${(limitMs * paces[pace].timeScale) / 1_000} s`;
 }

@@ -46,7 +46,9 @@ export function playListRows(
     isFocused: playView.focus === pane,
     countText: itemCountText(pane, state, playView, rows - 1),
     lines: visibleItemRows(items, pane, playView, { rows: rows - 1, columns }, glyphs),
-    emptyReason: { messages: 'no message is in flight', timers: 'no timer is set', friends: 'nobody is here' }[pane],
+    emptyReason: { messages: 'no message is in flight', timers: 'no timer is set', friends: 'there are no nodes' }[
+      pane
+    ],
     width: columns,
     rows,
     glyphs,
@@ -176,7 +178,7 @@ function playNodeDetailText(friend: PlayNode): string {
 
 const repliesText = (reply: 'promise' | 'vote', senders: readonly string[]): string =>
   senders.length === 0
-    ? `no ${reply} has arrived yet`
+    ? `has received no ${reply}s yet`
     : `has ${formatQuantity(senders.length, reply)} (${senders.join(', ')})`;
 
 type ColumnWidths = {

@@ -1,10 +1,10 @@
 /** The playground's screen. It shows nodes, messages and timers, and the move history as text or as a diagram. */
 import type { PlayState } from '../../schema/playground.js';
-import { knownByText } from '../../views/words/words.js';
+import { formatList, knownByText } from '../../views/words/words.js';
 import { paintDiagram } from '../panes/diagram-pane.js';
 import type { RunFacts } from '../state/facts.js';
 import { type ScreenCanvas, PaintedRows, type LivePanes } from '../panes/live-panes.js';
-import { Rows, type Segment, SegmentRow } from '../parts/rows.js';
+import { Rows, type Segment, SegmentRow, segmentGapWidth } from '../parts/rows.js';
 import { firstVisibleLine } from '../state/list-window.js';
 import type { PlayList, PlayView, State } from '../state/state.js';
 import { type Glyphs, looks, dim } from '../terminal/look.js';
@@ -37,7 +37,7 @@ export function PlayScreen({ state, facts, panes, canvas, glyphs }: Props) {
     layout.nodeListRows === 0 ? [] : playNodeRows(playState, playView, { rows: layout.nodeListRows, columns }, glyphs);
   const padding = Array.from({ length: layout.nodeListRows - friends.length }, () => '');
   const detail = layout.nodeDetailRows === 0 ? [] : [playNodeDetailRow(playState, playView, columns)];
-  const header = <SegmentRow segments={headerSegments(playState, columns)} columns={columns} />;
+  const header = <SegmentRow segments={headerSegments(playState, columns)} columns={columns} glyphs={glyphs} />;
   const above = [...friends, ...padding, ...detail];
   const lists = layout.lists.flatMap(({ pane, rows }) =>
     playListRows(playState, playView, { pane, rows, columns: layout.listColumns }, glyphs),
@@ -89,7 +89,7 @@ function headerSegments(
   const size: Segment = { text: `quorum ${quorumSize} of ${acceptorCount}`, look: looks.dim };
   const evidence: Segment = { text: verdict.state === 'holds' ? '' : verdict.text, look: looks.dim };
   const segments = [{ text: title, look: looks.bold }, safety, chosenValuesSegment(played), step, size];
-  const used = segments.reduce((sum, { text }) => sum + (text === '' ? 0 : widthOf(text) + 2), 0);
+  const used = segments.reduce((sum, { text }) => sum + (text === '' ? 0 : widthOf(text) + segmentGapWidth), 0);
   const isWhole = used + widthOf(evidence.text) < columns;
   return isWhole ? [...segments, evidence] : segments;
 }
@@ -99,8 +99,8 @@ function chosenValuesSegment({ chosenValues, friends }: Pick<PlayState, 'chosenV
   const [first] = chosenValues;
   if (first === undefined) return { text: 'nothing is chosen', look: looks.dim };
   if (chosenValues.length > 1)
-    return { text: `CHOSEN ${chosenValues.map(({ proposal }) => proposal).join(' and ')}`, look: looks.bad };
-  return { text: `CHOSEN ${first.proposal}, ${knownByText(first.learnedBy, friends.length)}`, look: looks.good };
+    return { text: `${formatList(chosenValues.map(({ value }) => value))} are CHOSEN`, look: looks.bad };
+  return { text: `${first.value} is CHOSEN (${knownByText(first.learnedBy, friends.length)})`, look: looks.good };
 }
 
 // Layout of the playground: the nodes at the top, then the other lists. The move history fills the remaining space.

@@ -79,8 +79,9 @@ export const tourSteps: readonly TourStep[] = [
       'Three friends choose a film, and you deliver every message. Amy wants to propose a film: press p, then ' +
       'Enter. Do her first messages name the film?',
     explanation:
-      'No, her messages carry only her ballot, 1.Amy. A ballot is a round number plus a name, so no two proposers ' +
-      'share a ballot. Each new attempt uses a higher ballot, so everybody can tell which attempt is newer.',
+      "Amy's first messages do not name the film. They carry only her ballot, 1.Amy. A ballot is a round number " +
+      'plus a name. The name makes each ballot unique. Each new attempt uses a higher ballot, so everybody can ' +
+      'tell which attempt is newer.',
     isDone: ({ playState }) => playState?.friends.some(({ ballotProgress }) => ballotProgress !== null) === true,
   },
   {
@@ -91,8 +92,8 @@ export const tourSteps: readonly TourStep[] = [
       'Phase 1: Amy asks for promises. Press Enter to deliver messages until she has promises from a majority (2 of ' +
       'the 3 friends). What do the friends promise?',
     explanation:
-      "The friends promise to reject every ballot below 1.Amy (Amy's round 1). Each friend also reports any " +
-      'earlier vote: none so far. From these reports, a proposer finds out whether a film may already be chosen.',
+      "The friends promise to reject every ballot below 1.Amy. Each promise also reports the friend's last vote, " +
+      'but nobody has voted yet. From such reports, a proposer finds out whether a film may already be chosen.',
     isDone: (seen) => proposedValue(seen, 'Amy') !== '',
     offTrackReason: noMessagesHint,
   },
@@ -104,8 +105,8 @@ export const tourSteps: readonly TourStep[] = [
       'Phase 2: now Amy names her film, Alien. Deliver her accept messages one by one until the film is CHOSEN. How ' +
       'many votes does that take, and who knows that the film is chosen?',
     explanation:
-      'A film is chosen for good once a majority (2 of the 3 friends) has voted for it in the same ballot. At ' +
-      "that moment nobody knows that Alien is chosen, since no friend has heard of another friend's vote.",
+      'A film is chosen for good once two friends (a majority) have voted for it in the same ballot. But nobody ' +
+      "knows that yet, since no friend has heard of another friend's vote.",
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 0,
     offTrackReason: noMessagesHint,
   },
@@ -118,7 +119,7 @@ export const tourSteps: readonly TourStep[] = [
       'out. How many votes does a friend need, and must they be from the same ballot?',
     explanation:
       'To learn the result, a friend must receive two votes (a majority) from the same ballot. Votes from ' +
-      "different ballots do not add up. Amy's own vote counts too, once you deliver her message to herself.",
+      "different ballots do not add up. Even Amy's own vote reaches her as a message, which you must deliver.",
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -143,8 +144,8 @@ export const tourSteps: readonly TourStep[] = [
       'and select Cal with Down. Press p, then Enter, to let him propose. Deliver messages until he has the ' +
       'promises of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, the film from the higher ballot. He cannot tell whether Barbie is already chosen. ' +
-      'He can ignore Alien: Alien was proposed in a lower ballot, which a majority has promised to reject.',
+      'Cal must propose Barbie, the film from the higher ballot. For all he knows, Barbie may already be chosen. ' +
+      'The ballot for Alien cannot succeed, because a majority now rejects it.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -168,7 +169,7 @@ export const tourSteps: readonly TourStep[] = [
       'chosen. Press 1, and select Cal with Down. Press p, then Enter, to let him propose. Deliver his accept ' +
       'messages. Is Alien still the only chosen film?',
     explanation:
-      'No. Two films are chosen, so the friends may go to different cinemas. Cal never heard about Alien, since he ' +
+      'Now two films are chosen, so the friends may go to different cinemas. Cal never heard about Alien, since he ' +
       'asked nobody. Phase 1 exists to prevent this.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 1,
     offTrackReason: (seen) => (proposedValue(seen, 'Cal') === '' ? null : noMessagesHint(seen)),
@@ -197,8 +198,8 @@ export const tourSteps: readonly TourStep[] = [
       'Amy and Ben have accepted Alien, so it is chosen. Now Ben loses his disk. Press 1, then Down, to select ' +
       'Ben. Press X to crash him. Press R (shift-r) to restart him with an empty disk. May he still vote?',
     explanation:
-      'No. Ben forgot his vote for Alien, and Cal never voted. A proposer who asks only Ben and Cal would hear of ' +
-      'no vote, and could get a second film chosen. That is why a node that has lost its disk must not vote.',
+      'Ben must not vote. He forgot his vote for Alien, and Cal never voted. If a proposer asked only these two, ' +
+      'it would not hear of Alien. It could then get a second film chosen. So a node without its disk never votes.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
@@ -214,8 +215,7 @@ export const tourSteps: readonly TourStep[] = [
       'Amy, and what will she do?',
     explanation:
       "Ben rejects Amy's ballot, because Cal's is higher. Amy will retry with an even higher ballot, and then Cal " +
-      'may be rejected. Such a duel can go on for ever, so real systems wait a random time before they retry, or ' +
-      'elect a leader.',
+      'may be rejected. Such a duel can go on for ever. To end it, real systems use random waits or elect a leader.',
     isDone: ({ playState }) =>
       playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
     offTrackReason: (seen) =>
@@ -232,8 +232,8 @@ export const tourSteps: readonly TourStep[] = [
       'Down, and press X to kill it. Then press d to run Paxos again (a new "decree"). Can the two remaining ' +
       'acceptors decide a value?',
     explanation:
-      'Yes. Any two of the three acceptors are a majority, so nobody waits for the dead acceptor. Its disk is ' +
-      'intact: press r to restart that acceptor.',
+      'Paxos still decides. Any two of the three acceptors are a majority, so nobody waits for the dead one. Press ' +
+      'r to restart the dead acceptor. Its disk is intact.',
     isDone: (seen) => {
       const [dead, another] = deadNodes(seen, 'acceptor');
       const isWithoutIt = dead !== undefined && another === undefined && dead.acceptedProposal === null;
@@ -357,7 +357,7 @@ export const challenges: readonly TourStep[] = [
     setup: { type: 'play', commands: [`${friendsCommand} quirk=forgets-promise`] },
     task:
       'These friends have a bug: they do not write promises to disk, so a crash makes them forget. Your goal: get ' +
-      'two different films chosen. Keys: p proposes, X crashes a friend, r restarts one, u undoes. Tab moves ' +
+      'two different films chosen. Press p to propose, X to crash a friend, r to restart, and u to undo. Tab moves ' +
       'between messages, timers and friends.',
     explanation:
       'A promise must survive a crash. Here a promise was forgotten, so two different films each got a majority. ' +
@@ -423,9 +423,9 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Select it with Up ' +
       'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
     explanation:
-      'A new leader took over. No chosen command is lost: in phase 1, a majority reported their votes to the new ' +
-      'leader. To try another failure, press the "{" key to go back in time. Then press A to rerun from that ' +
-      'moment.',
+      'A new leader took over. No chosen command is lost, because a majority reported their votes to the new ' +
+      'leader in phase 1. To try another failure, press the "{" key to go back in time. Then press A to rerun from ' +
+      'that moment.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -454,8 +454,8 @@ export const logTourSteps: readonly TourStep[] = [
       'press X to kill it. Press R, then y, to restart it with an empty disk. Then type ":members remove r2 add ' +
       'r2" and press Enter.',
     explanation:
-      'r2 has rejoined as a new member, so its forgotten promises do no harm. The replicas decided this change ' +
-      'in the log, like any other command. So they all agree on when r2 may start to vote.',
+      'r2 has rejoined as a new member, so its forgotten promises do no harm. The change was a command in the log, ' +
+      'like any other. So all replicas agree on when r2 may start to vote.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {

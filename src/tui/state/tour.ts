@@ -141,7 +141,7 @@ function tourHeight(columns: number, rows: number): number {
 const explanationOf = (step: TourStep | null, answer: string): string =>
   step === null ? '' : typeof step.explanation === 'string' ? step.explanation : (step.explanation[answer] ?? '');
 
-/** The rows of the tour as text. The label names the step and says whether it is done. */
+/** Formats the current tour step as rows of text, with a label that names the step and says whether it is done. */
 export function formatTour(
   { step: name, isDone, offTrackReason, answer, film }: Tour,
   commands: number | null,

@@ -12,7 +12,7 @@ export type LearnerOutputCheck = {
   readonly name: 'same order' | 'only proposed' | 'all learned';
   /** 'open' means undecided so far: later output will settle the check. */
   readonly state: 'OK' | 'open' | 'Failed';
-  /** The numbers that explain the result. */
+  /** A few words with the counts behind `state`. */
   readonly text: string;
 };
 

@@ -71,11 +71,11 @@ export const clientRequestCell: NodeCell = ['request', requestText];
 export const clientProgressCell: NodeCell = ['', clientProgressText];
 export const hostedProgramCells: readonly [NodeCell, NodeCell] = [
   ['answered', answeredCountText],
-  ['last words', ({ hostedNode, client }) => client?.lastOperation ?? hostedNode?.lastPrintedLine ?? ''],
+  ['latest', ({ hostedNode, client }) => client?.lastOperation ?? hostedNode?.lastPrintedLine ?? ''],
 ];
 export const courseProgramCells: readonly [NodeCell, NodeCell] = [
   ['values', valueCountText],
-  ['last words', ({ hostedNode }) => hostedNode?.lastPrintedLine ?? ''],
+  ['latest', ({ hostedNode }) => hostedNode?.lastPrintedLine ?? ''],
 ];
 
 type NodeTableContent = {

@@ -6,7 +6,7 @@ import type { TurningPoint } from '../trace/turning-points.js';
 import { ballotText, learnedViewOf, logViewOf, type ShownRun } from './node-cells.js';
 import { type ClusterView, isAlive, pendingConfigurations, currentConfiguration } from '../trace/node-view.js';
 import type { TrafficView } from '../trace/traffic.js';
-import { formatCount, formatThousands } from '../words/words.js';
+import { formatThousands, quotedUnlessNumber } from '../words/words.js';
 import { nodeInGroup } from '../../paxos/settings/groups.js';
 
 /** A short text. `tone` says whether it is good or bad news. */
@@ -35,15 +35,13 @@ export const outcomesByProtocol: { readonly [Name in Protocol]: (run: DecidingRu
   course: courseOutcome,
 };
 
-/** Quotes a value unless it is a number. Without quotes, "decided right" would read as "decided correctly". */
-const quoteWord = (value: string): string => (/^\d+$/.test(value) ? value : `"${value}"`);
-
 /** Returns the outcome of the decree as text, such as "decided 55, known to 2 of 3". */
 export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outcome[] {
   const { cluster, chosenProposal: unlearned } = run;
   const { chosenProposal } = cluster;
   if (chosenProposal === null && unlearned !== null) {
-    const text = `${quoteWord(unlearned.value)} chosen (ballot ${ballotText(unlearned.ballot, run)}), not yet learned`;
+    const ballot = ballotText(unlearned.ballot, run);
+    const text = `${quotedUnlessNumber(unlearned.value)} chosen (ballot ${ballot}), not yet learned`;
     return [{ text, tone: 'accent' }];
   }
   if (chosenProposal === null) return [{ text: cluster.nodes.size === 0 ? '' : 'undecided', tone: 'dim' }];
@@ -62,7 +60,7 @@ export function decreeOutcome(run: DecidingRun, isShort: boolean): readonly Outc
   const known = `known to ${decidedCount} of ${totalCount}${isShort ? '' : ' learners and clients'}`;
   return [
     {
-      text: `decided ${quoteWord(chosenProposal.value)}, ${known}`,
+      text: `decided ${quotedUnlessNumber(chosenProposal.value)}, ${known}`,
       tone: decidedCount === totalCount ? 'good' : 'accent',
     },
   ];
@@ -99,7 +97,7 @@ export function slotOutcome(run: DecidingRun, isShort: boolean): readonly Outcom
 function leaderOutcome(run: ShownRun, isShort: boolean): Outcome {
   const { cluster } = run;
   const leader = cluster.leader === null ? undefined : cluster.nodes.get(cluster.leader);
-  if (leader === undefined || !isAlive(leader)) return { text: 'nobody leads', tone: 'warn' };
+  if (leader === undefined || !isAlive(leader)) return { text: 'no leader', tone: 'warn' };
   const ballot = ballotText(leader.ballot, run);
   const text = `${leader.label} leads ${isShort ? `(${ballot})` : `with ballot ${ballot}`}`;
   return leader.processState === 'paused' ? { text: `${text}, paused`, tone: 'warn' } : { text, tone: 'good' };
@@ -121,21 +119,20 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
     ...slotOutcome(run, isShort),
-    { text: `learned ${learned}${isShort ? '' : ' values'}`, tone: 'accent' },
+    { text: `${learned}${isShort ? '' : ' values'} learned`, tone: 'accent' },
     courseChecksOutcome(run),
     ...membershipOutcome(run),
   ];
 }
 
-/** Sums up the checks of the learners' output in a few words, such as "checks 3 of 3 OK". */
+/** Sums up the checks of the learners' output in a few words, such as "output OK". */
 function courseChecksOutcome({ cluster }: ShownRun): Outcome {
   const checks = learnerOutputChecks(cluster);
   if (checks.length === 0) return { text: 'no checks', tone: 'dim' };
   const failed = checks.filter(({ state }) => state === 'Failed');
   if (failed.length > 0) return { text: `${failed.map(({ name }) => name).join(', ')}: Failed`, tone: 'bad' };
-  const open = checks.filter(({ state }) => state === 'open').length;
-  if (open > 0) return { text: `${formatCount(open, 'check')} pending`, tone: 'accent' };
-  return { text: `checks ${checks.length} of ${checks.length} OK`, tone: 'good' };
+  if (checks.some(({ state }) => state === 'open')) return { text: 'output OK so far', tone: 'accent' };
+  return { text: 'output OK', tone: 'good' };
 }
 
 function hostedOutcome({ cluster, traffic }: DecidingRun): readonly Outcome[] {

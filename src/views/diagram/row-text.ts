@@ -108,15 +108,15 @@ export const rowSentence = (row: DiagramRow, diagramNames: DiagramNames): string
 export const shortRowSentence = (row: DiagramRow, diagramNames: DiagramNames): string =>
   joinActions(shortenActions(rowActions(row, diagramNames)), row, diagramNames);
 
-/** Joins a row's actions. After an action with several clauses, the next action names the acting node again. */
+/** Joins a row's actions into sentences. Each action after the first names the acting node again. */
 function joinActions(actions: readonly string[], { nodes }: DiagramRow, { label }: DiagramNames): string {
   const [node] = nodes;
   return actions
     .map((action, index) => {
-      const previous = actions[index - 1];
-      if (previous === undefined) return action;
-      const needsSubject = /; |, (?:so|and) /.test(previous) && leadingVerbPattern.test(action);
-      return needsSubject && node !== undefined && nodes.length === 1 ? `. ${label(node)} ${action}` : `; ${action}`;
+      if (index === 0) return action;
+      if (action.startsWith('the message ')) return `. T${action.slice(1)}`;
+      const needsSubject = node !== undefined && nodes.length === 1 && leadingVerbPattern.test(action);
+      return needsSubject ? `. ${label(node)} ${action}` : `; ${action}`;
     })
     .join('');
 }
@@ -173,8 +173,8 @@ const voterNames = (voters: ChosenValue['voters'], { label }: DiagramNames): str
   formatList([...voters].sort((a, b) => a - b).map(label));
 
 function chosenDecreeText({ proposal, voters }: ChosenValue, diagramNames: DiagramNames): string {
-  const how = `${voterNames(voters, diagramNames)} accepted it in ${diagramNames.ballotText(proposal.ballot)}`;
-  return `${valueWords(proposal.value)} is CHOSEN: ${how}; nobody knows this yet`;
+  const how = `${voterNames(voters, diagramNames)} accepted it in ballot ${diagramNames.ballotText(proposal.ballot)}`;
+  return `${valueWords(proposal.value)} is CHOSEN: ${how}. No node knows this yet`;
 }
 
 function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagramNames: DiagramNames): string {
@@ -221,29 +221,33 @@ function messageAction(
     case 'submit':
       return `${isClient(from) ? 'submits' : 'forwards'} ${valueText(message.commands)}`;
     case 'client-reply':
-      return `answers ${messageWords(message, ballotText).replace(/^client-reply /, '')}`;
+      return `replies "${messageWords(message, ballotText).replace(/^client-reply /, '')}"`;
     case 'redirect':
       return message.leader === null ? 'knows no leader' : `says that ${label(message.leader)} is the leader`;
     case 'slot-prepare':
       return `prepares ballot ${ballotText(message.ballot)} for all slots from ${message.from} on`;
     case 'slot-promise':
-      return `promises ${ballotText(message.ballot)}`;
+      return `promises ballot ${ballotText(message.ballot)}`;
     case 'slot-accept': {
       const { first, values } = message;
       const what = values.length === 1 ? `"${valueText(values[0] ?? '')}"` : 'values';
-      return `proposes ${what} for ${slotWords(first, values.length)} in ${ballotText(message.ballot)}`;
+      return `proposes ${what} for ${slotWords(first, values.length)} in ballot ${ballotText(message.ballot)}`;
     }
     case 'slot-accepted':
-      return `accepts ${slotWords(message.first, message.count)} in ${ballotText(message.ballot)}`;
-    case 'broadcast-accepted':
-      return `accepts ${slotWords(message.first, message.digests.length)} in ${ballotText(message.ballot)}`;
+    case 'broadcast-accepted': {
+      const count = message.type === 'slot-accepted' ? message.count : message.digests.length;
+      return `accepts the proposal for ${slotWords(message.first, count)} in ballot ${ballotText(message.ballot)}`;
+    }
     case 'slot-rejected':
-      return `rejects ${ballotText(message.ballot)}: it has promised the higher ballot ${ballotText(message.promised)}`;
+      return (
+        `rejects ballot ${ballotText(message.ballot)}, having promised the higher ballot ` +
+        `${ballotText(message.promised)}`
+      );
     case 'decisions':
       if (message.proposals.length === 0) return `cannot supply the decision for slot ${message.first}`;
       return `sends the decisions for ${slotWords(message.first, message.proposals.length)}`;
     case 'catch-up':
-      return `asks for decisions, starting at slot ${message.from}`;
+      return `asks for missed decisions, starting at slot ${message.from}`;
     case 'pre-vote':
       return 'wants to lead, but first asks if a leader is alive';
     case 'pre-vote-reply':
@@ -283,9 +287,9 @@ const wordsByProtocol: { readonly [Name in Protocol]: ProtocolWords } = {
 };
 
 const lossWordsByState: { readonly [state in MessageState]?: string } = {
-  lost: 'message lost on the way to',
-  refused: 'message refused by',
-  held: 'message held back on the way to',
+  lost: 'the message is lost on the way to',
+  refused: 'the message is refused by',
+  held: 'the message is held back on the way to',
   'no receiver': 'the message does not reach',
 };
 

@@ -64,7 +64,7 @@ export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, n
     case 'process':
       return explainProcessEvent(record, statusBefore, naming);
     case 'refused': {
-      const from = record.message === null ? 'somebody unknown' : naming.label(record.message.from);
+      const from = record.message === null ? 'an unknown sender' : naming.label(record.message.from);
       const self = naming.label(record.node);
       const hasLostDisk = statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true;
       return [`${self} ignores a message from ${from}: ${refusalText(record, from, self, hasLostDisk)}.`];
@@ -111,7 +111,7 @@ function explainStep(step: StepToExplain): string[] {
   if (refusal !== undefined) {
     const self = step.label(record.node);
     return step.statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true
-      ? [`${self}'s disk was lost, so ${self} may have forgotten promises and no longer votes.`]
+      ? [`${self} does not vote any more, because ${self}'s disk with its promises was lost.`]
       : [`${self} ignores the message: ${ignoredReasonWords(refusal.reason, step.ballotText)}.`];
   }
   const wrongStep = explainWrongStep(step, input);

@@ -23,10 +23,6 @@ export const nodeNames = ({ label }: Pick<Naming, 'label'>, nodes: Iterable<Node
 export const messageNoun = (type: string): string =>
   type === 'accepted' || type === 'rejected' ? `"${type}" message` : `${type} message`;
 
-/** Returns a text such as "2 of the 3 needed for a quorum". */
-export const quorumProgressText = (count: number, { quorumSize }: VotingStatus): string =>
-  `${count} of the ${quorumSize} needed for a quorum`;
-
 /**
  * Returns the value together with its original submitter, as in "Oppenheimer (Amy's value)". If `speaker` submitted the
  * value, returns just the value.

@@ -173,7 +173,7 @@ export function explainRestart(step: StepToExplain): string[] {
   const self = step.label(record.node);
   if (!input.canVote) {
     return [
-      `${self} restarts with an empty disk, and could unknowingly break an earlier promise or reuse a ballot. ` +
+      `With an empty disk, ${self} has forgotten all earlier promises and ballots. ` +
         `So ${self} must not vote or propose any more.`,
     ];
   }
@@ -191,9 +191,8 @@ export function explainRestart(step: StepToExplain): string[] {
       `The other nodes still expect ${self} to remember every promise and vote.`,
     ];
   }
-  const why = 'So the restart has erased no promise and no vote';
-  const what = kept.length === 0 ? 'no promise and no vote on disk' : `${formatList(kept)} on disk. ${why}`;
-  const finds = `${self} restarts, and finds ${what}.`;
+  const what = kept.length === 0 ? 'holds no promise and no vote' : `still holds ${formatList(kept)}`;
+  const finds = `${self} restarts. The disk ${what}.`;
   const used = recovered.findLast((event) => event.type === 'began-round');
   if (used === undefined) return [finds];
   const ballot = step.ballotText({ round: used.round, node: record.node });
@@ -246,18 +245,19 @@ export function explainLostMessages(lost: readonly ManuallyMovedMessage[], namin
     // Skip "the message is lost", and say only what follows from the loss. After a `drop` command, the text just above
     // this explanation has already reported the loss.
     if (copies.length === 1 && (type === 'prepare' || type === 'accept')) {
-      if (from === to) return `${from}'s own ${messageNoun(type)} never arrives, so ${from} cannot answer it.`;
+      if (from === to) return `So ${from} does not ${type === 'prepare' ? 'promise' : 'vote in'} this ballot yet.`;
       return `${to} never gets ${from}'s ${messageNoun(type)}, and so cannot answer it.`;
     }
     if (new Set(copies.map((copy) => copy.from)).size > 1) {
       const messages = formatQuantity(copies.length, messageNoun(type));
-      return `The network loses ${messages} from ${from}. ${lossConsequence(type, from, to)}.`;
+      const receivers = type === 'prepare' || type === 'accept' ? 'their receivers' : to;
+      return `The network loses ${messages}. ${lossConsequence(type, from, receivers)}.`;
     }
     const [noun, verb] =
       copies.length === 1
         ? [`The ${messageNoun(type)}`, 'is']
         : [formatQuantity(copies.length, messageNoun(type)), 'are'];
-    return `${noun} from ${from} to ${to} ${verb} lost. ${lossConsequence(type, from, to)}.`;
+    return `${noun} from ${from} ${verb} lost on the way to ${to}. ${lossConsequence(type, from, to)}.`;
   });
 }
 
@@ -269,9 +269,9 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'promise':
       return `Even so, ${from} must keep the promise and reject lower ballots`;
     case 'accepted':
-      return 'The vote itself is not lost: a value is chosen once a quorum has voted, even if nobody knows yet';
+      return 'A vote still counts even if nobody hears of it';
     case 'rejected':
-      return `${to} does not learn of the higher ballot, and will try again later`;
+      return `${to} will try again later, without knowing of the higher ballot`;
     case 'decision':
       return `The value stays chosen, and ${to} can ask later which value it is`;
     case 'query':

@@ -8,12 +8,11 @@ import {
   chosenValuesText,
   knownDecisionText,
   nodeNames,
-  quorumProgressText,
   type StepToExplain,
   valueWithSubmitter,
 } from './explanation-words.js';
 import { type BallotProgress, highestProposalInPromises } from './voting-status.js';
-import { formatList } from '../words/words.js';
+import { formatList, formatQuantity } from '../words/words.js';
 import { findSentMessage, hasEffect, receiversOf } from '../trace/step.js';
 import { hasEvent } from '../trace/step-events.js';
 
@@ -74,10 +73,9 @@ function explainPromiseCount(
     const why = ` ${self} started this ballot only to learn whether a value is chosen. ${proof}.`;
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
-  const noun = promisedBy.length === 1 ? 'a promise' : 'promises';
-  const isOwn = promisedBy.length === 1 && from === record.node;
-  const promises = isOwn ? `${self}'s own promise counts` : `${self} has ${noun} from ${nodeNames(step, promisedBy)}`;
-  const count = `${promises}: ${quorumProgressText(promisedBy.length, statusBefore)}.`;
+  const promises = formatQuantity(promisedBy.length, 'promise');
+  const senders = nodeNames(step, promisedBy);
+  const count = `${self} now has ${promises} (from ${senders}), and needs ${statusBefore.quorumSize} for a quorum.`;
   const report = proposalsInPromises.find((each) => each.reporter === from);
   if (report === undefined) return [count];
   const { proposal } = report;
@@ -100,9 +98,9 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   if (highest === null) {
     const free = `${self} is free to propose ${own ?? 'a value'}`;
     if (statusBefore.isPaxosIntact) {
-      const none = `No promise reports a vote, and this quorum now rejects ballots below ${step.ballotText(ballot)}.`;
+      const none = 'No promise reports a vote, and these acceptors now reject all lower ballots.';
       const picks = own === null ? '' : `, and picks ${own}`;
-      const overlap = 'Any two quorums overlap, so no lower ballot can choose a value.';
+      const overlap = 'That leaves too few acceptors for a lower ballot to succeed.';
       return [quorum, `${none} ${overlap} ${self} may therefore propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
@@ -119,8 +117,7 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
     ];
   }
   const { proposal, reporter } = highest;
-  const several =
-    proposalsInPromises.length > 1 ? 'Of the reported votes, only the one with the highest ballot matters: ' : '';
+  const several = proposalsInPromises.length > 1 ? 'Only the vote with the highest ballot matters. ' : '';
   const reporters = nodeNames(
     step,
     proposalsInPromises
@@ -149,7 +146,8 @@ export function explainAccepted(
   const ballot = step.ballotText(proposal.ballot);
   const told = receiversOf(step.record, 'decision');
   if (statusBefore.hasLearned(record.node)) {
-    const hint = told.length === 0 ? '' : ` ${nodeNames(step, told)} may not know yet, so ${self} sends the decision.`;
+    const hint =
+      told.length === 0 ? '' : ` ${nodeNames(step, told)} may have missed the decision, so ${self} passes it on.`;
     return [`${self} already ${knownDecisionText(step, record.node)}.${hint}`];
   }
   if (heard.includes(from)) {
@@ -157,18 +155,13 @@ export function explainAccepted(
   }
   const voters = [...heard, from];
   if (hasEffect(step.record, 'chosen') || hasEffect(step.record, 'decide')) {
-    const votes = voters.length === 1 ? 'a vote' : 'votes';
-    const quorum = `a quorum for ${proposal.value} in ballot ${ballot}: ${votes} from ${nodeNames(step, voters)}`;
+    const quorum = `a quorum of votes for ${proposal.value} in ballot ${ballot} (from ${nodeNames(step, voters)})`;
     const spread = told.length === 0 ? '' : `, and tells ${nodeNames(step, told)}`;
     return [`${self} has ${quorum}. Now ${self} KNOWS that ${proposal.value} is chosen${spread}.`];
   }
-  const noun = voters.length === 1 ? 'a vote' : 'votes';
-  const isOwn = voters.length === 1 && from === record.node;
-  const what = `for ${proposal.value} in ballot ${ballot}`;
-  const votes = isOwn
-    ? `${self}'s own vote ${what} counts`
-    : `${self} has ${noun} from ${nodeNames(step, voters)} ${what}`;
-  return [`${votes}: ${quorumProgressText(voters.length, statusBefore)}.${explainUnlearnedChoice(step, proposal)}`];
+  const votes = `${formatQuantity(voters.length, 'vote')} for ${proposal.value} in ballot ${ballot}`;
+  const count = `${self} now has ${votes} (from ${nodeNames(step, voters)})`;
+  return [`${count}, and needs ${statusBefore.quorumSize} for a quorum.${explainUnlearnedChoice(step, proposal)}`];
 }
 
 /**
@@ -182,7 +175,7 @@ function explainUnlearnedChoice(
   if (statusBefore.chosenProposals.length === 0) return '';
   const self = label(record.node);
   if (statusBefore.isChosen(proposal.value))
-    return ` ${proposal.value} is already chosen, but ${self} has not received enough votes to know that.`;
+    return ` In fact, ${proposal.value} is already chosen, but ${self} does not know that yet.`;
   const never = statusBefore.isPaxosIntact
     ? ` in a higher ballot. Ballot ${ballotText(proposal.ballot)} can never get a quorum, ` +
       'because too many acceptors now reject it'
@@ -210,29 +203,20 @@ export function explainRejected(
   return [`${self} hears that ${sender} has promised ballot ${higher}, so ${self}'s next ballot will be higher.`];
 }
 
-/**
- * Returns a text such as "2.Cal, which is higher than 1.Amy" (a ballot is shown as round.proposer). If the rounds are
- * equal, the text also says which proposer wins the tie.
- */
-function higherBallotText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
-  const text = `${step.ballotText(higher)}, which is higher than ${step.ballotText(lower)}`;
-  return `${text}${sameRoundText(step, higher, lower)}`;
-}
-
-/** Explains the tie-break between two ballots of the same round, in parentheses. Empty if there is no tie. */
+/** Explains the tie-break between two ballots of the same round, after a space. Empty if there is no tie. */
 function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
   if (higher.round !== lower.round || higher.node === lower.node) return '';
   const [winner, loser] = [step.label(higher.node), step.label(lower.node)];
   // A label such as "p1" shows the node's number. A name such as "Amy" does not.
   const isNumbered = winner.slice(1) === String(higher.node);
-  const rule = isNumbered ? 'the higher node number wins' : 'the order of the nodes breaks the tie';
-  return ` (if the rounds are equal, ${rule}: ${winner} beats ${loser})`;
+  const reason = isNumbered ? `${winner} has the higher number` : 'the friends have a fixed rank';
+  return ` Within a round, ${winner}'s ballot beats ${loser}'s, because ${reason}.`;
 }
 
 function explainPreemption(step: StepToExplain, { ballot, proposal }: BallotProgress): string {
   const self = step.label(step.record.node);
   const name = step.ballotText(ballot);
-  const next = 'will try a higher ballot after a wait (the back-off timer)';
+  const next = 'will try a higher ballot after a random wait';
   const votes = proposal === null ? '' : ` Any votes already cast in ballot ${name} still count.`;
   return `${self} gives up ballot ${name}, and ${next}.${votes}`;
 }
@@ -252,7 +236,7 @@ export function explainPrepare(
   const rejection = findSentMessage(step.record, 'rejected');
   if (rejection !== null) {
     const why = `${self} has promised the higher ballot ${step.ballotText(rejection.promised)}`;
-    return [`${self} rejects ballot ${asked}, because ${why}${sameRoundText(step, rejection.promised, ballot)}.`];
+    return [`${self} rejects ballot ${asked}, because ${why}.${sameRoundText(step, rejection.promised, ballot)}`];
   }
   if (promised !== null && isSameBallot(promised, ballot)) {
     return [`${self} has already promised ballot ${asked} and repeats the promise: being asked twice does no harm.`];
@@ -266,10 +250,10 @@ export function explainPrepare(
   if (!hasEvent(step.record, 'promised')) {
     return [`${self} promises ${what}, but does not write the promise to disk: a crash would erase it.`, report];
   }
-  const promise = `${self} promises ${what}: from now on ${self} must reject all lower ballots`;
+  const promise = `${self} promises ${what}. From now on, ${self} must reject all lower ballots`;
   if (promised === null || promised.node === ballot.node) return [`${promise}.`, report];
-  const earlier = `even ${step.label(promised.node)}'s ballot ${step.ballotText(promised)}`;
-  return [`${promise}, ${earlier}${sameRoundText(step, ballot, promised)}.`, report];
+  const earlier = `including ${step.ballotText(promised)}`;
+  return [`${promise}, ${earlier}.${sameRoundText(step, ballot, promised)}`, report];
 }
 
 /** Explains what the promise reports about earlier votes, and whether the report is true. */
@@ -280,7 +264,7 @@ function explainProposalInPromise(step: StepToExplain, accepted: Proposal | null
   const told = findSentMessage(step.record, 'promise')?.accepted ?? null;
   if (told === null) return `${truth}, but wrongly leaves this vote out of the promise.`;
   if (told.value === accepted.value && isSameBallot(told.ballot, accepted.ballot))
-    return `${truth}. The promise must report that vote.`;
+    return `${truth}, and reports that vote in the promise.`;
   return `${truth}, but falsely reports a vote for ${told.value} in ballot ${step.ballotText(told.ballot)}.`;
 }
 
@@ -295,9 +279,10 @@ export function explainAccept(
   const ballot = step.ballotText(proposal.ballot);
   const rejection = findSentMessage(step.record, 'rejected');
   if (rejection !== null) {
-    const why = `${self} has promised ballot ${higherBallotText(step, rejection.promised, proposal.ballot)}`;
+    const why = `${self} has promised the higher ballot ${step.ballotText(rejection.promised)}`;
+    const tie = sameRoundText(step, rejection.promised, proposal.ballot);
     return [
-      `${self} rejects ${step.label(from)}'s request to accept ${proposal.value}: ${why}.`,
+      `${self} rejects ${step.label(from)}'s proposal of ${proposal.value}, because ${why}.${tie}`,
       `If acceptors broke their promises, two values could be chosen: ${proposal.value} in ballot ${ballot}, and ` +
         `another value in ballot ${step.ballotText(rejection.promised)}.`,
     ];
@@ -330,9 +315,8 @@ export function explainAccept(
   }
   const isPromised = promised !== null && compareBallots(promised, proposal.ballot) === 0;
   const how = isPromised
-    ? `, the ballot that ${self} promised`
-    : '. An acceptor may vote in a ballot that it never promised. Only a promise for a higher ballot forbids the ' +
-      `vote. From now on, ${self} rejects lower ballots`;
+    ? `, because ${self} has promised no higher ballot`
+    : `. ${self} never promised this ballot, but may still vote in it. From now on, ${self} rejects lower ballots`;
   return [`${self} accepts ${proposal.value} in ballot ${ballot}${how}.`, ...explainVoteCount(step, proposal)];
 }
 
@@ -356,13 +340,13 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
     const votes = voters.length === 1 ? 'That is the first vote' : `That makes ${voters.length} votes`;
     const [other] = others;
     if (other === undefined || chosen !== null)
-      return [`${votes} in ballot ${ballot}; a value needs ${quorumSize} votes to be chosen.`];
+      return [`${votes} in ballot ${ballot}. A value needs ${quorumSize} votes to be chosen.`];
     const already = `${other.value} was already chosen in ballot ${step.ballotText(other.ballot)}`;
     const outlook = isPaxosIntact
       ? 'This ballot will never get enough votes, because too many acceptors have promised a higher ballot. ' +
         `In fact, ${already}`
       : `But ${already}. If ballot ${ballot} also gets a quorum of votes, a second value will be chosen`;
-    return [`${votes} in ballot ${ballot}, and a quorum is ${quorumSize} votes. ${outlook}.`];
+    return [`${votes} in ballot ${ballot}. A quorum needs ${quorumSize} votes. ${outlook}.`];
   }
   const who = nodeNames(step, voters);
   if (chosen !== null) {
@@ -384,5 +368,5 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
   const isAlone = voters.length === 1;
   const what = `A quorum (${who}) has accepted ${value}${isAlone ? '' : ' in the same ballot'}`;
   const knowledge = isAlone ? '' : ', although no node knows that yet';
-  return [`${what}: from this moment ${value} is CHOSEN${isPaxosIntact ? ' forever' : ''}${knowledge}.`];
+  return [`${what}. From this moment, ${value} is CHOSEN${isPaxosIntact ? ' forever' : ''}${knowledge}.`];
 }

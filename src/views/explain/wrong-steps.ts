@@ -5,7 +5,7 @@
 import { type Ballot, isSameBallot, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import type { Input } from '../../paxos/effect.js';
 import type { Message } from '../../paxos/message.js';
-import { chosenValuesText, type StepToExplain, nodeNames, quorumProgressText } from './explanation-words.js';
+import { chosenValuesText, type StepToExplain, nodeNames } from './explanation-words.js';
 import { highestProposalInPromises, type ProposalInPromise } from './voting-status.js';
 import { findSentMessage, hasEffect } from '../trace/step.js';
 import { formatQuantity } from '../words/words.js';
@@ -68,13 +68,13 @@ function explainWrongProposal(step: StepToExplain, from: NodeId, message: Messag
   if (promises.length < statusBefore.quorumSize) {
     const held =
       promises.length === 0
-        ? 'without any promise'
+        ? 'without having received any promise'
         : promises.every((node) => node === record.node)
           ? `with only ${self}'s own promise`
           : `with ${promises.length === 1 ? 'a promise' : 'promises'} only from ${nodeNames(step, promises)}`;
     return [
-      `${self} proposes ${proposal.value} in ballot ${ballot} ${held}: ` +
-        `${quorumProgressText(promises.length, statusBefore)}.`,
+      `${self} proposes ${proposal.value} in ballot ${ballot} ${held}. Paxos requires ` +
+        `${formatQuantity(statusBefore.quorumSize, 'promise')} first.`,
       ...explainWrongPromise(step, from, message, proposal.ballot),
       `So ${self} cannot know whether another value is chosen already.`,
     ];

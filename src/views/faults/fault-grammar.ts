@@ -220,9 +220,8 @@ export const ratioCommandText = (ratio: number): string =>
   `${Math.round(ratio * ratioPrecision) / (ratioPrecision / 100)}%`;
 
 /**
- * Formats a network delay as two strings. The first is the delay as stretched by slow motion, such as "6 s". The second
- * is a note with the delay that the user typed, such as " (300 ms without slow motion)". At full pace, the note is
- * empty.
+ * Formats a network delay as two strings: the delay that the user typed, such as "300 ms", and a note such as
+ * " (6 s in slow motion)". At full pace, the note is empty.
  */
 export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readonly [span: string, note: string] {
   const spanAt = (timeScale: number): string => {
@@ -230,5 +229,5 @@ export function delayTexts(minMs: number, maxMs: number, pace: PaceName): readon
     const ends = new Set([minMs, maxMs].map((ms) => Number(((ms * timeScale) / unitMs).toFixed(3))));
     return `${[...ends].join(' to ')} ${unit}`;
   };
-  return [spanAt(paces[pace].timeScale), pace === 'full' ? '' : ` (${spanAt(1)} without slow motion)`];
+  return [spanAt(1), pace === 'full' ? '' : ` (${spanAt(paces[pace].timeScale)} in slow motion)`];
 }

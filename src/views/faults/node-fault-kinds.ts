@@ -331,7 +331,7 @@ export function crashedText(recorded: string): string {
   if (point === undefined) return `crashed as planned at ${recorded}`;
   const type = messageTypeNamed(on ?? '');
   const which = on === undefined ? 'a message' : `the ${type === null ? on : messageName(type)} message`;
-  return `crashed as planned ${crashPointTexts[point](which)}`;
+  return `crashed as planned, ${crashPointTexts[point](which)}`;
 }
 
 function parsePlannedCrash(

@@ -58,7 +58,7 @@ function inputSentence(
     return warning(`${starts} without its original disk: it may have forgotten promises, so its votes no longer count`);
   }
   const held = recoveredLogWords(readDisk(recovered), ballotText);
-  return info(held === '' ? starts : `${starts}; its disk held ${held}`);
+  return info(held === '' ? starts : `${starts}, and finds ${held} on its disk`);
 }
 
 function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentence | null {
@@ -77,7 +77,7 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
         members.map((member) => member.node),
         logContext.label,
       );
-      const text = `knows that the acceptors are ${names}, and that a quorum is ${quorums.phase2} of them`;
+      const text = `knows that the acceptors are ${names} (a quorum needs ${quorums.phase2} of them)`;
       return infoOnce(logContext.logTracker, text, `configuration ${number}`);
     }
     default:

@@ -86,11 +86,11 @@ function bootSentence(
   if (!input.canVote) {
     const restarts = `${restartText(input.incarnation)} without its disk`;
     if (!mayVote) return info(restarts);
-    return warning(`${restarts}: it might break a promise or reuse a ballot, so it no longer votes or proposes`);
+    return warning(`${restarts}. It has forgotten its promises and ballots, so it no longer votes or proposes`);
   }
   if (input.incarnation === 1 && input.recovered.length === 0) return debug('starts');
   const held = recoveredStateText(readDisk(input.recovered), ballotText);
-  return info(`${restartText(input.incarnation)}; its disk held ${held === '' ? 'nothing yet' : held}`);
+  return info(`${restartText(input.incarnation)}, and finds ${held === '' ? 'nothing' : held} on its disk`);
 }
 
 /**
@@ -124,7 +124,7 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
     case 'send':
       return sendSentence(effect, record, context);
     case 'elected':
-      return info(`wins election ${effect.election}: it has the highest id of all reachable nodes`);
+      return info(`wins startup election ${effect.election}, because it has the highest id of all reachable nodes`);
     case 'started':
       // The election winner tells every node to start Paxos. To avoid one identical line per node, only the winner's
       // line is at level info.
@@ -133,20 +133,18 @@ function effectSentence(effect: Effect, record: StepRecord, context: SentenceCon
       return warning(`gets no answer from ${label(effect.node)}, so the election goes on without that node`);
     case 'preempted':
       return info(
-        `sees that its ballot ${ballotText(effect.ballot)} is pre-empted by ${ballotText(effect.by)}, ` +
-          'a higher ballot; it will wait, then try again with a new ballot',
+        `sees that its ballot ${ballotText(effect.ballot)} is pre-empted by the higher ballot ` +
+          `${ballotText(effect.by)}. It will wait, and then try a new ballot`,
       );
     case 'propose':
       return info(proposeText(effect, record.node, context));
     case 'chosen':
       return info(
-        `sees that ${valueWords(effect.proposal.value)} is chosen in ballot ${quorumText(effect, record.node, context)}`,
+        `sees that ${valueWords(effect.proposal.value)} is chosen${quorumText(effect, record.node, context)}`,
       );
     case 'decide':
       return effect.counted
-        ? info(
-            `learns that ${valueWords(effect.proposal.value)} is decided in ballot ${quorumText(effect, record.node, context)}`,
-          )
+        ? info(`learns that ${valueWords(effect.proposal.value)} is decided${quorumText(effect, record.node, context)}`)
         : info(receivedDecisionText(record.node, effect, context));
     case 'submit':
       return info(`submits ${valueWords(effect.value)} to ${label(effect.proposer)}`);
@@ -171,7 +169,7 @@ function receivedDecisionText(
   { pendingSubmissions }: SentenceContext,
 ): string {
   const own = pendingSubmissions?.pendingValue(node, decree) ?? null;
-  const lost = own === null || own === proposal.value ? '' : `; its own value ${valueWords(own)} was not chosen`;
+  const lost = own === null || own === proposal.value ? '' : ` (it had asked for ${valueWords(own)})`;
   return `learns the decision: ${valueWords(proposal.value)}${lost}`;
 }
 
@@ -194,21 +192,21 @@ function lateAnswerSentence(
 function startMessageText({ input, effects }: StepRecord, label: NodeLabel): string {
   const heard = input.type === 'message' && input.message.type === 'start' ? input.message : null;
   const seats = heard?.roles ?? findSentMessage({ effects }, 'start')?.roles ?? null;
-  return `knows all roles${seats === null ? '' : `: ${roleListsText(seats, label)}`}`;
+  return `knows the role of each node${seats === null ? '' : `: ${roleListsText(seats, label)}`}`;
 }
 
-/** Returns a text such as "proposers p0 p1 p2, acceptors a3 a4 a5, learners l6..l10". */
+/** Returns a text such as "proposer p0; acceptors a1, a2 and a3; learners l4 to l9". */
 function roleListsText(seats: RoleLists, label: NodeLabel): string {
   const part = (nodes: readonly NodeId[], role: string): string => {
     const first = nodes[0];
     const last = nodes.at(-1);
     if (first === undefined || last === undefined) return `no ${role}s`;
     const isRun = nodes.length > 3 && last - first === nodes.length - 1;
-    const names = isRun ? `${label(first)}..${label(last)}` : nodes.map(label).join(' ');
+    const names = isRun ? `${label(first)} to ${label(last)}` : formatList(nodes.map(label));
     return `${role}${nodes.length === 1 ? '' : 's'} ${names}`;
   };
   const { proposers, acceptors, learners } = seats;
-  return [part(proposers, 'proposer'), part(acceptors, 'acceptor'), part(learners, 'learner')].join(', ');
+  return [part(proposers, 'proposer'), part(acceptors, 'acceptor'), part(learners, 'learner')].join('; ');
 }
 
 /**
@@ -220,22 +218,23 @@ function proposeText(effect: Extract<Effect, { type: 'propose' }>, node: NodeId,
   const { ballotText } = context;
   const promises = context.voteTracker?.promisesFor(node, effect.decree, ballot);
   const names =
-    promises === undefined || promises.size === 0 ? '' : ` (${formatNodes(promises.keys(), context.label)})`;
-  const quorum = `has a quorum of promises for ${ballotText(ballot)}${names}`;
+    promises === undefined || promises.size === 0 ? '' : ` (from ${formatNodes(promises.keys(), context.label)})`;
+  const quorum = `has a quorum of promises for ballot ${ballotText(ballot)}${names}`;
   const { adoptedFrom } = effect;
   if (adoptedFrom === null) {
     // The proposer uses its own value. That is correct only if no promise reported an accepted value. A deliberately
     // broken proposer may ignore an accepted value, so check the promises.
     const [reporter, report] = [...(promises ?? [])].find(([, accepted]) => accepted !== null) ?? [];
     const own = `proposes its own value, ${valueWords(value)}`;
-    if (reporter === undefined || !report) return `${quorum}: no promise reports a value, so it ${own}`;
-    const ignored = `${context.label(reporter)} had accepted ${valueWords(report.value)}`;
-    return `${quorum}, but wrongly ${own}, although ${ignored}`;
+    if (reporter === undefined || !report)
+      return `${quorum}. No promise reports a vote, so ${context.label(node)} ${own}`;
+    const ignored = `${context.label(reporter)} reports a vote for ${valueWords(report.value)}`;
+    return `${quorum}. ${ignored}, but ${context.label(node)} wrongly ${own}`;
   }
   const reporter = promises === undefined ? null : findProposalReporter(promises, adoptedFrom);
-  const who = reporter === null ? 'an acceptor' : context.label(reporter);
-  const why = `${who} accepted it in ballot ${ballotText(adoptedFrom)}`;
-  return `${quorum}: must propose ${valueWords(value)}, because ${why}`;
+  const who = reporter === null ? 'An acceptor' : context.label(reporter);
+  const why = `${who} reports a vote for ${valueWords(value)} in ballot ${ballotText(adoptedFrom)}`;
+  return `${quorum}. ${why}, so ${context.label(node)} must propose ${valueWords(value)}`;
 }
 
 function findProposalReporter(promises: ReadonlyMap<NodeId, Proposal | null>, ballot: Ballot): NodeId | null {
@@ -245,7 +244,7 @@ function findProposalReporter(promises: ReadonlyMap<NodeId, Proposal | null>, ba
   return null;
 }
 
-/** Returns a text such as "2.p1: accepted by a3, a4". */
+/** Returns ": a3 and a4 accepted it in ballot 2.p1", or just " in ballot 2.p1" if the voters are unknown. */
 function quorumText(
   effect: { readonly decree: Decree; readonly proposal: Proposal },
   node: NodeId,
@@ -253,7 +252,7 @@ function quorumText(
 ): string {
   const { ballot } = effect.proposal;
   const voters = voteTracker?.votersFor(node, effect.decree, ballot) ?? [];
-  return ballotText(ballot) + (voters.length === 0 ? '' : `: accepted by ${formatNodes(voters, label)}`);
+  return `${voters.length === 0 ? '' : `: ${formatNodes(voters, label)} accepted it`} in ballot ${ballotText(ballot)}`;
 }
 
 /** Describes a message that caused no reply and no visible change. */
@@ -268,7 +267,7 @@ function unansweredMessageSentence(
       return debug(
         `does not forward ${tokenWords(message.candidate, label)}, ` +
           (message.candidate < self
-            ? `since the highest id wins the startup election and ${label(self)}'s id is higher`
+            ? `because ${label(self)} has a higher id, and the highest id wins`
             : `since ${label(self)} has seen it before`),
       );
     case 'promise':
@@ -301,17 +300,17 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'role':
       // Only the step that wins the election sends the roles for the first time. Any later send is a resend.
       return hasEffect(record, 'elected')
-        ? info(`gives ${manyNodes(to, label)} their roles`)
+        ? info(`assigns roles to ${manyNodes(to, label)}`)
         : repeatedMessageSentence(to, message, context);
     case 'start':
       return hasEffect(record, 'started')
-        ? info(`announces START to ${manyNodes(to, label)}`)
+        ? info(`tells ${manyNodes(to, label)} to start Paxos`)
         : repeatedMessageSentence(to, message, context);
     case 'request':
       return hasEffect(record, 'submit') ? null : repeatedMessageSentence(to, message, context);
     case 'prepare':
       if (!hasEvent(record, 'began-round')) return repeatedMessageSentence(to, message, context);
-      return info(`prepares ballot ${ballotText(message.ballot)}: asks ${formatNodes(to, label)} for promises`);
+      return info(`prepares ballot ${ballotText(message.ballot)}: it asks ${formatNodes(to, label)} for promises`);
     case 'promise':
       return promiseSentence(to, message, record, context);
     case 'accept':
@@ -320,7 +319,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
       if (isRepeatedVote('accepted', message, record, context)) return repeatedMessageSentence(to, message, context);
       return info(`accepts ${proposalWords(message.proposal, ballotText)}`);
     case 'rejected':
-      return info(rejectionText(to, message.ballot, message.promised, record, context));
+      return info(rejectionText(message.ballot, message.promised, record, context));
     case 'decision':
       return debug(`tells ${formatNodes(to, label)} that ${valueWords(message.proposal.value)} is decided`);
     case 'token-ack':
@@ -341,17 +340,17 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
   }
 }
 
-const tokenWords = (candidate: NodeId, label: NodeLabel): string => `the nomination of ${label(candidate)}`;
+const tokenWords = (candidate: NodeId, label: NodeLabel): string => `${label(candidate)}'s election token`;
 
 function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: string, label: NodeLabel): string {
   const token = tokenWords(candidate, label);
   if (isRepeat) return `sends ${token} to ${next} again`;
   if (next === label(candidate) && candidate !== self) {
-    return `returns ${next}'s nomination to ${next}, because it has visited all other reachable nodes`;
+    return `forwards ${token} back to ${next}`;
   }
   return candidate === self
-    ? `nominates itself in the startup election, and sends this nomination ("token") to ${next}`
-    : `passes ${token} on to ${next}; the node with the highest id wins the startup election`;
+    ? `enters the startup election, and sends its election token to ${next}`
+    : `forwards ${token} to ${next}`;
 }
 
 const isFirstForward = (candidate: NodeId, { node, input }: StepRecord): boolean =>
@@ -367,9 +366,9 @@ function promiseSentence(
 ): Sentence {
   if (isRepeatedVote('promised', message, record, context)) return repeatedMessageSentence(to, message, context);
   const { ballot, accepted } = message;
-  const { label, ballotText } = context;
-  const report = accepted === null ? 'had accepted nothing' : `had accepted ${proposalWords(accepted, ballotText)}`;
-  return info(`promises ${ballotText(ballot)} to ${formatNodes(to, label)}; ${report}`);
+  const { ballotText } = context;
+  const report = accepted === null ? 'no earlier vote' : `its vote for ${proposalWords(accepted, ballotText)}`;
+  return info(`promises ballot ${ballotText(ballot)}, and reports ${report}`);
 }
 
 /**
@@ -384,18 +383,16 @@ const isRepeatedVote = (
   { voteTracker }: SentenceContext,
 ): boolean => !hasEvent(record, written) && voteTracker?.hasSentBefore(record.node, message) !== false;
 
-function rejectionText(
-  to: readonly NodeId[],
-  ballot: Ballot,
-  promised: Ballot,
-  { input }: StepRecord,
-  context: SentenceContext,
-): string {
+function rejectionText(ballot: Ballot, promised: Ballot, { input }: StepRecord, context: SentenceContext): string {
   const { label, ballotText } = context;
-  const what = `${input.type === 'message' ? input.message.type : 'ballot'} ${ballotText(ballot)}`;
-  const order = promised.round === ballot.round ? ' (with equal rounds, the node id breaks the tie)' : '';
-  const why = `it has promised the higher ballot ${ballotText(promised)}${order}`;
-  return `rejects ${what} from ${formatNodes(to, label)}: ${why}`;
+  const message = input.type === 'message' ? `the ${input.message.type} message for ` : '';
+  const what = `${message}ballot ${ballotText(ballot)}`;
+  const order =
+    promised.round === ballot.round
+      ? ` (same round, but ${label(promised.node)} ranks above ${label(ballot.node)})`
+      : '';
+  const why = `having promised the higher ballot ${ballotText(promised)}${order}`;
+  return `rejects ${what}, ${why}`;
 }
 
 const repeatedMessageSentence = (

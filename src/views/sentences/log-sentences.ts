@@ -1,10 +1,10 @@
 /** Sentences about leaders, proposals, decisions and members, shared by replicated logs and atomic broadcasts. */
 import { type BallotFormatter, isSameBallot, type NodeId } from '../../paxos/ballot.js';
-import { noOp } from '../../paxos/encoding/command.js';
+import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import { type Effect, type Input, type SendEffect, unreachable } from '../../paxos/effect.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import type { ActivityCountsRecord, ProtocolEvent, ProtocolEventsRecord, StepRecord } from '../../schema/trace.js';
-import { formatBatch, formatDigest, formatSlots, nodesOfMemberIds, shortOperation } from '../words/log-words.js';
+import { formatBatch, formatDigest, formatSlots, nodesOfMemberIds } from '../words/log-words.js';
 import { messageWords, ignoredReasonWords } from '../words/message-words.js';
 import {
   memberChangeBlockedText,
@@ -13,6 +13,7 @@ import {
   formatNodes,
   formatQuantity,
   quorumSizesText,
+  quotedUnlessNumber,
 } from '../words/words.js';
 import type { LogTracker } from './log-tracker.js';
 import { findSentMessage } from '../trace/step.js';
@@ -77,12 +78,12 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
     case 'scout':
       logTracker.forgetMention(`${node} read waits`);
       return info(
-        `prepares ballot ${ballotText(effect.ballot)} (phase 1): asks for promises that cover slot ${effect.from} ` +
-          'and all later slots',
+        `prepares ballot ${ballotText(effect.ballot)} (phase 1): it asks for promises that cover slot ` +
+          `${effect.from} and all later slots`,
       );
     case 'adopted':
       logTracker.forgetMention(`${node} pre-vote`);
-      return info(`${leadsText(effect, context)}, so new values need only phase 2`);
+      return info(`${leadsText(effect, context)}. From slot ${effect.from} on, it can skip phase 1`);
     case 'leader-changed': {
       logTracker.forgetMention(`${node} pre-vote`);
       if (effect.ballot === null) {
@@ -95,14 +96,17 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
       const leader = nodeOfMemberId(effect.ballot.node);
       const ballot = ballotText(effect.ballot);
       if (leader === node || !logTracker.isFirstMention(`${node} follows`, ballot)) return null;
-      const verb = isPrepareInput(record.input) ? 'tries to lead' : 'leads';
-      return info(`follows ${label(leader)}, who ${verb} with ballot ${ballot}`);
+      return info(
+        isPrepareInput(record.input)
+          ? `supports ${label(leader)}'s attempt to become leader (ballot ${ballot})`
+          : `follows the leader ${label(leader)} (ballot ${ballot})`,
+      );
     }
     case 'preempted':
       if (!logTracker.isFirstMention(`${node} preempted`, ballotText(effect.ballot))) return null;
       return info(
-        `is "pre-empted": it gives up its ballot ${ballotText(effect.ballot)}, since an acceptor promised the ` +
-          `higher ballot ${ballotText(effect.by)}`,
+        `gives up its ballot ${ballotText(effect.ballot)}, which is pre-empted by the higher ballot ` +
+          `${ballotText(effect.by)}`,
       );
     case 'ignored':
       return warning(
@@ -114,11 +118,11 @@ export function leadershipSentence(effect: LeadershipEffect, context: LogSentenc
 }
 
 const leadsText = (
-  { ballot, from, promises }: Pick<Extract<Effect, { type: 'adopted' }>, 'ballot' | 'from' | 'promises'>,
+  { ballot, promises }: Pick<Extract<Effect, { type: 'adopted' }>, 'ballot' | 'promises'>,
   { label, ballotText }: Pick<LogSentenceContext, 'label' | 'ballotText'>,
 ): string => {
   const names = formatList([...nodesOfMemberIds(promises)].sort((a, b) => a - b).map(label));
-  return `leads with ballot ${ballotText(ballot)}: ${names} promised that ballot for slot ${from} and all later slots`;
+  return `leads with ballot ${ballotText(ballot)}, now that it has promises from ${names}`;
 };
 
 // Sentences about sent messages. New messages are at level info, and repeated messages are at level debug.
@@ -137,23 +141,20 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     case 'slot-promise': {
       const { pvalues, part, from } = message;
       const ballot = ballotText(message.ballot);
-      const votes = pvalues.length === 0 ? 'no votes' : `votes in ${formatSlots(pvalues.map(({ slot }) => slot))}`;
+      const slots = formatSlots(pvalues.map(({ slot }) => slot));
+      const votes = pvalues.length === 0 ? 'no votes' : `its ${pvalues.length === 1 ? 'vote' : 'votes'} in ${slots}`;
       const again = debug(
         `sends ${receivers} its promise for ballot ${ballot}${partText(message)}, reporting ${votes}`,
       );
       if (part > 0) return again;
-      const accepted =
-        pvalues.length === 0
-          ? `no value in slot ${from} or later`
-          : `${pvalues.length === 1 ? 'a value' : 'values'} in ${formatSlots(pvalues.map(({ slot }) => slot))}`;
-      const leader = nodeOfMemberId(message.ballot.node);
-      const what = leader === node ? `its own ballot ${ballot}` : `${ballot} to ${label(leader)}`;
+      const range = pvalues.length === 0 && from > 0 ? ` in slot ${from} or later` : '';
+      const what = `${nodeOfMemberId(message.ballot.node) === node ? 'its own ' : ''}ballot ${ballot}`;
       const isNew = logTracker.isFirstMention(`${node} promises`, ballot);
-      return isNew ? info(`promises ${what}, and reports that it has accepted ${accepted}`) : again;
+      return isNew ? info(`promises ${what}, and reports ${votes}${range}`) : again;
     }
     case 'slot-rejected': {
       const [lower, higher] = [ballotText(message.ballot), ballotText(message.promised)];
-      const text = `rejects ballot ${lower}: it has promised the higher ballot ${higher}`;
+      const text = `rejects ballot ${lower}, having promised the higher ballot ${higher}`;
       return once('rejects', `${lower} ${higher}`, text);
     }
     case 'client-request':
@@ -180,7 +181,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       return once(
         'catches up',
         String(message.from),
-        `asks ${receivers} for the decisions from slot ${message.from} on`,
+        `asks ${receivers} for missed decisions, starting at slot ${message.from}`,
       );
     case 'snapshot-request':
       return once(
@@ -214,7 +215,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       // sentence leaves these ids out.
       const text = isActive
         ? `announces that the acceptors are ${names}`
-        : `sets up the cluster: asks ${names} to store the list of acceptors`;
+        : `sets up the cluster, and asks ${names} to save the list of members`;
       return once('configures', `${configuration.number} ${isActive}`, text);
     }
     default:
@@ -243,25 +244,27 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
   const sentences: Sentence[] = [];
   if (adopted.length > 0) {
     const from = new Set(adopted.flatMap(({ adoptedFrom }) => (adoptedFrom === null ? [] : ballotText(adoptedFrom))));
-    const [values, they] = adopted.length === 1 ? ['the value', 'that value'] : ['the values', 'those values'];
+    const [values, they] = adopted.length === 1 ? ['the value', 'it'] : ['the values', 'they'];
     const earlier = `${from.size === 1 ? 'ballot' : 'ballots'} ${formatList([...from])}`;
     sentences.push(
-      info(`must propose ${values} of ${earlier} again, since ${they} may already be chosen in ${slots(adopted)}`),
+      info(
+        `must propose ${values} reported for ${slots(adopted)} (from ${earlier}), since ${they} may already be ` +
+          'chosen',
+      ),
     );
   }
   if (holes.length > 0) {
     const where = holes.length === 1 ? 'that slot' : 'those slots';
-    const whySafe = logTracker.lacksRule ? '' : `; this is safe, since no promise reported a vote in ${where}`;
-    const fills = `fills ${slots(holes)} with ${noOps(holes)} ("do nothing")`;
+    const whySafe = logTracker.lacksRule ? '' : `. This is safe, since no promise reported a vote in ${where}`;
+    const fills = `fills ${slots(holes)} with ${noOps(holes)}`;
     sentences.push(info(`${fills}, so that later slots can be executed${whySafe}`));
   }
   if (fillers.length > 0) {
-    const where = fillers.length === 1 ? 'that slot' : 'those slots';
-    const why = logTracker.lacksRule ? '' : `, because the membership change takes effect only after ${where}`;
+    const why = logTracker.lacksRule ? '' : ', so that the membership change takes effect sooner';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
-    sentences.push(debug(`proposes for slot ${decree} in ballot ${ballot}: ${slotValueText(proposal.value, context)}`));
+    sentences.push(debug(`proposes ${slotValueText(proposal.value, context)} for slot ${decree} in ballot ${ballot}`));
   }
   return sentences;
 }
@@ -298,7 +301,7 @@ function groupByBallot(decided: readonly DecideEffect[]): readonly (readonly Dec
   return groups;
 }
 
-/** Returns a text such as "learns that slot 7 is decided: put x 1 (from c3); ballot 3.r1 got votes from r0, r1". */
+/** Example: 'learns that slot 7 is decided: "get x" (from c3). The votes in ballot 3.r1 came from r0 and r1'. */
 function decidedSlotsText(group: readonly DecideEffect[], context: LogSentenceContext): string {
   const [first] = group;
   if (first === undefined) return '';
@@ -308,7 +311,7 @@ function decidedSlotsText(group: readonly DecideEffect[], context: LogSentenceCo
   const slots = `${formatSlots(group.map(({ decree }) => decree))} ${group.length === 1 ? 'is' : 'are'} decided`;
   const [where, values] = [`ballot ${context.ballotText(ballot)}`, valuesText(group, context)];
   if (voters.size === 0) return `learns that ${slots} in ${where}: ${values}`;
-  return `learns that ${slots}: ${values}; ${where} got votes from ${formatNodes(voters, label)}`;
+  return `learns that ${slots}: ${values}. The votes in ${where} came from ${formatNodes(voters, label)}`;
 }
 
 function valuesText(group: readonly DecideEffect[], context: LogSentenceContext): string {
@@ -317,7 +320,8 @@ function valuesText(group: readonly DecideEffect[], context: LogSentenceContext)
   const shown = group
     .slice(0, shownValuesMax)
     .map(({ proposal, decree }) => slotValueText(proposal.value, context, decree));
-  return `${shown.join(' | ')}${values.length > shownValuesMax ? ' | ...' : ''}`;
+  const hidden = values.length - shown.length;
+  return `${shown.join(' | ')}${hidden > 0 ? ` | and ${hidden} more` : ''}`;
 }
 
 /**
@@ -329,14 +333,16 @@ function slotValueText(
   { label, logTracker, operationText }: LogSentenceContext,
   decidedSlot: number | null = null,
 ): string {
-  return formatBatch(value, ({ session, sequence, operation }) => {
+  const count = value === noOp ? 0 : (commandsOf(value)?.length ?? 0);
+  const batch = formatBatch(value, ({ session, sequence, operation }) => {
     const client = logTracker.clientOf(session);
     const earlier = decidedSlot === null ? null : logTracker.earlierSlotOf(session, sequence, decidedSlot);
-    const text = operationText(operation);
+    const text = quotedUnlessNumber(operationText(operation));
     if (earlier === null) return client === null ? text : `${text} (from ${label(client)})`;
     const once = logTracker.lacksRule ? '' : ', not executed again';
-    return `${text} (a duplicate of slot ${earlier}${once})`;
+    return `${text} (already decided in slot ${earlier}${once})`;
   });
+  return count > 1 ? `a batch with ${batch}` : batch;
 }
 
 // Sentences about members and snapshots.
@@ -351,17 +357,18 @@ export function membersSentence(
     label,
   );
   const who = `the members are ${names} (${quorumSizesText(quorums)})`;
-  const text = number === 0 ? `knows that ${who}` : `knows of a membership change: from slot ${from} on, ${who}`;
+  const text = number === 0 ? `knows that ${who}` : `learns of a membership change. From slot ${from} on, ${who}`;
   return infoOnce(logTracker, text, `configuration ${number}`);
 }
 
 export function blockedSentence(
   { nodes, leaving, change }: Extract<Effect, { type: 'blocked' }>,
-  { record, label, logTracker }: LogSentenceContext,
+  context: LogSentenceContext,
 ): Sentence {
+  const { record, label, logTracker } = context;
   const labels = nodes.map(label);
   if (change !== undefined) {
-    const operation = shortOperation(change);
+    const operation = context.operationText(change);
     return info(
       labels.length === 0
         ? `stops delaying "${operation}", because enough nodes answer now`
@@ -375,7 +382,7 @@ export function blockedSentence(
   if (labels.length === 0) return debug('stops waiting for answers from the other replicas');
   const names = formatNodes(nodes, label);
   const isSeed = logTracker.settings.members[0] === record.node;
-  const text = `cannot ${isSeed ? 'start' : 'join'} the cluster yet: it waits for an answer from ${names}`;
+  const text = `cannot ${isSeed ? 'start' : 'join'} the cluster until it hears from ${names}`;
   return infoOnce(logTracker, text, `${record.node} waits`, names);
 }
 

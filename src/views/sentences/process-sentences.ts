@@ -9,7 +9,7 @@ import type { DeliveryFaultRecord, ProcessEvent, ProcessRecord } from '../../sch
 import { ruleTypeName } from '../words/message-words.js';
 import { breaksPaxos, crashedText, nodeFaultText } from '../faults/node-fault-kinds.js';
 import { debug, info, type Sentence, warning } from './sentence.js';
-import { formatList, formatNodes, formatOrdinal, formatQuantity, restartText } from '../words/words.js';
+import { formatGroups, formatList, formatOrdinal, formatQuantity, restartText } from '../words/words.js';
 import type { ProcessState } from '../trace/node-view.js';
 
 export function processSentence({ event, subjectIncarnation }: ProcessRecord): Sentence {
@@ -59,9 +59,10 @@ export function processSentence({ event, subjectIncarnation }: ProcessRecord): S
 export function deliveryFaultSentence(record: DeliveryFaultRecord, label: (node: NodeId) => string): Sentence {
   const { fate, delayMs, message } = record;
   const from = label(message.from);
-  if (fate === 'lost') return debug(`misses one message from ${from}, which the network lost`);
+  if (fate === 'lost') return debug(`does not get a message from ${from}, because the network lost it`);
   if (fate === 'delayed') return debug(`receives a message from ${from}, delayed by ${delayMs} ms`);
-  if (fate === 'held') return debug(`has one message from ${from} on hold until you release it`);
+  if (fate === 'held')
+    return debug(`does not get a message from ${from} yet: the message is held back until you release it`);
   return debug(`receives a message from ${from} twice`);
 }
 
@@ -74,13 +75,13 @@ export function faultsSentence(
   const texts = [...others, cutLinksText(rules.filter(isCutRule), label), groupsText(groups, label)].filter(
     (text) => text !== '',
   );
-  return texts.length === 0 ? 'the network has no faults' : `the network ${texts.join('; it also ')}`;
+  return texts.length === 0 ? 'all network faults have ended' : `the network ${texts.join('. It also ')}`;
 }
 
-/** Returns a text such as "separates {p0, a3} and {p1, a4}". It is empty if there are no groups. */
+/** Returns a text such as "splits the nodes into the groups {p0} and {p1}". Empty if there are no groups. */
 function groupsText(groups: FaultSettings['groups'], label: (node: NodeId) => string): string {
   if (groups.length === 0) return '';
-  return `separates ${formatList(groups.map((group) => `{${formatNodes(group, label)}}`))}`;
+  return `splits the nodes into ${formatGroups(groups, label)}`;
 }
 
 /**
@@ -117,7 +118,7 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceNa
     const [span, note] = isExponential
       ? delayTexts(averageMs, averageMs, pace)
       : delayTexts(delayMinMs, delayMaxMs, pace);
-    say(`delays ${what} by ${span}${isExponential ? ' on average' : ''}${note || ' at full pace'}`);
+    say(`delays ${what} by ${span}${isExponential ? ' on average' : ''}${note}`);
   }
   if (rule.reorderRatio > 0) say(`delivers ${formatRatio(rule.reorderRatio)} of ${what} out of order`);
   if (rule.burst !== null) say(lossBurstText(rule.burst, what));
@@ -130,8 +131,8 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
     leaveRatio === 0 ? 'all later messages' : `about ${formatQuantity(Math.round(1 / leaveRatio), 'message')} in a row`;
   const effect = lossRatio === 1 ? `drops ${affected}` : `hits ${affected} and drops ${formatRatio(lossRatio)} of them`;
   return (
-    `loses ${what.replace(/^all /, '')} in bursts (each message has a ${formatRatio(enterRatio)} chance to start ` +
-    `a burst; a burst ${effect})`
+    `loses ${what.replace(/^all /, '')} in bursts. Each message has a ${formatRatio(enterRatio)} chance to start a ` +
+    `burst, and a burst ${effect}`
   );
 }
 
@@ -149,7 +150,7 @@ export function stateAfterExit(exit: ExitEvent, announced: 'stop' | 'kill' | nul
   return exit.signal === 'SIGKILL' ? 'killed' : 'stopped';
 }
 
-/** Returns a text such as "SIGKILL", "exit 70: <stderr>" or "crashed as planned just before sending a message". */
+/** Returns a text such as "SIGKILL", "exit 70: <stderr>" or "crashed as planned, just after a disk write". */
 export function formatExit(exit: ExitEvent): string {
   if (exit.crashPoint !== null) return crashedText(exit.crashPoint);
   const end = exit.signal ?? `exit ${exit.code ?? 'unknown'}`;

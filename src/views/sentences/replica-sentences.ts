@@ -8,7 +8,7 @@ import type { StepRecord } from '../../schema/trace.js';
 import { isChatPoll } from '../words/app-usage.js';
 import { formatSlots, shortOperation, workloadWords } from '../words/log-words.js';
 import { failureReason, plainResult } from '../words/recorded-words.js';
-import { formatNodes, restartText } from '../words/words.js';
+import { formatList, formatNodes, restartText } from '../words/words.js';
 import {
   appliedSlotsSentence,
   blockedSentence,
@@ -33,7 +33,7 @@ export function replicaSentences(
   { label, ballotText }: SentenceContext,
   logTracker: LogTracker,
 ): readonly Sentence[] {
-  const logContext: LogSentenceContext = { record, label, logTracker, ballotText, operationText: shortOperation };
+  const logContext: LogSentenceContext = { record, label, logTracker, ballotText, operationText };
   const applied = record.effects.flatMap((effect) => (effect.type === 'applied' ? [effect.decree] : []));
   return [
     inputSentence(logContext),
@@ -43,6 +43,12 @@ export function replicaSentences(
     waitingSlotSentence(logContext),
     applied.length === 0 ? null : appliedSlotsSentence(applied),
   ].filter((sentence) => sentence !== null);
+}
+
+/** Shortens an operation. In a membership change, names the replicas ("r2") and leaves out their disk ids. */
+function operationText(operation: string): string {
+  if (!operation.startsWith('members ')) return shortOperation(operation);
+  return shortOperation(operation.replace(/\b(add|remove) (\d+)(?::\w+)?/g, '$1 r$2'));
 }
 
 /** Returns a sentence at level info, or at level debug if a chat client is just polling for new messages. */
@@ -56,7 +62,7 @@ function inputSentence(logContext: LogSentenceContext): Sentence | null {
     case 'boot':
       return bootSentence(input, logContext);
     case 'propose':
-      return infoUnlessPoll(input.value, `submits "${shortOperation(input.value)}"`);
+      return infoUnlessPoll(input.value, `submits "${operationText(input.value)}"`);
     case 'load':
       return info(
         input.workload === null
@@ -92,13 +98,13 @@ function bootSentence(
   }
   if (!canVote) {
     return warning(
-      `${restarts} without its original disk: it may have forgotten promises, so it cannot vote. To make the replica ` +
-        'a new member, remove it from the cluster and add it again',
+      `${restarts} without its original disk. It may have forgotten promises, so it cannot vote. To let it vote ` +
+        'again, remove it from the cluster and add it back',
     );
   }
   if (incarnation === 1 && recovered.length === 0) return info('starts');
-  const held = recoveredLogWords(readDisk(recovered), ballotText) || 'nothing yet';
-  return info(isStateDump(record) ? `${wasRunning}; it holds ${held}` : `${restarts}; its disk held ${held}`);
+  const held = recoveredLogWords(readDisk(recovered), ballotText) || 'nothing';
+  return info(isStateDump(record) ? `${wasRunning}; it holds ${held}` : `${restarts}, and finds ${held} on its disk`);
 }
 
 /**
@@ -112,7 +118,7 @@ function waitingReadSentence(
 ): Sentence | null {
   const isAnswered = (['client-reply', 'redirect'] as const).some((type) => findSentMessage(record, type) !== null);
   if (isAnswered || hasEffect(record, 'ignored') || isChatPoll(operation)) return null;
-  const read = `${label(from)}'s read (${shortOperation(operation)})`;
+  const read = `${label(from)}'s read "${shortOperation(operation)}"`;
   const leads = `that ${label(record.node)} still leads`;
   const text = logTracker.bugs.includes('reads-unconfirmed')
     ? `handles ${read} without waiting for a quorum to confirm ${leads}`
@@ -129,7 +135,7 @@ function repeatedCommandSentence(from: NodeId, { record, label, logTracker }: Lo
     effect.type === 'send' && effect.message.type === 'client-reply' ? [effect.message.answers] : [],
   );
   if (answers.length === 0 || hasEffect(record, 'applied')) return null;
-  const text = `has executed this command from ${label(from)} before, so it only repeats the answer`;
+  const text = `has executed this command from ${label(from)} before, so it does not execute it again`;
   return infoOnce(logTracker, text, `${record.node} repeats`, answers.join());
 }
 
@@ -150,8 +156,8 @@ function preVoteSentence({ record, label, logTracker }: LogSentenceContext): Sen
   // In a one-member cluster there is nobody to ask. The node goes straight to phase 1, which is logged separately.
   if (asked.length === 0) return null;
   const text =
-    'has not heard from a leader for a while. Before it tries to lead, ' +
-    `it asks ${formatNodes(asked, label)} whether they still hear from a leader (a "pre-vote")`;
+    `has not heard from a leader for a while. It asks ${formatNodes(asked, label)} whether the leader is gone (a ` +
+    'pre-vote)';
   return infoOnce(logTracker, text, `${record.node} pre-vote`);
 }
 
@@ -202,7 +208,7 @@ function clientReplySentence(
   if (userOperation === null) return debug(`gets the answer "${shortOperation(plainResult(result))}"`);
   const { operation, atMs } = userOperation;
   const quote = operation.includes('"') ? "'" : '"';
-  const quoted = `${quote}${shortOperation(operation)}${quote}`;
+  const quoted = `${quote}${operationText(operation)}${quote}`;
   const after = `after ${(record.atMs - atMs).toFixed(1)} ms`;
   // A chat history, or an answer of the user's own app, can look like a failure without being one.
   const { app } = logTracker.settings;
@@ -211,16 +217,19 @@ function clientReplySentence(
   if (isFreeText) return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: ${result}`);
   const reason = failureReason(result);
   if (reason !== null) return infoUnlessPoll(operation, `learns ${after} that ${quoted} failed: ${reason}`);
-  const answer = plainResult(result).replace(/^members ([\d, ]+) (from slot \d+ on)$/, '$2, the members are $1');
+  const answer = plainResult(result).replace(
+    /^members ([\d, ]+) (from slot \d+ on)$/,
+    (_, ids: string, from: string) => `${from}, the members are ${formatList(ids.split(', ').map((id) => `r${id}`))}`,
+  );
   return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: ${answer}`);
 }
 
 /** Describes the answer to a read. For a leader's first read, the sentence also says why answering is safe. */
 function readServedSentence(index: Slot, { record, label, logTracker }: LogSentenceContext): Sentence {
-  const state = index === 0 ? 'with the initial data' : `with the data as of slot ${index - 1}`;
+  const state = index === 0 ? 'from its initial data' : `from its data as of slot ${index - 1}`;
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
   const why = logTracker.lacksRule
     ? ''
-    : `; a quorum has confirmed that ${label(record.node)} still leads, so this data is up to date`;
+    : `. The answer is up to date, because a quorum has confirmed that ${label(record.node)} still leads`;
   return info(`answers a read ${state}${why}`);
 }

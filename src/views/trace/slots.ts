@@ -197,7 +197,7 @@ class SlotsFold implements UpdatableSlotsView {
   }
 
   #configure(configuration: MemberConfiguration, atMs: number): void {
-    if (configuration.number === 0) return; // The first configuration is not a change.
+    if (configuration.number === 0) return; // Slots show only membership changes, not the initial configuration.
     this.#updateSlot(configuration.from, atMs, (view) => ({ ...view, configuration }));
   }
 

@@ -35,8 +35,8 @@ export type TrafficView = {
   /** Returns the message count and response times. Measured only if users' own programs run as the nodes; else null. */
   cost(): RunCost | null;
   /**
-   * Whether a fault has been injected so far. We track this only when users' own programs run as the nodes. In all
-   * other runs, the field is always true, which turns off the warning "no faults or delays so far".
+   * While this is false, we show the warning "no faults or delays so far". The warning is only for runs of users' own
+   * programs, so the field starts as true in all other runs.
    */
   readonly hadFaults: boolean;
 };

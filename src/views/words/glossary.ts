@@ -5,7 +5,8 @@
 export type GlossaryTerm = {
   readonly word: string;
   readonly text: string;
-  readonly screenLocation: string;
+  /** A sentence that says where the dashboard shows the term. */
+  readonly screenLocation?: string;
   /** Extra text by which the search finds this term, usually questions that a user might type. */
   readonly searchWords?: string;
   /** Keywords for finding an example run that illustrates this term. The default is `word` plus `text`. */
@@ -24,9 +25,9 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'Paxos',
     text:
-      'An algorithm that lets computers agree even if some of them crash. Leslie Lamport invented it, explained it ' +
-      'with a made-up parliament on a Greek island, and named it after the island.',
-    screenLocation: 'every run',
+      'An algorithm that lets computers agree even if some of them crash. Leslie Lamport invented it. He named it ' +
+      'after a Greek island, the setting of the story that he used to explain it.',
+
     searchWords: 'who invented Paxos, why is it called Paxos, where does the name come from',
   },
   {
@@ -34,29 +35,28 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'Consensus means that several computers agree on one value, although some of them may crash. Paxos and Raft ' +
       'are algorithms for it.',
-    screenLocation: 'every run',
   },
   {
     word: 'decree',
     text:
       'One instance of Paxos, in which the nodes agree on one value. A cluster can run many, one after the ' +
       'other: decree 0, decree 1 and so on.',
-    screenLocation: 'the header; press d to start the next decree',
+    screenLocation: 'The header shows the current decree, and d starts the next one',
   },
   {
     word: 'ballot',
     text:
-      'A numbered attempt to get a value accepted (many books say "proposal number"): ballot 2.p1 is round 2 of ' +
-      'proposer p1. Ballots are ordered by round, then by proposer: 1.p1 < 2.p0 < 2.p1.',
-    screenLocation: 'the "ballot" column of the node table',
+      'A numbered attempt to get a value accepted. Ballot 2.p1 is round 2 of proposer p1. Ballots are ordered by ' +
+      'round, then by proposer: 1.p1 < 2.p0 < 2.p1. Many books call a ballot a "proposal number".',
+    screenLocation: 'See the "ballot" column of the node table',
     searchWords: 'what does 1.p0 mean, what is the proposal number, proposal id, sequence number, round or term',
   },
   {
     word: 'value',
     text:
       'The data that the nodes agree on, such as a number, a film or the next command of a database. A proposal is ' +
-      'a ballot together with a value: the screens write 1.p0 = x for the value x in ballot 1.p0.',
-    screenLocation: 'the "accepted" and "decided" columns of the node table',
+      'a ballot together with a value. On the screen, "1.p0 = x" means the value x in ballot 1.p0.',
+    screenLocation: 'See the "accepted" and "decided" columns of the node table',
     searchWords:
       'what is a proposal, difference between proposal number and value, ballot or value, what are they agreeing on',
     runWords: 'two proposers want different values',
@@ -64,9 +64,9 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'round',
     text:
-      'The first part of a ballot: 2 in 2.p1. With each new attempt, a proposer picks a round higher than any ' +
-      'it has seen.',
-    screenLocation: 'the "ballot" column of the node table',
+      'The number at the start of a ballot. Ballot 2.p1 has round 2. With each new attempt, a proposer picks a ' +
+      'round higher than any it has seen.',
+    screenLocation: 'See the "ballot" column of the node table',
     searchWords: 'who decides the ballot number, can a proposer use any number it wants',
   },
   {
@@ -74,51 +74,50 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The question that a proposer asks the acceptors in phase 1: will you promise my ballot, and what have you ' +
       'accepted so far? It carries no value yet.',
-    screenLocation: 'list of messages',
+    screenLocation: 'See the list of messages',
   },
   {
     word: 'promise',
     text:
-      "An acceptor's answer to a prepare (phase 1): the acceptor will reject every lower ballot, even after a crash. " +
-      'The promise also reports the last value that the acceptor accepted, in case that value is already chosen.',
-    screenLocation: 'the "promised" column of the node table',
+      "An acceptor's answer to a prepare message (phase 1). The acceptor pledges to reject every lower ballot, " +
+      'even after a crash. It also reports its last vote, since that value may already be chosen.',
+    screenLocation: 'See the "promised" column of the node table',
   },
   {
     word: 'accept',
     text:
-      'In phase 2, each acceptor accepts (votes for) the proposed value, unless it has promised a higher ballot. If ' +
-      'the promises reported earlier votes, the proposer must take its value from the vote with the highest ballot.',
-    screenLocation: 'the "accepted" column of the node table',
+      'In phase 2, each acceptor accepts (votes for) the proposed value, unless it has promised a higher ballot. ' +
+      'If the promises reported earlier votes, the proposer must reuse the value with the highest ballot.',
+    screenLocation: 'See the "accepted" column of the node table',
   },
   {
     word: 'quorum, majority',
     text:
-      'Enough acceptors to choose a value: usually a majority (more than half), such as 2 of 3 or 3 of 5. ' +
-      'Any two quorums share an acceptor: once a quorum has voted for a value, every later quorum includes one of ' +
-      'those voters.',
-    screenLocation: 'the page that says why a value was chosen (press y)',
+      'Enough acceptors to choose a value: usually a majority (more than half), such as 2 of 3 or 3 of 5. Any two ' +
+      'quorums share an acceptor. So if a quorum has voted for a value, every later quorum includes one of those ' +
+      'voters.',
+    screenLocation: 'Press y to see which quorum chose a value',
     searchWords: 'how many votes are needed with five servers',
   },
   {
     word: 'pre-empted',
     text:
-      'A ballot is pre-empted when an acceptor rejects it because of a promise for a higher ballot. The proposer ' +
-      'then waits for a moment, and tries again with a higher number.',
-    screenLocation: 'run the preset "duel", and look for "pre-empted" in the event log',
+      'Beaten by a higher ballot. An acceptor has promised that higher ballot, and so rejects the lower one. The ' +
+      'proposer then waits for a moment, and tries again with a higher number.',
+    screenLocation: 'To see this happen, run the preset "duel"',
   },
   {
     word: 'chosen',
     text:
       'A value is chosen once a quorum has accepted it in the same ballot, and then it stays chosen. This holds ' +
       'even if nobody knows it yet: each acceptor knows only its own vote.',
-    screenLocation: 'header',
   },
   {
     word: 'decided',
     text:
       'A node has decided when it knows which value is chosen, because it counted a quorum of votes or was ' +
       'told by another node. Nodes decide at different times, but never on different values.',
-    screenLocation: 'the "decided" column of the node table',
+    screenLocation: 'See the "decided" column of the node table',
     runWords: 'when is a value chosen, and when is it learned',
   },
   {
@@ -126,25 +125,22 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'An acceptor votes for a value by accepting it in a ballot. A promise is not a vote: ' +
       'it only rules out lower ballots.',
-    screenLocation: 'the "accepted" column of the node table',
+    screenLocation: 'See the "accepted" column of the node table',
     searchWords: 'difference between a promise and a vote',
   },
   {
     word: 'cluster',
     text: 'All nodes that work together: the proposers, acceptors and learners, or the replicas of a log.',
-    screenLocation: 'header',
   },
   {
     word: 'node',
     text: 'One process of the cluster, such as a proposer, an acceptor or a replica.',
-    screenLocation: 'node table',
   },
   {
     word: 'p0 a3 l7 r0 c5',
     text:
       'Names of nodes, made of a letter and a number. The letter is the role: p for proposer, a for acceptor, l for ' +
       'learner, r for replica, c for client.',
-    screenLocation: 'node table',
     searchWords: 'what does p0 mean, what is r0',
     runWords: 'how does Paxos work, step by step',
   },
@@ -153,7 +149,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that starts a ballot, collects promises, and asks the acceptors to accept one value. Several ' +
       'may try at once, and a higher ballot stops a lower one.',
-    screenLocation: 'the node table (look for names such as p0)',
+    screenLocation: 'Proposers have names such as p0',
     runWords: 'what do proposers, acceptors and learners do',
   },
   {
@@ -161,100 +157,99 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A node that makes promises and casts votes. It saves each promise and vote to disk before it ' +
       'answers. If it loses its disk, it must not vote again.',
-    screenLocation: 'the node table (look for names such as a3)',
+    screenLocation: 'Acceptors have names such as a3',
   },
   {
     word: 'learner',
     text:
       'A node that counts the votes of acceptors to find out which value is chosen. It needs a quorum of votes for ' +
       'the same ballot, since votes from different ballots do not add up.',
-    screenLocation: 'the node table, where the names of learners begin with the letter l',
+    screenLocation: 'Learners have names such as l7',
   },
   {
     word: 'client',
     text:
       'The program that wants something done: it sends a value or a command, and waits for the answer. A client does ' +
       'not vote.',
-    screenLocation: 'the node table (look for names such as c9)',
+    screenLocation: 'Clients have names such as c9',
   },
   {
     word: 'leader',
     text:
-      'The one proposer or replica that starts ballots while the others hold back. A leader speeds up progress, but ' +
-      'safety does not depend on it: with two leaders, or none, nothing wrong is decided.',
-    screenLocation: 'node table of a replicated log, where L marks the leader',
+      'The one node that proposes values, so that proposers do not compete. A leader makes Paxos faster. Paxos ' +
+      'stays safe even with two leaders, or with none.',
+    screenLocation: 'In a cluster of replicas, the node table marks the leader with L',
     searchWords: 'difference between a proposer and a leader',
   },
   {
     word: 'slot',
     text:
-      'A numbered place in a replicated log, for one command or a batch of commands; replicas execute the slots in ' +
-      'order. Each slot has its own instance of Paxos, which may need several ballots to choose the command.',
-    screenLocation: 'start a cluster of replicas, and press 4 for the list of slots',
+      'A numbered place in a replicated log. It holds one command, or a batch of commands. Replicas execute the ' +
+      'slots in order. Each slot has its own instance of Paxos, which may need several ballots.',
+    screenLocation: 'In a cluster of replicas, press 4 to list the slots',
     searchWords: 'difference between a ballot and a slot',
   },
   {
     word: 'log',
     text: 'The list of commands that all replicas execute in the same order, one command in each slot.',
-    screenLocation: 'start a cluster of replicas, and press 4 for the list of slots',
+    screenLocation: 'In a cluster of replicas, press 4 to list the slots',
   },
   {
     word: 'replica, follower',
     text: 'A replica is a node that executes the commands of a log. A follower is a replica that does not lead.',
-    screenLocation: 'the node table of a replicated log (look for names such as r0)',
+    screenLocation: 'Replicas have names such as r0',
     runWords: 'do all servers have the same data',
   },
   {
     word: 'state machine',
     text:
-      'The program that executes the commands of the log, such as a database. Each replica has one, and the same ' +
-      'commands in the same order give the same data everywhere.',
-    screenLocation: 'select a replica in the node table, and press Enter',
+      'The program that executes the commands of the log, such as a database. Each replica runs a copy of it. All ' +
+      'copies get the same commands in the same order, so they hold the same data.',
+    screenLocation: 'To see how far a replica has got, select it and press Enter',
   },
   {
     word: 'snapshot',
     text:
-      'A copy of the data of a replica at some slot. The replica can then delete the log before that slot. ' +
+      "A saved copy of a replica's data. It replaces the older part of the log, which the replica can then delete. " +
       'A replica that was down for a long time catches up from a snapshot.',
-    screenLocation: 'event log of a cluster of replicas',
+    screenLocation: 'The event log reports each snapshot',
   },
   {
     word: 'heartbeat',
     text: 'A message that the leader sends regularly, so that the other nodes know that the leader is still running.',
-    screenLocation: 'start a cluster of replicas, type ":level debug", and look at the list of messages',
+    screenLocation: 'To see heartbeats, run a cluster of replicas and type ":level debug"',
   },
   {
     word: 'pre-vote',
     text: 'Before a replica tries to become leader, it asks the other replicas whether they still hear from a leader.',
-    screenLocation: 'stop the leader of a replicated log, and watch the list of messages',
+    screenLocation: 'To see a pre-vote, kill the leader in a cluster of replicas',
   },
   {
     word: 'linearizable',
     text:
       'All clients see the commands as if one computer executed them one by one. So once a write has completed, no ' +
       'later read returns an older value.',
-    screenLocation: 'the header of the broken version "reads-unconfirmed" says "VIOLATED linearizability"',
+    screenLocation: 'For a run that breaks this rule, see "paxos-tui gallery reads-unconfirmed"',
   },
   {
     word: 'lag',
     text:
       'A replica with lag 3 is behind: it has yet to execute 3 decided slots. In an atomic broadcast, a learner with ' +
       'lag 3 has yet to print 3 submitted values.',
-    screenLocation: 'the "lag" column of the node table',
+    screenLocation: 'See the "lag" column of the node table',
   },
   {
     word: 'no-op',
     text:
       'A command that does nothing. A new leader proposes it for slots that the old leader left empty, since ' +
       'replicas cannot skip an empty slot.',
-    screenLocation: 'run the preset "skip-slot", and press 4 for the list of slots',
+    screenLocation: 'To see a no-op, run the preset "skip-slot" and press 4',
   },
   {
     word: 'safe',
     text:
       'No property of Paxos was violated so far: for example, no two nodes have decided different values. If ' +
       'some events of the run were not recorded, the header says "unknown" instead.',
-    screenLocation: 'header',
     searchWords: 'what does unknown mean',
   },
   {
@@ -262,7 +257,6 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'A property of Paxos did not hold, such as "only one value is decided". Press v to see the property and the ' +
       'messages that prove the violation.',
-    screenLocation: 'header',
     runWords: 'why are there two phases',
   },
   {
@@ -270,7 +264,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The number of times that a node has started: 1 at first, 2 after a restart, and so on. Each message ' +
       "carries its sender's incarnation, so the receiver can recognize messages from before a restart.",
-    screenLocation: 'select a node in the node table, and press Enter',
+    screenLocation: "To see a node's incarnation, select the node and press Enter",
     runWords: 'an acceptor crashes and restarts',
   },
   {
@@ -278,12 +272,12 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The votes that prove a decision: which acceptors accepted the value, in which ballot. A certificate also ' +
       'shows which promises allowed the proposer to propose this value.',
-    screenLocation: 'the page that says why a value was chosen (press y)',
+    screenLocation: 'Press y to see the certificate of a decision',
   },
   {
     word: 'partition',
     text: 'A network fault that splits the nodes into groups. Messages arrive within a group, but not between groups.',
-    screenLocation: 'list of faults (press B)',
+    screenLocation: 'Press B to add a partition',
     runWords: 'the network splits in two',
   },
   {
@@ -291,6 +285,6 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'Short names of the messages of Paxos. Phase 1 has p1a (prepare) and p1b (promise); ' +
       'phase 2 has p2a (accept) and p2b (accepted).',
-    screenLocation: 'recordings of replicated logs',
+    screenLocation: 'Recordings of replicated logs use these names',
   },
 ];

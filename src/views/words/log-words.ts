@@ -14,6 +14,9 @@ const shownCommandsMax = 3;
 /** Returns the operations of a batch, or "no-op". */
 export const batchWords = (batch: string): string => formatBatch(batch, ({ operation }) => shortOperation(operation));
 
+/** Like `batchWords`, but in quotes, so that a command does not blend into the sentence around it. */
+export const quotedBatchWords = (batch: string): string => (batch === noOp ? 'no-op' : `"${batchWords(batch)}"`);
+
 /** Formats a batch. Only its first few commands are shown, each formatted by `word`. */
 export function formatBatch(batch: string, word: (command: Command) => string): string {
   if (batch === noOp) return 'no-op';
@@ -46,9 +49,9 @@ function receivedResultWords(result: string): string {
   return plain === result ? resultWords(result) : plain;
 }
 
-/** Returns a text such as "2.2 = put b 2 in slot 1". */
+/** Returns a text such as: "put b 2" for slot 1 in ballot 2.r2. */
 export const slotValueWords = (slot: Slot, { ballot, value }: Proposal, ballotText: BallotFormatter): string =>
-  `${ballotText(ballot)} = ${batchWords(value)} in slot ${slot}`;
+  `${quotedBatchWords(value)} for slot ${slot} in ballot ${ballotText(ballot)}`;
 
 /** Returns "slot 3", "slots 3-7" or "none for slot 3". */
 export function slotWords(first: Slot, count: number): string {
@@ -162,14 +165,14 @@ export function logEffectWords(
     case 'configured': {
       const { number, from, members } = effect.configuration;
       const names = members.map(({ node }) => label(node)).join(', ');
-      return `knows that configuration ${number} starts at slot ${from} and has the members ${names}`;
+      return `knows that from slot ${from} on, the members are ${names} (configuration ${number})`;
     }
     case 'blocked':
       return blockedReasonWords(effect, label);
     case 'chat-log':
       return `writes ${effect.lines.length === 1 ? 'a line' : `${effect.lines.length} lines`} to its copy of the chat`;
     case 'invoke':
-      return `invokes ${shortOperation(effect.operation)}`;
+      return `invokes "${shortOperation(effect.operation)}"`;
     case 'respond':
       return `gets ${receivedResultWords(effect.result)}`;
     case 'read-served':

@@ -142,7 +142,7 @@ function slotMessageValue(message: SlotMessage, ballotText: BallotFormatter): st
     case 'client-reply':
       return clientReplyWords(message.answers);
     case 'redirect':
-      return message.leader === null ? 'unknown' : `r${message.leader}`;
+      return message.leader === null ? 'leader unknown' : `r${message.leader}`;
     case 'slot-prepare':
       return `slots from ${message.from} on`;
     case 'slot-promise': {
@@ -161,13 +161,13 @@ function slotMessageValue(message: SlotMessage, ballotText: BallotFormatter): st
     case 'slot-accepted':
       return slotWords(message.first, message.count);
     case 'slot-rejected':
-      return `for ${ballotText(message.promised)}`;
+      return `promised ${ballotText(message.promised)}`;
     case 'heartbeat':
       return `decided below ${message.decided}`;
     case 'replica-status':
       return `executed below ${message.applied}`;
     case 'pre-vote':
-      return 'a leader?';
+      return 'is there a leader?';
     case 'pre-vote-reply':
       return message.hearsLeader ? 'hears a leader' : 'hears no leader';
     case 'catch-up':
@@ -183,9 +183,9 @@ function slotMessageValue(message: SlotMessage, ballotText: BallotFormatter): st
     case 'join-reply':
       return membersText(message.configurations);
     case 'bootstrap-probe':
-      return 'any members?';
+      return 'is there a cluster?';
     case 'bootstrap-empty':
-      return 'knows no members';
+      return 'knows of no cluster';
     case 'submit':
       return batchWords(message.commands);
     case 'submit-ack':

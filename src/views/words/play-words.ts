@@ -41,7 +41,7 @@ export function timerActionText(words: string): string {
     case 'request-retry':
       return 'will submit the value again';
     case 'decision-resend':
-      return 'will resend the decision to those who have not replied';
+      return 'will announce the decision again';
     default:
       return words;
   }

@@ -9,6 +9,10 @@ export const formatProposal = (proposal: Proposal, ballotText: BallotFormatter):
 /** Quotes a value that could be read as a word of the sentence, such as "right". Leaves 55, x and Alien unquoted. */
 export const valueWords = (value: string): string => (/^[a-z]{2,}$/.test(value) ? `"${value}"` : value);
 
+/** Quotes a value unless it is a number. Without quotes, "decided right" would read as "decided correctly". */
+export const quotedUnlessNumber = (value: string): string =>
+  /^\d+$/.test(value) ? value : value.includes('"') ? `'${value}'` : `"${value}"`;
+
 /** Formats a proposal for use in a sentence, as in "55 in ballot 1.p0". */
 export const proposalWords = ({ ballot, value }: Proposal, ballotText: BallotFormatter): string =>
   `${valueWords(value)} in ballot ${ballotText(ballot)}`;
@@ -19,12 +23,21 @@ export function formatList(words: readonly string[]): string {
   return `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
 }
 
-/** Returns the labels of the nodes in the order of their ids, as in "a3, a4". */
+/** Returns the labels of the nodes in the order of their ids, as in "a3 and a4". */
 export function formatNodes(nodes: Iterable<NodeId>, label: (node: NodeId) => string): string {
-  return [...nodes]
-    .sort((a, b) => a - b)
-    .map(label)
-    .join(', ');
+  return formatList([...nodes].sort((a, b) => a - b).map(label));
+}
+
+/** Formats the groups of a partition, as in "the groups {p0, a3} and {p1, a4}". */
+export function formatGroups(groups: readonly (readonly NodeId[])[], label: (node: NodeId) => string): string {
+  const texts = groups.map(
+    (group) =>
+      `{${group
+        .toSorted((a, b) => a - b)
+        .map(label)
+        .join(', ')}}`,
+  );
+  return `the groups ${formatList(texts)}`;
 }
 
 /** Formats a whole number with separated thousands. The result is the same in every locale. */
@@ -56,7 +69,7 @@ export function memberChangeBlockedText(operation: string, silent: readonly stri
  * have the whole replicated log. The caller adds the leader's name.
  */
 export function memberChangeIncompleteText(leaving: readonly string[], lacking: readonly string[]): string {
-  const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} the whole log`;
+  const until = `${formatList(lacking)} ${lacking.length === 1 ? 'has' : 'have'} caught up with the log`;
   // A node can be in both `leaving` and `lacking`: it is being removed, and added again with a new disk. Its old disk
   // is gone, so it makes no sense to ask the user to keep that node running.
   const needed = leaving.filter((name) => !lacking.includes(name));
@@ -65,10 +78,10 @@ export function memberChangeIncompleteText(leaving: readonly string[], lacking: 
   return `cannot complete the membership change until ${until}${advice}`;
 }
 
-/** Returns "a quorum is 2 of them", or "flexible quorums: phase 1 needs 4 members, and phase 2 needs 2". */
+/** Returns "a quorum needs 2 of them", or "flexible quorums: phase 1 needs 4 members, and phase 2 needs 2". */
 export const quorumSizesText = ({ phase1, phase2 }: QuorumSizes): string =>
   phase1 === phase2
-    ? `a quorum is ${phase1} of them`
+    ? `a quorum needs ${phase1} of them`
     : `flexible quorums: phase 1 needs ${formatQuantity(phase1, 'member')}, and phase 2 needs ${phase2}`;
 
 /** Returns a text such as "1st", "2nd" or "11th". */
@@ -77,8 +90,9 @@ export function formatOrdinal(count: number): string {
   return `${count}${isTeen ? 'th' : (['th', 'st', 'nd', 'rd'][count % 10] ?? 'th')}`;
 }
 
-/** Returns a text such as "restarts (its 2nd start)". */
-export const restartText = (incarnation: number): string => `restarts (its ${formatOrdinal(incarnation)} start)`;
+/** Returns "restarts" for the first restart, and later a text such as "restarts for the 2nd time". */
+export const restartText = (incarnation: number): string =>
+  incarnation <= 2 ? 'restarts' : `restarts for the ${formatOrdinal(incarnation - 1)} time`;
 
 /** Returns a text such as "nobody knows it", "Ann and Cay know it" or "all know it". */
 export function knownByText(names: readonly string[], everybody: number): string {
@@ -94,8 +108,8 @@ export function quorumWords(quorum: number, acceptors: number): string {
     return `${size}, and any two quorums have a member in common`;
   }
   return (
-    `a quorum needs only ${quorum} of the ${acceptors} votes. ` +
-    'That is too few: two quorums with no member in common could choose different values'
+    `a quorum needs only ${quorum} of the ${acceptors} votes. That is too few: two quorums with no member in ` +
+    'common could choose different values'
   );
 }
 

@@ -88,10 +88,10 @@ describe('why nothing is decided', () => {
 
   test('too few acceptors can vote, and the reason is given for each of the others', () => {
     const script = busy().exits(a2).process(a3, { type: 'paused' });
-    expect(stuck(script)).toBe('a2 is down, a3 is paused: 1 of 3 acceptors can vote, but a quorum needs 2');
+    expect(stuck(script)).toBe('a2 is down, a3 is paused. Only 1 of 3 acceptors can vote, but a quorum needs 2');
     expect(stuck(script.process(a3, { type: 'resumed' }))).toBeNull();
     expect(stuck(loses(script, a4))).toBe(
-      'a2 is down, a4 is cut off (loss 100 %): 1 of 3 acceptors can vote, but a quorum needs 2',
+      'a2 is down, a4 is cut off (loss 100 %). Only 1 of 3 acceptors can vote, but a quorum needs 2',
     );
   });
 
@@ -104,7 +104,7 @@ describe('why nothing is decided', () => {
       script.process(node, { type: 'ready', port: 1, disk: 'fedcba9876543210', canVote: false });
     }
     expect(stuck(script)).toBe(
-      'a2 and a3 are unable to take part (disk lost): 1 of 3 acceptors can vote, but a quorum needs 2',
+      'a2 and a3 are unable to take part (disk lost). Only 1 of 3 acceptors can vote, but a quorum needs 2',
     );
   });
 
@@ -149,8 +149,8 @@ describe('after a value is chosen', () => {
   test('if no running node knows it, a quorum is needed to find it again', () => {
     expect(stuck(chosen().exits(p0))).toBeNull(); // p1 finds it with any two acceptors.
     expect(stuck(chosen().exits(p0).exits(a2).exits(a3))).toBe(
-      'x is chosen, but no running node has learned that; a2 and a3 are down: 1 of ' +
-        '3 acceptors can vote, but a quorum needs 2',
+      'x is chosen, but no running node has learned that; a2 and a3 are down. ' +
+        'Only 1 of 3 acceptors can vote, but a quorum needs 2',
     );
   });
 

@@ -25,7 +25,7 @@ const closed = (script: TraceScript): TraceScript => {
   return script.supervisor({ kind: 'end', reason: 'over' });
 };
 
-const down = 'a3 and a4 are down: 1 of 3 acceptors can vote, but a quorum needs 2';
+const down = 'a3 and a4 are down. Only 1 of 3 acceptors can vote, but a quorum needs 2';
 
 function obstacleInHindsight(records: readonly TraceRecord[], of: Decree): string | null {
   const finalReason = new FinalBlockedReason(of);

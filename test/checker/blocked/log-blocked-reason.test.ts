@@ -42,7 +42,7 @@ describe('why a log makes no progress', () => {
     [
       'too few members are available',
       (script) => void script.exits(r1).process(r2, { type: 'paused' }),
-      'slot 1: r1 is down, r2 is paused. That leaves 1 of 3 members, but a quorum needs 2 votes',
+      'slot 1 is stuck, because r1 is down, r2 is paused. That leaves 1 of 3 members, but a quorum needs 2 votes',
     ],
     [
       'members that do not report are not described as down',
@@ -50,13 +50,13 @@ describe('why a log makes no progress', () => {
         void script
           .process(r1, { type: 'not-reporting', how: 'lost' })
           .process(r2, { type: 'not-reporting', how: 'left' }),
-      'slot 1: r1 and r2 are not reporting: 1 of 3 members is reporting, but a quorum needs 2',
+      'slot 1 is stuck, because r1 and r2 are not reporting: 1 of 3 members is reporting, but a quorum needs 2',
     ],
     [
       'a partition leaves no member with a quorum',
       (script) => void script.supervisor(cut([[r0], [r1], [r2]])),
-      'slot 1: because of the partition, no member can reach a quorum (2 of 3 members). r0 reaches nobody, ' +
-        'r1 reaches nobody and r2 reaches nobody',
+      'slot 1 needs 2 of 3 members to work together, which is impossible with the partition. r0 reaches nobody; ' +
+        'r1 reaches nobody; r2 reaches nobody',
     ],
     [
       'cut links keep a client from every replica',
@@ -95,7 +95,7 @@ describe('why a log makes no progress', () => {
           script.acts(round % 2 === 0 ? r0 : r2, { type: 'preempted', decree: slot(1), ballot, by });
         }
       },
-      'slot 1: r0 and r2 keep interrupting each other with higher ballots (4 ballots so far)',
+      'slot 1 is stuck, because r0 and r2 keep interrupting each other with higher ballots (4 ballots so far)',
     ],
   ];
   test.each(cases)('%s', (_, hinders, sentence) => {
@@ -160,7 +160,7 @@ describe('why a log makes no progress', () => {
       expect(obstaclesIn(script.records).reasonText()).toBeNull();
       script.exits(r2);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 5: r1 is unable to vote (disk lost), r2 is down. That leaves 1 of 3 members, ' +
+        'slot 5 is stuck, because r1 is unable to vote (disk lost), r2 is down. That leaves 1 of 3 members, ' +
           'but a quorum needs 2 votes. To continue, bring back r2',
       );
     });
@@ -170,7 +170,7 @@ describe('why a log makes no progress', () => {
       seated(script, 5, [[r0, diskOf(r0)]]);
       script.exits(r1).exits(r2);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 1: r1 and r2 are down. That leaves 1 of 3 members, but a quorum needs 2 votes',
+        'slot 1 is stuck, because r1 and r2 are down. That leaves 1 of 3 members, but a quorum needs 2 votes',
       );
     });
 
@@ -182,7 +182,7 @@ describe('why a log makes no progress', () => {
         [r2, other],
       ]);
       expect(obstaclesIn(script.records).reasonText()).toBe(
-        'slot 1: r1 and r2 are unable to vote (disk lost). That leaves ' +
+        'slot 1 is stuck, because r1 and r2 are unable to vote (disk lost). That leaves ' +
           '1 of 3 members, but a quorum ' +
           'needs 2 votes. Too many disks are lost, so this log cannot continue: start a new cluster',
       );

@@ -47,7 +47,9 @@ describe('a client waits and nothing happens', () => {
     const script = up().exits(r1).exits(r2) as LogScript;
     script.invokes(2, 'put a 2');
     const { violations, stuck } = judgedAfter(script, 200);
-    expect(stuck).toBe('slot 1: r1 and r2 are down. That leaves 1 of 3 members, but a quorum needs 2 votes');
+    expect(stuck).toBe(
+      'slot 1 is stuck, because r1 and r2 are down. That leaves 1 of 3 members, but a quorum needs 2 votes',
+    );
     expect(violations).toEqual([]);
   });
 

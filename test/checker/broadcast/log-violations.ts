@@ -124,7 +124,7 @@ export const logViolations: readonly Case[] = [
     levels: both,
     text:
       'configuration 1 (a list of acceptors) is invalid: it removes a3 from configuration 0. ' +
-      'Acceptors may only be added, never removed or given a new disk',
+      'A new configuration must keep every earlier acceptor',
     breaks: (script) => script.founds(tableOf([a1, a2], { number: 1 }), [a1, a2, a3]),
   },
   {
@@ -133,7 +133,7 @@ export const logViolations: readonly Case[] = [
     levels: both,
     text:
       'configuration 1 (a list of acceptors) is invalid: it removes a3 from configuration 0. ' +
-      'Acceptors may only be added, never removed or given a new disk',
+      'A new configuration must keep every earlier acceptor',
     breaks: (script) => {
       const members = founded.members.map((each) => (each.node === a3 ? { ...each, disk: diskOf(a3, 1) } : each));
       script.founds({ ...founded, number: 1, members }, [a1, a2]);
@@ -225,7 +225,7 @@ export const logViolations: readonly Case[] = [
     levels: steps,
     text:
       'p2 proposes "x" for slot 0 in ballot 2.p2, but a promise reported a vote for a different value. ' +
-      'p2 must propose the value of the reported vote with the highest ballot',
+      'p2 must reuse the reported value with the highest ballot',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.leads('2.22', [

@@ -84,14 +84,15 @@ describe('the certificate of an uncontested value', () => {
   test('is formatted as plain sentences', () => {
     expect(sentencesOf(TraceScript.decided())).toEqual([
       [
-        'x was chosen in decree 0 at 0.008 s. By then, a quorum (2 of 3 acceptors) had accepted it in ballot 1.p0.',
-        'a2 accepted x in ballot 1.p0 at 0.007 s; a2 had promised ballot 1.p0 and nothing higher.',
-        'a3 accepted x in ballot 1.p0 at 0.008 s; a3 had promised ballot 1.p0 and nothing higher.',
+        'The value x was chosen in decree 0 at 0.008 s. ' +
+          'By then, a quorum (2 of 3 acceptors) had accepted it in ballot 1.p0.',
+        'a2 accepted x in ballot 1.p0 at 0.007 s. a2 had promised no higher ballot.',
+        'a3 accepted x in ballot 1.p0 at 0.008 s. a3 had promised no higher ballot.',
         'a4 did not accept the value in ballot 1.p0.',
-        'Ballot 1.p0: p0 proposed x at 0.006 s with promises from a2 and a3. ' +
+        'Ballot 1.p0: p0 proposed x at 0.006 s, after receiving promises from a2 and a3. ' +
           'No promise reported a vote, so p0 was free to propose any value.',
         'c6 submitted x at 0.001 s. This request reached p0 at 0.002 s.',
-        'p0 and l5 received the votes of a quorum. p0 was the first, at 0.010 s.',
+        'p0 and l5 learned the value by counting a quorum of votes. p0 was the first, at 0.010 s.',
         'c6 learned the value from another node at 0.013 s.',
       ],
     ]);
@@ -127,7 +128,7 @@ describe('the certificate of an adopted value', () => {
           /^Ballot 2\.p1: p1 proposed x .* because a3 reported a vote for x in ballot 1\.p0\. .* from a3 and a4\.$/,
         ),
         expect.stringMatching(/^Ballot 1\.p0 \(earlier\): p0 proposed x .* so p0 was free to propose any value\.$/),
-        expect.stringMatching(/^a4 accepted x in ballot 2\.p1 .*; a4 had promised ballot 2\.p1 and nothing higher\.$/),
+        expect.stringMatching(/^a4 accepted x in ballot 2\.p1 .*\. a4 had promised no higher ballot\.$/),
       ]),
     );
   });
@@ -180,7 +181,7 @@ describe('certificates of broken or incomplete runs', () => {
     script.acts(l5, { type: 'decide', decree, proposal: proposal('1.0', 'x'), counted: true });
     const both = sentencesOf(script);
     expect(both).toHaveLength(2);
-    expect(both[0]?.[0]).toMatch(/^y was chosen .* ballot 2\.p1/);
+    expect(both[0]?.[0]).toMatch(/^The value y was chosen .* ballot 2\.p1/);
     expect(both[1]).toContainEqual(
       expect.stringMatching(
         /^a3 accepted x in ballot 1\.p0 .* promised the higher ballot 2\.p1, so this vote BROKE that promise\.$/,
@@ -238,7 +239,7 @@ describe('certificates of broken or incomplete runs', () => {
     script.restarts(a3, [onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     script.acts(l5, { type: 'decide', decree, proposal: proposal('1.0', 'x'), counted: true });
     const sentences = sentencesOf(script)[0];
-    expect(sentences?.[0]).toMatch(/^x was chosen in decree 0 before \d.* in ballot 1\.p0\.$/);
+    expect(sentences?.[0]).toMatch(/^The value x was chosen in decree 0 before \d.* in ballot 1\.p0\.$/);
     expect(sentences).toContainEqual(
       expect.stringMatching(
         /^a3 accepted x in ballot 1\.p0 at some time before .* a3 read the vote from disk after a restart\.$/,

@@ -33,19 +33,19 @@ test('a command that a second leader adopted is traced back to its client', () =
     '"put a 2" was chosen in slot 1 at T. By then, a quorum (2 of 3 acceptors) had accepted it in ballot 2.r1.',
     '',
     'Who voted, and what each voter had promised',
-    '  r1 accepted "put a 2" in ballot 2.r1 at T; r1 had promised ballot 2.r1 and nothing higher.',
-    '  r2 accepted "put a 2" in ballot 2.r1 at T; r2 had promised ballot 2.r1 and nothing higher.',
+    '  r1 accepted "put a 2" in ballot 2.r1 at T. r1 had promised no higher ballot.',
+    '  r2 accepted "put a 2" in ballot 2.r1 at T. r2 had promised no higher ballot.',
     '  r0 did not accept the value in ballot 2.r1.',
     '',
     'Where the value comes from, ballot by ballot',
     '  Ballot 2.r1: r1 proposed "put a 2" at T because r1 reported a vote for "put a 2" in ballot 1.r0. ' +
       'The promises came from r1 and r2.',
-    '  Ballot 1.r0 (earlier): r0 proposed "put a 2" at T with promises from r0 and r1. ' +
+    '  Ballot 1.r0 (earlier): r0 proposed "put a 2" at T, after receiving promises from r0 and r1. ' +
       'No promise reported a vote, so r0 was free to propose any value.',
     '  c3 submitted "put a 2" at T.',
     '',
     'Who has learned the value',
-    '  r1 received the votes of a quorum at T.',
+    '  r1 learned the value by counting a quorum of votes at T.',
   ]);
 });
 

@@ -73,7 +73,7 @@ describe('wrong answers', () => {
     [
       [send(1, 5), send(2, 5)],
       'unique-offsets: in log "k", two entries share position 5. ' +
-        'Node n1 reported the value 1 there, but n2 reported the value 2',
+        'Node n1 reported the value 1 at that position, but n2 reported the value 2',
     ],
     [
       [

@@ -114,8 +114,8 @@ describe('wrong answers', () => {
           { type: 'error', code: 1, text: 'the program does not run' },
         ],
       ],
-      'nothing-lost: the checker cannot confirm that n1 kept its data. ' +
-        'The node was asked for its data at the end of the run, but returned no result: the program does not run',
+      'nothing-lost: the checker cannot tell whether n1 kept its data, ' +
+        'because its final read failed: the program does not run',
     ],
     [
       'g-counter',
@@ -216,7 +216,7 @@ test('the verdict is unknown if a node does not answer its final read', () => {
   ]);
   expect(state).toBe('unknown');
   expect(unknown[0]).toMatch(
-    /confirm that n\d kept its data\. The node was asked .* but returned no result: "?no answer within 5 s/,
+    /cannot tell whether n\d kept its data, because its final read failed: "?no answer within 5 s/,
   );
 });
 

@@ -377,7 +377,7 @@ const cases: readonly Case[] = [
     levels: ['steps'],
     text:
       "r1's promise for ballot 2.r1 leaves out the votes for the slots below 1. " +
-      'That is allowed only with a snapshot of all those slots, and r1 has no such snapshot',
+      'But r1 has no snapshot that replaces those votes',
     breaks: (script) => {
       const rest = { from: slot(0), compactedBelow: slot(1), stateVersion: 1, part: 0, parts: 1, pvalues: [] };
       const promise = send([r1], { type: 'slot-promise', ballot: b('2.1'), ...rest });

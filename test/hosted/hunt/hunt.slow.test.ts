@@ -145,7 +145,7 @@ describe.runIf(isLong)('a long search', () => {
 
   test('finds nothing in the correct prototype', async () => {
     const { code, stdout } = await hunt('paxos.mjs');
-    expect(stdout).toMatch(/no property was violated: \d+ schedules tried/);
+    expect(stdout).toMatch(/no property was violated: tried \d+ schedules/);
     expect(code).toBe(0);
   });
 });

@@ -25,9 +25,9 @@ function failure(...commands: readonly string[]): string {
 describe('a group', () => {
   test('receives one datagram, which can be delivered to the whole group or to one node', () => {
     expect(lastSaid('timer p1 roll', 'deliver p1->acceptors roll').filter((line) => !line.startsWith(' '))).toEqual([
-      'a1 receives acceptor-probe who is there? from p1',
-      'a2 receives acceptor-probe who is there? from p1',
-      'a3 receives acceptor-probe who is there? from p1',
+      'a1 receives from p1: acceptor-probe who is there?',
+      'a2 receives from p1: acceptor-probe who is there?',
+      'a3 receives from p1: acceptor-probe who is there?',
     ]);
     expect(lastSaid('timer p1 roll', 'deliver p1->a2 roll', 'in-flight')).toEqual([
       'p1 -> a1, a3 acceptor-probe who is there?',
@@ -62,7 +62,9 @@ describe('lead', () => {
       'drop all',
       'crash p1',
     ];
-    expect(lastSaid(...begun, 'lead p2 with a1,a2').at(-1)).toBe('p2 proposes 2.p2 = x in slot 0, adopted from 1.p1');
+    expect(lastSaid(...begun, 'lead p2 with a1,a2').at(-1)).toBe(
+      'p2 proposes "x" for slot 0 in ballot 2.p2, adopted from ballot 1.p1',
+    );
   });
 
   test('is refused without a quorum, for a node that is not a proposer, and if an acceptor hears a leader', () => {
@@ -79,7 +81,7 @@ describe('lead', () => {
 describe('a value', () => {
   test('is submitted, decided, printed and acknowledged; its bytes are shown as text', () => {
     const said = lastSaid('start l1', 'lead p1', 'submit c1 value=grün ja', 'quietly deliver everything');
-    expect(said).toContain('p1 has votes from a quorum in ballot 1.p1, so slot 0 is decided: grün ja');
+    expect(said).toContain('p1 has votes from a quorum in ballot 1.p1, so slot 0 is decided: "grün ja"');
     expect(said).toContain('l1 prints grün ja');
     expect(said).toContain('c1 is told that its submission 1 has been decided');
     expect(lastSaid('lead p1', 'submit c1 value=grün', 'deliver c1->p1 submit grün')[0]).toMatch(/^p1 receives/);
@@ -100,8 +102,10 @@ describe('a proposer that is started twice', () => {
       "p1' -> a2, a3 acceptor-probe who is there?",
       "a1 -> p1, p1', p2 status hears no leader, no configuration",
     ]);
-    expect(lastSaid(...asked, "deliver a1->p1' present")[0]).toMatch(/^p1' receives status .* from a1$/);
-    expect(failure(cluster, 'start p1 again', 'start p1 again', 'crash p1', "start p1''")).toBe("p1'' runs already");
+    expect(lastSaid(...asked, "deliver a1->p1' present")[0]).toMatch(/^p1' receives from a1: status /);
+    expect(failure(cluster, 'start p1 again', 'start p1 again', 'crash p1', "start p1''")).toBe(
+      "p1'' is already running",
+    );
   });
 
   test('passes the checker while both processes run, and its trace can be replayed', () => {
@@ -117,7 +121,7 @@ describe('a proposer that is started twice', () => {
   test('can have a link cut for only one of its processes', () => {
     const cut = ['start p1 again', "cut p1'->a1", 'timer p1 roll', "timer p1' roll"];
     expect(lastSaid(...cut, 'deliver all roll to=a1')).toContain("p1' -> a1 acceptor-probe who is there? is lost");
-    expect(lastSaid(...cut, 'deliver all roll to=a1')).toContain('a1 receives acceptor-probe who is there? from p1');
+    expect(lastSaid(...cut, 'deliver all roll to=a1')).toContain('a1 receives from p1: acceptor-probe who is there?');
   });
 
   test('must belong to a broadcast: a replica or an acceptor cannot run twice', () => {
@@ -126,7 +130,7 @@ describe('a proposer that is started twice', () => {
     expect(failure('cluster replicas=3', 'start r0 again')).toMatch(noSecondProcess);
     expect(failure(cluster, 'start a1 again')).toMatch(noSecondProcess);
     expect(failure(cluster, 'start p1 twice')).toBe('expected "start p1" or "start p1 again"');
-    expect(failure(cluster, 'start p1')).toBe('p1 runs already');
+    expect(failure(cluster, 'start p1')).toBe('p1 is already running');
   });
 });
 
@@ -145,7 +149,7 @@ describe('nodes that start late', () => {
       'r0, r1, c3 are running, but the cluster cannot begin work until all its members have started',
     ]);
     expect(blocks.at(-1)?.actualLines).toContain(
-      'r0 knows that configuration 0 starts at slot 0 and has the members r0, r1, r2',
+      'r0 knows that from slot 0 on, the members are r0, r1, r2 (configuration 0)',
     );
   });
 

@@ -27,7 +27,7 @@ describe('the text of a scenario', () => {
     const filled = replayScenario(commands, createMachine);
     if (!filled.ok) throw new Error(filled.reason);
     expect(filled.text.split('\n')[0]).toBe('# Why.');
-    expect(filled.text).toContain('deliver all\n----\np0 receives request x from c6\n  persists round 1\n');
+    expect(filled.text).toContain('deliver all\n----\np0 receives from c6: request x\n  persists round 1\n');
     expect(replayScenario(filled.text, createMachine)).toMatchObject({ ok: true, text: filled.text });
   });
 
@@ -93,8 +93,8 @@ describe('commands accept messages as the screen shows them', () => {
     const commands = ['cluster replicas=3 clients=1', 'lead r0 with r1,r2', 'propose c3 value=put a 1 to=r0'];
     const answers = said([...commands, 'deliver c3->r0', 'deliver r0 -> r1, r2 accept 1.r0 slot 0']);
     expect(answers.filter((line) => / receives /.test(line))).toEqual([
-      'r1 receives accept 1.r0 slot 0: put a 1 from r0',
-      'r2 receives accept 1.r0 slot 0: put a 1 from r0',
+      'r1 receives from r0: accept 1.r0 slot 0: put a 1',
+      'r2 receives from r0: accept 1.r0 slot 0: put a 1',
     ]);
   });
 });
@@ -119,7 +119,7 @@ describe('the verdict command', () => {
 
   test('reports missing events if a delivered message was injected', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare', 'verdict')).toEqual([
-      'the check is incomplete, because the recording is missing the causes of 2 events',
+      'the check is incomplete, because the recording is missing what happened just before 2 of its events',
     ]);
   });
 
@@ -140,20 +140,20 @@ describe('a lenient replay', () => {
     const replay = replayScenario(commands, createMachine, true);
     const answers = replay.ok ? replay.blocks.map(({ actualLines }) => actualLines[0]) : [];
     expect(answers.at(-2)).toMatch(/^\(passed over: no message matches "p0->a2 accept"/);
-    expect(answers.at(-1)).toBe('a2 receives prepare 1.p0 from p0');
+    expect(answers.at(-1)).toBe('a2 receives from p0: prepare 1.p0');
   });
 });
 
 describe('commands for messages and timers', () => {
   test('deliver takes the first message that matches, or the n-th', () => {
-    expect(lastSaid(...prepared, 'deliver p0->a3 prepare 1.p0')[0]).toBe('a3 receives prepare 1.p0 from p0');
+    expect(lastSaid(...prepared, 'deliver p0->a3 prepare 1.p0')[0]).toBe('a3 receives from p0: prepare 1.p0');
     const twice = lastSaid(
       'inject p0->a2 query',
       'inject p0->a2 prepare 1.p0',
       'inject p0->a2 prepare 2.p0',
       'deliver p0->a2 prepare [2]',
     );
-    expect(twice[0]).toBe('a2 receives prepare 2.p0 from p0');
+    expect(twice[0]).toBe('a2 receives from p0: prepare 2.p0');
   });
 
   test('the type accept does not match an accepted message', () => {
@@ -163,18 +163,18 @@ describe('commands for messages and timers', () => {
   test('deliver all takes what is in flight now, by type, sender and receiver', () => {
     const said = lastSaid(...prepared, 'inject p1->a3 prepare 1.p1', 'deliver all prepare to=a3');
     expect(said.filter((line) => line.includes('receives'))).toEqual([
-      'a3 receives prepare 1.p0 from p0',
-      'a3 receives prepare 1.p1 from p1',
+      'a3 receives from p0: prepare 1.p0',
+      'a3 receives from p1: prepare 1.p1',
     ]);
     expect(lastSaid(...prepared, 'inject p1->a3 prepare 1.p1', 'deliver all from=p1')[0]).toMatch(
-      /^a3 receives prepare 1\.p1/,
+      /^a3 receives from p1: prepare 1\.p1/,
     );
   });
 
   test('deliver everything continues until nothing is in flight', () => {
     expect(lastSaid('propose c6 value=x to=p0', 'deliver everything', 'in-flight')).toEqual(['(nothing)']);
     const said = lastSaid('propose c6 value=x to=p0', 'deliver everything');
-    expect(said).toContain('c6 receives decision 1.p0 = x from l5');
+    expect(said).toContain('c6 receives from l5: decision 1.p0 = x');
   });
 
   test('drop and duplicate act on messages in flight', () => {
@@ -184,12 +184,12 @@ describe('commands for messages and timers', () => {
   });
 
   test('a value may contain an equals sign', () => {
-    expect(lastSaid('propose c6 value=set x=5 y=6 to=p0')[0]).toBe('c6 is asked to propose set x=5 y=6 at p0');
+    expect(lastSaid('propose c6 value=set x=5 y=6 to=p0')[0]).toBe('c6 is asked to propose set x=5 y=6 via p0');
   });
 
   test('the timer command fires a timer that is set, and fails for one that is not', () => {
     const said = lastSaid(...prepared, 'timer p0 phase-resend 1.p0');
-    expect(said[0]).toMatch(/^p0 handles timer phase-resend 1\.p0/);
+    expect(said[0]).toMatch(/^p0 handles timer "phase-resend 1\.p0/);
     expect(failure('timer l5 learn-query', 'timer l5 learn-query [2]').reason).toContain(
       'l5 has no timer "learn-query [2]"',
     );
@@ -203,7 +203,7 @@ describe('commands for processes and disks', () => {
     expect(lastSaid(...held, 'crash a2', 'restart a2')).toEqual(['a2 starts with an empty disk']);
     expect(lastSaid(...held, 'crash a2 written', 'restart a2')).toEqual(['a2 starts with promised 1.p0']);
     expect(lastSaid(...held, 'sync a2')).toEqual([
-      'a2 receives prepare 1.p0 from p0',
+      'a2 receives from p0: prepare 1.p0',
       '  persists promised 1.p0',
       '  a2 -> p0 promise 1.p0',
     ]);
@@ -215,12 +215,12 @@ describe('commands for processes and disks', () => {
   test('a paused node reads its socket when it is resumed', () => {
     const paused = ['pause a2', 'inject p0->a2 prepare 1.p0', 'deliver p0->a2 prepare'];
     expect(lastSaid(...paused)).toEqual(['p0 -> a2 prepare 1.p0 waits']);
-    expect(lastSaid(...paused, 'resume a2')[0]).toBe('a2 receives prepare 1.p0 from p0');
+    expect(lastSaid(...paused, 'resume a2')[0]).toBe('a2 receives from p0: prepare 1.p0');
   });
 
   test('a message to a crashed node is not received', () => {
     expect(lastSaid('inject p0->a2 prepare 1.p0', 'crash a2', 'deliver p0->a2 prepare')).toEqual([
-      'p0 -> a2 prepare 1.p0 finds nobody',
+      'lost, because the receiver is down: p0 -> a2 prepare 1.p0',
     ]);
   });
 
@@ -303,7 +303,7 @@ describe('an invalid command fails with its line number', () => {
       '"observers=5" is not valid; expected proposers=N, ' +
         'acceptors=N, learners=N or clients=N. For a replicated log, write "cluster replicas=3". ' +
         'For an atomic broadcast, write "cluster broadcast". ' +
-        'docs/scenarios.md explains the other options: friends=, quorum=, storage=, late=, quirk= and crash=',
+        'The other options (friends, quorum, storage, late, quirk, crash) are explained in docs/scenarios.md',
     ],
     [
       'cluster friends=5',

@@ -13,7 +13,7 @@ propose c3 value=x
 c3 is asked to propose x
   submits x to p0
   c3 -> p0 request x
-  sets request-retry to 300-450 ms
+  sets timer "request-retry" to fire in 300-450 ms
 `;
 
 function differencesOf(text: string): readonly AnswerDifference[] {
@@ -53,9 +53,12 @@ describe('a scenario', () => {
   });
 
   test('that lacks its last line differs at its end', () => {
-    const difference = changed(right.replace('  sets request-retry to 300-450 ms\n', ''));
+    const difference = changed(right.replace('  sets timer "request-retry" to fire in 300-450 ms\n', ''));
     expect(difference?.line).toBe(10);
-    expect(difference?.lines.at(-1)).toEqual({ kind: 'new', text: '  sets request-retry to 300-450 ms' });
+    expect(difference?.lines.at(-1)).toEqual({
+      kind: 'new',
+      text: '  sets timer "request-retry" to fire in 300-450 ms',
+    });
   });
 
   test('with a line too many differs in that line', () => {

@@ -48,8 +48,7 @@ describe('lead', () => {
       'r2 sees no need for a new leader: it believes that the current leader is alive',
     );
     expect(failure('crash r1', 'lead r0 with r1')).toBe(
-      'r0 could not start phase 1. It first asked the other replicas whether the leader is gone (a pre-vote), ' +
-        'and too few answered yes',
+      'r0 could not start phase 1. Too few replicas agreed that the leader is gone (pre-vote)',
     );
     expect(failure('lead r3 with r1,r2')).toBe(
       'r3 did not start an election; choose a running member that is not already a leader or candidate',
@@ -81,15 +80,15 @@ test('campaign stops once the candidate has sent its prepare messages', () => {
 test('quietly runs the whole command, but prints only its main events', () => {
   const asked = ['drop all', 'lead r0', 'propose c4 value=put a 1'];
   expect(lastSaid(...asked, 'quietly deliver everything')).toEqual([
-    'r0 proposes 1.r0 = put a 1 in slot 0, its own value',
-    'r0 has votes from a quorum in ballot 1.r0, so slot 0 is decided: put a 1',
+    'r0 proposes "put a 1" for slot 0 in ballot 1.r0',
+    'r0 has votes from a quorum in ballot 1.r0, so slot 0 is decided: "put a 1"',
     'r0 applies slot 0, history 3e00d7ba',
     'c4 gets ok',
   ]);
   expect(lastSaid(...asked, 'quietly deliver everything', 'in-flight')).toEqual(['(nothing)']);
   expect(lastSaid('drop all', 'quietly timer r1 catch-up')).toEqual(['(nothing)']);
   expect(lastSaid(...asked, 'quietly deliver everything', 'timer r0 heartbeat')[0]).toBe(
-    'r0 handles timer heartbeat 1.r0',
+    'r0 handles timer "heartbeat 1.r0"',
   );
 });
 

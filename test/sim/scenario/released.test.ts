@@ -10,6 +10,7 @@ import { nodeId } from '../../../src/paxos/ballot.js';
 import { createMachine } from '../../../src/paxos/machine.js';
 import { comparableAnswerLine } from '../../../src/sim/scenario/released-wording.js';
 import { answerDifferenceOf, replayScenario } from '../../../src/sim/scenario/replay.js';
+import { withCurrentMessageName } from '../../../src/sim/scenario/selection.js';
 
 function differences(...lines: readonly string[]) {
   const replay = replayScenario(lines.join('\n'), createMachine);
@@ -242,4 +243,48 @@ test.each([
   const cluster = { protocol: 'log', nodesByName: new Map() } as const;
   expect(comparableAnswerLine(`c1 gets not understood: ${released}`, 'deliver', cluster)).toBe(current);
   expect(comparableAnswerLine(current, 'deliver', cluster)).toBe(current);
+});
+
+test.each([
+  ['a2 receives prepare 1.0 from p0', 'a2 receives from p0: prepare 1.0'],
+  ['p0 -> a2 prepare 1.0 is lost', 'lost: p0 -> a2 prepare 1.0'],
+  ['p0 -> a2 prepare 1.0 is in flight twice', 'duplicated: p0 -> a2 prepare 1.0'],
+  ['p0 -> a2 prepare 1.0 finds nobody', 'lost, because the receiver is down: p0 -> a2 prepare 1.0'],
+  ['  sets request-retry to 300-450 ms', '  sets timer "request-retry" to fire in 300-450 ms'],
+  ['r0 handles timer heartbeat 1.0', 'r0 handles timer "heartbeat 1.0"'],
+  ['c3 is asked to propose put a 1 at r0', 'c3 is asked to propose "put a 1" via r0'],
+  ['  proposes 1.0 = x, its own value', '  proposes its own value x in ballot 1.0'],
+  ['  proposes 2.1 = x, adopted from 1.0', '  proposes x in ballot 2.1, adopted from ballot 1.0'],
+  ['r0 proposes 1.0 = put a 1 in slot 0, its own value', 'r0 proposes "put a 1" for slot 0 in ballot 1.0'],
+  [
+    'r1 proposes 2.1 = put a 1 in slot 0, adopted from 1.0',
+    'r1 proposes "put a 1" for slot 0 in ballot 2.1, adopted from ballot 1.0',
+  ],
+  [
+    'r0 counts a quorum for 1.0 = put a 1 in slot 0',
+    'r0 has votes from a quorum in ballot 1.0, so slot 0 is decided: "put a 1"',
+  ],
+  [
+    'r0 knows that configuration 0 starts at slot 0 and has the members r0, r1',
+    'r0 knows that from slot 0 on, the members are r0, r1 (configuration 0)',
+  ],
+  ['p1 a1 are up and know nobody', 'p1 a1 are up and have not heard of each other yet'],
+])('a line in its released form matches the current one, unless a number differs: %s', (released, current) => {
+  const cluster = { protocol: 'log', nodesByName: new Map() } as const;
+  const comparable = (line: string): string => comparableAnswerLine(line, 'deliver', cluster);
+  expect(comparable(current)).toBe(comparable(released));
+  expect(comparable(current.replace(/\d(?=\D*$)/, '9'))).not.toBe(comparable(released));
+});
+
+test.each([
+  ['rejected 1.r0 for 2.r1', 'rejected 1.r0 promised 2.r1'],
+  ['redirect unknown', 'redirect leader unknown'],
+  ['redirect nobody that I know', 'redirect leader unknown'],
+  ['redirect nobody', 'redirect leader unknown'],
+  ['pre-vote a leader?', 'pre-vote is there a leader?'],
+  ['bootstrap-probe any members?', 'bootstrap-probe is there a cluster?'],
+  ['bootstrap-empty knows no members', 'bootstrap-empty knows of no cluster'],
+])('a command may select a message in its released wording: %s', (released, current) => {
+  expect(withCurrentMessageName(released, 'log')).toBe(current);
+  expect(withCurrentMessageName(current, 'log')).toBe(current);
 });

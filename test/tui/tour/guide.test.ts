@@ -69,7 +69,7 @@ test('the header labels a violation, so that it does not read as the current ste
     return headerSentence(opened, { ...facts, verdict, viewedEvent }).text;
   };
   expect(sentenceAt(45)).toMatch(/^First violation: a2 promises ballot 1\.p0/);
-  expect(sentenceAt(replay.trace.length)).toMatch(/^Worst violation: two values are decided/);
+  expect(sentenceAt(replay.trace.length)).toMatch(/^Worst violation: two different values, x and y, are decided/);
 });
 
 test('Esc keeps the diagram of a lecture open, and says how to leave', () => {

@@ -192,7 +192,7 @@ describe('a challenge', () => {
       ]);
       const { playedCommands, verdict } = playground.state();
       // The user sees only messages and disk writes. The explanations and the verdict give no hint.
-      expect(playedCommands.at(-1)?.explanation[0]).toBe('Ben receives prepare 1.Cal from Cal');
+      expect(playedCommands.at(-1)?.explanation[0]).toBe('Ben receives from Cal: prepare 1.Cal');
       expect({ pages: JSON.stringify(playedCommands), verdict }).toEqual({
         pages: expect.not.stringMatching(/quirk|does not write|hides/),
         verdict: { state: 'withheld', property: '', text: '' },

@@ -147,7 +147,7 @@ describe('the diagram at level info', () => {
     const rows = rowsOf(records, false).filter((row) => isShownAtLevel(row, 'info'));
     const hidden = rowsOf(records, false).filter((row) => !isShownAtLevel(row, 'info'));
     expect(hidden.flatMap(({ messages }) => messages).every(({ message }) => isRoutineMessage(message))).toBe(true);
-    const isStart = ({ text }: { readonly text: string }): boolean => text.startsWith('knows all roles');
+    const isStart = ({ text }: { readonly text: string }): boolean => text.startsWith('knows the role of each node');
     expect(rows.filter(({ lines }) => lines.some((line) => line.level === 'info' && isStart(line)))).toHaveLength(1);
     const heard = hidden.find(({ lines }) => lines.some(isStart)) ?? expect.fail('nobody hears it');
     expect(heard.nodes.length).toBeGreaterThan(5);

@@ -30,10 +30,13 @@ const told = lines.filter(({ level }) => level !== 'debug').map(({ label, text }
 test('the log shows the steps of the leader election in order', () => {
   const steps = [
     /^p\d asks which acceptors are running, and whether they are in contact with a leader$/,
-    /^p\d sets up the cluster: asks a1, a2, a3 to store the list of acceptors$/,
-    /^p\d prepares ballot \d+\.p\d \(phase 1\): asks for promises that cover slot 0 and all later slots$/,
-    /^a\d promises \d+\.p\d to p\d, and reports that it has accepted no value in slot 0 or later$/,
-    /^p\d leads with ballot \d+\.p\d: a\d(, a\d)? and a\d promised that ballot for slot 0 and all later slots, so new values need only phase 2$/,
+    /^p\d sets up the cluster, and asks a1, a2 and a3 to save the list of members$/,
+    /^p\d prepares ballot \d+\.p\d \(phase 1\): it asks for promises that cover slot 0 and all later slots$/,
+    /^a\d promises ballot \d+\.p\d, and reports no votes$/,
+    new RegExp(
+      String.raw`^p\d leads with ballot \d+\.p\d, now that it has promises from a\d(, a\d)? and a\d\. ` +
+        'From slot 0 on, it can skip phase 1$',
+    ),
   ];
   const places = steps.map((step) => told.findIndex((line) => step.test(line)));
   expect(places).not.toContain(-1);
@@ -47,7 +50,7 @@ test('each slot is logged as decided once, with the voters', () => {
   );
   expect(slots.length).toBeGreaterThan(5);
   expect(new Set(slots).size).toBe(slots.length);
-  expect(decided.some((line) => / got votes from a\d, a\d/.test(line))).toBe(true);
+  expect(decided.some((line) => / The votes in .* came from a\d(, a\d)? and a\d/.test(line))).toBe(true);
 });
 
 describe('learners', () => {
@@ -62,7 +65,7 @@ describe('learners', () => {
   });
 
   test('that restart are logged as printing all values again', () => {
-    expect(told).toContain('l1 restarts (its 2nd start) and prints all values again from the beginning');
+    expect(told).toContain('l1 restarts and prints all values again from the beginning');
   });
 });
 

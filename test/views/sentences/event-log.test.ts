@@ -47,14 +47,15 @@ test('a decision is logged in the terms of the Paxos paper', () => {
   expect(logOf(TraceScript.decided().records)).toEqual([
     'script: A trace written by hand',
     'c6 submits x to p0',
-    'p0 prepares ballot 1.p0: asks a2, a3, a4 for promises',
-    'a2 promises 1.p0 to p0; had accepted nothing',
-    'a3 promises 1.p0 to p0; had accepted nothing',
-    'p0 has a quorum of promises for 1.p0 (a2, a3): no promise reports a value, so it proposes its own value, x',
+    'p0 prepares ballot 1.p0: it asks a2, a3 and a4 for promises',
+    'a2 promises ballot 1.p0, and reports no earlier vote',
+    'a3 promises ballot 1.p0, and reports no earlier vote',
+    'p0 has a quorum of promises for ballot 1.p0 (from a2 and a3). ' +
+      'No promise reports a vote, so p0 proposes its own value, x',
     'a2 accepts x in ballot 1.p0',
     'a3 accepts x in ballot 1.p0',
-    'p0 sees that x is chosen in ballot 1.p0: accepted by a2, a3',
-    'l5 learns that x is decided in ballot 1.p0: accepted by a2, a3',
+    'p0 sees that x is chosen: a2 and a3 accepted it in ballot 1.p0',
+    'l5 learns that x is decided: a2 and a3 accepted it in ballot 1.p0',
     'c6 learns the decision: x',
   ]);
 });
@@ -72,13 +73,13 @@ test('a duel is logged in the terms of the Paxos paper', () => {
   script.proposes(promised, '2.1', 'x', '1.0');
   expect(logOf(script.records).slice(length)).toEqual([
     'c6 submits y to p1',
-    'p1 prepares ballot 2.p1: asks a2, a3, a4 for promises',
-    'a3 promises 2.p1 to p1; had accepted x in ballot 1.p0',
-    'a3 rejects prepare 1.p0 from p0: it has promised the higher ballot 2.p1',
-    'p0 sees that its ballot 1.p0 is pre-empted by 2.p1, a higher ballot; ' +
-      'it will wait, then try again with a new ballot',
-    'a4 promises 2.p1 to p1; had accepted nothing',
-    'p1 has a quorum of promises for 2.p1 (a3, a4): must propose x, because a3 accepted it in ballot 1.p0',
+    'p1 prepares ballot 2.p1: it asks a2, a3 and a4 for promises',
+    'a3 promises ballot 2.p1, and reports its vote for x in ballot 1.p0',
+    'a3 rejects the prepare message for ballot 1.p0, having promised the higher ballot 2.p1',
+    'p0 sees that its ballot 1.p0 is pre-empted by the higher ballot 2.p1. It will wait, and then try a new ballot',
+    'a4 promises ballot 2.p1, and reports no earlier vote',
+    'p1 has a quorum of promises for ballot 2.p1 (from a3 and a4). ' +
+      'a3 reports a vote for x in ballot 1.p0, so p1 must propose x',
   ]);
 });
 
@@ -99,19 +100,19 @@ describe('the election', () => {
       send([p0], { type: 'role', election: 1, leader: l5, roles }),
     );
     expect(logOf(script.records, 'debug').slice(1)).toEqual([
-      'l5 nominates itself in the startup election, and sends this nomination ("token") to p0',
+      'l5 enters the startup election, and sends its election token to p0',
       'p0 sends token-ack 5 of election 1 to l5',
-      'p0 passes the nomination of l5 on to p1; the node with the highest id wins the startup election',
-      'p0 nominates itself in the startup election, and sends this nomination ("token") to p1',
-      "p1 does not forward the nomination of p0, since the highest id wins the startup election and p1's id is higher",
+      "p0 forwards l5's election token to p1",
+      'p0 enters the startup election, and sends its election token to p1',
+      "p1 does not forward p0's election token, because p1 has a higher id, and the highest id wins",
       'p1 sends token-ack 0 of election 1 to p0',
-      'p1 wins election 1: it has the highest id of all reachable nodes',
-      'p1 gives p0 their roles',
+      'p1 wins startup election 1, because it has the highest id of all reachable nodes',
+      'p1 assigns roles to p0',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
-      'p0 passes the nomination of l5 on to p1; the node with the highest id wins the startup election',
-      'p1 wins election 1: it has the highest id of all reachable nodes',
-      'p1 gives p0 their roles',
+      "p0 forwards l5's election token to p1",
+      'p1 wins startup election 1, because it has the highest id of all reachable nodes',
+      'p1 assigns roles to p0',
     ]);
   });
 
@@ -121,8 +122,8 @@ describe('the election', () => {
     const said = script.acts(l5, { type: 'started', election: 1, leader: l5 }, send([p0, c6], start));
     script.hears(c6, said, { type: 'started', election: 1, leader: l5 });
     script.acts(l5, send([p0], start));
-    const sentence = 'knows all roles: proposers p0 p1, acceptors a2 a3 a4, learner l5';
-    expect(logOf(script.records).slice(1)).toEqual([`l5 ${sentence}`, 'l5 announces START to p0, c6']);
+    const sentence = 'knows the role of each node: proposers p0 and p1; acceptors a2, a3 and a4; learner l5';
+    expect(logOf(script.records).slice(1)).toEqual([`l5 ${sentence}`, 'l5 tells p0 and c6 to start Paxos']);
     expect(logOf(script.records, 'debug')).toContain(`c6 ${sentence}`);
   });
 
@@ -153,7 +154,7 @@ describe('resends and routine messages are logged only at level debug', () => {
   });
 
   test.each([
-    ['promises 1.p0 to a2; had accepted nothing', 'repeats promise 1.p0 to a2', promise('1.0', null)],
+    ['promises ballot 1.p0, and reports no earlier vote', 'repeats promise 1.p0 to a2', promise('1.0', null)],
     ['accepts x in ballot 1.p0', 'repeats accepted 1.p0 = x to a2', accepted('1.0', 'x')],
   ] as const)('the first reply is logged at info, even if it was not persisted: %s', (first, again, message) => {
     const script = new TraceScript();
@@ -179,35 +180,34 @@ describe('restarts and exits', () => {
     const script = TraceScript.decided();
     script.restarts(a2, [{ type: 'round', decree, round: 3 }, onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
     expect(lastOf(script)).toBe(
-      'a2 restarts (its 2nd start); its disk held its last round number (3), ' +
-        'its promise for ballot 1.p0 and its vote for x in ballot 1.p0',
+      'a2 restarts, and finds its last round number (3), ' +
+        'its promise for ballot 1.p0 and its vote for x in ballot 1.p0 on its disk',
     );
     script.restarts(a3, []);
-    expect(lastOf(script)).toBe('a3 restarts (its 2nd start); its disk held nothing yet');
+    expect(lastOf(script)).toBe('a3 restarts, and finds nothing on its disk');
     script.restarts(a4, [], false);
     expect(lastOf(script, 'warning')).toBe(
-      'a4 restarts (its 2nd start) without its disk: it might break a promise or reuse a ballot, ' +
-        'so it no longer votes or proposes',
+      'a4 restarts without its disk. It has forgotten its promises and ballots, ' + 'so it no longer votes or proposes',
     );
     script.restarts(c6, [], false);
-    expect(lastOf(script, 'info')).toBe('c6 restarts (its 2nd start) without its disk');
+    expect(lastOf(script, 'info')).toBe('c6 restarts without its disk');
   });
 
   test.each([
     ['info', 'has ended (SIGKILL)', {}],
     [
       'warning',
-      'crashed as planned while handling a message, before writing to disk',
+      'crashed as planned, while handling a message, before writing to disk',
       { crashPoint: 'before-persist' },
     ],
     [
       'warning',
-      'crashed as planned while handling the prepare message, before writing to disk',
+      'crashed as planned, while handling the prepare message, before writing to disk',
       { crashPoint: 'before-persist of slot-prepare number 1' },
     ],
     [
       'warning',
-      'crashed as planned just before sending the promise message',
+      'crashed as planned, just before sending the promise message',
       { crashPoint: 'planned crash: before-send of promise 2' },
     ],
     ['warning', 'crashed as planned at one of its crash points', { crashPoint: 'one of its crash points' }],
@@ -227,8 +227,7 @@ describe('users, faults and refusals', () => {
   test.each([
     ['the network loses 20 % of all messages', [{ ...noFault, lossRatio: 0.2 }]],
     [
-      'the network loses 0.5 % of all prepare and accept messages from p0 to a2 ' +
-        'and delays them by 10 to 20 ms at full pace',
+      'the network loses 0.5 % of all prepare and accept messages from p0 to a2 ' + 'and delays them by 10 to 20 ms',
       [
         {
           ...noFault,
@@ -242,17 +241,16 @@ describe('users, faults and refusals', () => {
       ],
     ],
     [
-      'the network duplicates 100 % of all messages to a3; it also delays all accept messages by 150 ms at full pace',
+      'the network duplicates 100 % of all messages to a3. It also delays all accept messages by 150 ms',
       [
         { ...noFault, to: a3, duplicateRatio: 1 },
         { ...noFault, types: ['accept'], delayMinMs: 150, delayMaxMs: 150 },
       ],
     ],
     [
-      'the network delivers 10 % of all messages out of order; it also loses accept messages in bursts (each message ' +
-        'has a 5 % chance to start a burst; a burst drops about 4 messages in a row); ' +
-        'it also holds back all prepare messages to a3 until you ' +
-        'release them',
+      'the network delivers 10 % of all messages out of order. It also loses accept messages in bursts. ' +
+        'Each message has a 5 % chance to start a burst, and a burst drops about 4 messages in a row. ' +
+        'It also holds back all prepare messages to a3 until you release them',
       [
         { ...noFault, reorderRatio: 0.1 },
         { ...noFault, types: ['accept'], burst: { enterRatio: 0.05, leaveRatio: 0.25, lossRatio: 1 } },
@@ -293,7 +291,7 @@ describe('users, faults and refusals', () => {
       'c6 gets no answer from p0, so it asks p1 instead',
       'c6 ignores a message from l5: this node has already decided x, but the sender announces a different decision',
       'decree 1 begins: the nodes run Paxos to agree on one more value',
-      'the pace is slow',
+      'the pace (speed) of the run is set to "slow"',
       'look here',
       'the run is over: stopped by the user',
     ]);

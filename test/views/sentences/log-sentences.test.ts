@@ -41,7 +41,7 @@ describe('routine messages', () => {
     const beat = { type: 'heartbeat', ballot: b('1.0'), nonce: 1, decided: slotOf(0) } as const;
     expect(added((script) => script.acts(r0, send([r1, r2], beat)))).toEqual([]);
     expect(added((script) => script.acts(r0, send([r1, r2], beat)), ['debug'])).toEqual([
-      'r0 sends heartbeat 1.r0 decided below 0 to r1, r2',
+      'r0 sends heartbeat 1.r0 decided below 0 to r1 and r2',
     ]);
   });
 
@@ -51,8 +51,8 @@ describe('routine messages', () => {
       for (const from of [5, 5, 5, 8]) script.acts(r2, ask(from));
     });
     expect(lines).toEqual([
-      'r2 asks r0 for the decisions from slot 5 on',
-      'r2 asks r0 for the decisions from slot 8 on',
+      'r2 asks r0 for missed decisions, starting at slot 5',
+      'r2 asks r0 for missed decisions, starting at slot 8',
     ]);
   });
 });
@@ -70,7 +70,7 @@ test('slots that are decided in one step share a line, with the voters of all', 
     script.hears(r0, sent, ...decides);
   });
   expect(lines).toContain(
-    'r0 learns that slots 0-2 are decided: put k0 v | put k1 v | ...; ballot 1.r0 got votes from r2',
+    'r0 learns that slots 0-2 are decided: "put k0 v" | "put k1 v" | and 1 more. The votes in ballot 1.r0 came from r2',
   );
   expect(lines.at(-1)).toMatch(/^r0 cannot execute slots 0-2 yet/);
 });
@@ -85,9 +85,9 @@ describe('a read', () => {
       script.acts(r0, { type: 'read-served', session: 77, sequence: 10, index: slotOf(3) });
     });
     expect(lines).toEqual([
-      "r0 delays c4's read (get x) until a quorum confirms that r0 still leads",
-      'r0 answers a read with the data as of slot 2; a quorum has confirmed that r0 still leads, ' +
-        'so this data is up to date',
+      `r0 delays c4's read "get x" until a quorum confirms that r0 still leads`,
+      'r0 answers a read from its data as of slot 2. The answer is up to date, ' +
+        'because a quorum has confirmed that r0 still leads',
     ]);
   });
 
@@ -98,7 +98,7 @@ describe('a read', () => {
       'preset' in record ? { ...record, preset: { ...record.preset, quirks: ['reads-unconfirmed'] } } : record,
     );
     expect(linesOf(records as TraceRecord[]).at(-1)).toBe(
-      "r0 handles c4's read (get x) without waiting for a quorum to confirm that r0 still leads",
+      `r0 handles c4's read "get x" without waiting for a quorum to confirm that r0 still leads`,
     );
   });
 
@@ -128,16 +128,16 @@ describe('a replica that restarts', () => {
       ]);
     });
     expect(lines).toEqual([
-      'r1 restarts (its 2nd start); its disk held its promise for ballot 1.r0, ' +
-        'its votes up to slot 5 and decisions up to slot 4',
+      'r1 restarts, and finds its promise for ballot 1.r0, ' +
+        'its votes up to slot 5 and decisions up to slot 4 on its disk',
     ]);
   });
 
   test('with a different disk is logged as unable to vote', () => {
     const lines = added((script) => script.restarts(r1, [], false), ['warning']);
     expect(lines).toEqual([
-      'r1 restarts (its 2nd start) without its original disk: it may have forgotten promises, ' +
-        'so it cannot vote. To make the replica a new member, remove it from the cluster and add it again',
+      'r1 restarts without its original disk. It may have forgotten promises, ' +
+        'so it cannot vote. To let it vote again, remove it from the cluster and add it back',
     ]);
   });
 });
@@ -149,7 +149,7 @@ test('a join reply is worded differently for a joining node and for initial memb
     script.acts(r0, send([r3], welcome));
   });
   expect(lines).toEqual([
-    'r0 tells r1, r2 which replicas are members of the cluster',
+    'r0 tells r1 and r2 which replicas are members of the cluster',
     'r0 lets r3 copy the log, but r3 cannot vote until you add it with "members add"',
   ]);
 });
@@ -169,9 +169,7 @@ test('at trace level decisions a new leader is logged at info, and applied slots
     ],
   };
   const records = [...script.records, facts];
-  expect(linesOf(records).at(-1)).toBe(
-    'r1 leads with ballot 2.r1: r1 and r2 promised that ballot for slot 4 and all later slots',
-  );
+  expect(linesOf(records).at(-1)).toBe('r1 leads with ballot 2.r1, now that it has promises from r1 and r2');
   expect(linesOf(records, ['debug']).at(-1)).toBe('r1 executes slots 4-5');
 });
 

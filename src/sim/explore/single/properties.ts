@@ -278,8 +278,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);
-      const risk = 'another value may have been chosen in a lower ballot, or may still be chosen there';
-      const text = `${labelOf(configuration, node)} proposes ${what}. This proposal is not safe, because ${risk}`;
+      const risk = 'a lower ballot may choose (or may have chosen) a different value';
+      const text = `${labelOf(configuration, node)} proposes ${what}. That is unsafe: ${risk}`;
       return { property: 'safe-at', text };
     }
   }
