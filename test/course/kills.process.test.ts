@@ -43,7 +43,7 @@ const startAll = (
 /** Returns the proposer that became leader last, according to the proposers' logs. */
 async function leaderOf(proposers: readonly Started[]): Promise<Started> {
   const roundOf = ({ stderr }: Started): number =>
-    Math.max(-1, ...[...stderr().matchAll(/ leads with ballot (\d+)\.\w+: /g)].map(([, round]) => Number(round)));
+    Math.max(-1, ...[...stderr().matchAll(/ leads with ballot (\d+)\./g)].map(([, round]) => Number(round)));
   const leading = (): Started | undefined =>
     [...proposers].sort((a, b) => roundOf(b) - roundOf(a)).find((each) => roundOf(each) >= 0);
   await until(
