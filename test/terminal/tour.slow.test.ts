@@ -20,7 +20,7 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
   'no-op': [/r1 +(?:member|leader)/, '4', /^ +0 .*no-op/m, 'g'],
   'new-leader': [/L r0 /, 'X'],
   'new-seat': [/L r0 /, 'jjX', /x r2 /, 'R', /wiped\?/, 'y', /r2 .* up/, ':members remove r2 add r2\r'],
-  'one-order': [/200 of 200 values learned/, 'p', /Submit:/, 'hello\r'],
+  'one-order': [/200 of 200 (?:values )?learned/, 'p', /Submit:/, 'hello\r'],
 };
 
 let terminal: Terminal;
