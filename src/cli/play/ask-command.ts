@@ -7,7 +7,7 @@ import { exitWithUsageError } from '../basics/say.js';
 
 const helpText = `
 Each question comes with an answer and an example run. The run shows one or more
-rules of Paxos at work. To see what goes wrong without such a rule, add
+rules of Paxos at work. To see what goes wrong when a rule is broken, add
 --without-rule.
 
 Examples:

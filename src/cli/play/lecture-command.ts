@@ -31,9 +31,9 @@ A lecture file looks like this:
   until 1.p1
   Another proposer has a higher ballot.
 
-The first line is the title. After "run", name what to simulate: a preset (here
-"duel"), a scenario or a broken version of Paxos. To change a setting of the
-preset, add a line such as "seed: 3" directly below the "run" line.
+The first line is the title. The "run" line says what to simulate: a preset
+(here "duel"), a scenario or a broken version of Paxos. To change a setting of
+the preset, add a line such as "seed: 3" directly below the "run" line.
 
 A line that starts with "until" pauses the run. Below that line, write the text
 that your students should read during the pause. You can pause at:

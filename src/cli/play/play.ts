@@ -33,7 +33,7 @@ export async function playByHand(
 ): Promise<number> {
   const given = givenOptionNames(options);
   if (name !== null && given !== '') {
-    return exitWithUsageError(printable(`the scenario "${name}" defines its own nodes, so leave out ${given}`));
+    return exitWithUsageError(printable(`cannot use ${given} with a scenario: "${name}" defines its own nodes`));
   }
   const hasTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env.TERM !== 'dumb';
   const prints = options.print === true || !hasTerminal;

@@ -74,8 +74,7 @@ async function playLecture(text: string, file: string, installation: Installatio
       continue;
     }
     const [, moment] = /^until +(.+)$/.exec(first) ?? [];
-    if (moment === undefined)
-      return refuse(`expected "run" and a preset name, or "until" and a moment such as 2.0s, found "${first}"`);
+    if (moment === undefined) return refuse(`expected a line such as "run duel" or "until 2.0s", found "${first}"`);
     if (records === null) return refuse('this "until" line needs a "run" line above it, such as "run duel"');
     const last = steps.at(-1);
     const event = findMoment(records, moment, last?.records === records ? last.event : 0);

@@ -127,8 +127,8 @@ export async function openQuestion(
     return {
       ok: false,
       reason:
-        `the answer to question ${number} relies on only ${formatQuantity(rules.length, 'rule')} of Paxos, ` +
-        `so there is no rule ${withoutRule} to break. Use a lower number after --without-rule`,
+        `--without-rule ${withoutRule} is too high: ` +
+        `question ${number} has only ${formatQuantity(rules.length, 'rule')} to break`,
     };
   const galleryText = await readFile(path.join(installation.galleryFolder, `${rule.bug}.txt`), 'utf8');
   const scenario =

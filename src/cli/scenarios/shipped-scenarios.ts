@@ -120,7 +120,7 @@ export async function readScenarioText(file: string): Promise<ScenarioTextResult
     if (decoded === null) return { ok: false, isAbsent: false, reason: 'expected a text file, found binary data' };
     const guessed = decoded.windows1252Lines.find((line) => !line.startsWith('#'));
     if (guessed === undefined) return { ok: true, text: decoded.text };
-    const reason = `the line ${quote(guessed.trim())} is not valid UTF-8; save the file with the encoding UTF-8`;
+    const reason = `the line ${quote(guessed.trim())} is not valid UTF-8; save the file as UTF-8`;
     return { ok: false, isAbsent: false, reason };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

@@ -45,8 +45,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'accept-keeps-promise': describeBug(
     'accept-respects-promise',
-    'Bug: an acceptor that has voted in one ballot still accepts lower ballots. So an older proposal can overwrite ' +
-      'its vote.',
+    'Bug: after an acceptor votes in a ballot, it may still accept a lower ballot. So an older proposal can ' +
+      'overwrite its vote.',
     'The database ScyllaDB had this bug in its Paxos-based transactions. A node could accept a lower ballot after ' +
       'accepting a higher one (issue 6139, 2020).',
   ),
@@ -62,8 +62,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'reports-promised-ballot': describeBug(
     'safe-at',
-    'Bug: an acceptor reports its vote with the wrong ballot: the ballot that it promised, not the one that it ' +
-      'voted in. So an old vote can look like the newest.',
+    'Bug: when an acceptor reports an earlier vote, it names the ballot of its promise instead of the ballot of ' +
+      'that vote. So an old vote can look like the newest.',
   ),
   'votes-while-refusing': describeBug(
     'accept-respects-promise',
@@ -77,8 +77,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'answers-before-sync': describeBug(
     'promise-monotone',
-    'Bug: a node first sends its promise or vote, and only then saves it to disk. After a crash in between, ' +
-      'the node has forgotten what it sent.',
+    'Bug: a node sends its promise or vote before saving it to disk. If the node crashes between the two steps, ' +
+      'it forgets what it sent.',
   ),
   'wiped-disk-votes': describeBug(
     'promise-monotone',
@@ -127,8 +127,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'compares-node-first': describeBug(
     'safe-at',
-    'A proposer must take the accepted value with the highest ballot. Bug: it compares ballots by node id first, ' +
-      'not by round number. So it may take an old value instead of the newest.',
+    'A proposer must take the accepted value with the highest ballot. Bug: the proposer compares ballots by node ' +
+      'id first, instead of by round number first. So it may take an old value instead of the newest.',
   ),
   'takes-report-for-decision': describeBug(
     'chosen-means-quorum',
@@ -158,8 +158,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'recomputes-value': describeBug(
     'one-value-per-ballot',
-    'Bug: a proposer changes its proposed value when a late promise arrives. If the proposer then resends its ' +
-      'accept message, one ballot has two values.',
+    'Bug: a proposer changes its proposed value when a late promise arrives. If it then resends its accept ' +
+      'message, it proposes two different values in the same ballot.',
   ),
   'reuses-ballot': describeBug(
     'one-value-per-ballot',
@@ -189,8 +189,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'never-asks-itself': describeBug(
     'progress',
-    'A node is both learner and acceptor. Bug: it asks the other acceptors what they have accepted, but does ' +
-      'not count its own vote. So it may never learn the chosen value.',
+    'A node is both learner and acceptor. To learn the chosen value, it asks the other acceptors for their votes. ' +
+      'Bug: it does not count its own vote. So it may never see a quorum.',
   ),
 };
 
@@ -233,9 +233,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Bug: after a restart, a replica claims to have deleted a slot that the others still need. A new leader may ' +
-      'not propose in a deleted slot, and must ask for the decision instead. If the only replica that knows the ' +
-      'decision crashes, no answer ever comes.',
+    'Bug: a restarted replica wrongly reports that it has deleted a decided slot. So the new leader proposes ' +
+      'nothing for that slot, and waits to receive the decision. If the only replica that knows the decision ' +
+      'crashes, the leader waits forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
     'safe-at',
@@ -272,14 +272,14 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'An old leader proposed x for a slot, but y was chosen. The leader never sees y, because it catches up from a ' +
-      'snapshot. Bug: it keeps leading, and announces "the slot is decided" without naming the value. So a ' +
-      'follower that accepted x executes x instead of y.',
+    'An old leader proposed x for a slot, but y was chosen. The old leader then loads a snapshot, which shows ' +
+      'only that the slot is decided. Bug: it keeps leading, and announces "the slot is decided" without naming the ' +
+      'value. So a follower that accepted x executes x instead of y.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
-    'A replica is trying to become leader. Meanwhile a newer leader gets the value y chosen for a slot, and the ' +
-      'replica hears of this. Bug: the replica becomes leader anyway, and proposes x for that slot.',
+    'While a replica tries to become leader, it learns that y was chosen for a slot in a higher ballot. Bug: the ' +
+      'replica becomes leader anyway, and proposes x for that slot.',
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
@@ -326,8 +326,9 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A membership change must take effect only some slots later. Bug: the change applies at once. So a slot in ' +
-      'progress may be decided with the vote of a removed replica.',
+    'A membership change must take effect a fixed number of slots after it is decided. Bug: the change takes ' +
+      'effect in the very next slot. Voting on that slot may have begun already, so the vote of a removed replica ' +
+      'may count.',
   ),
   'founds-twice': describeLogBug(
     'membership',
@@ -335,8 +336,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'All members lose their disks and start a new log. A replica outside the cluster still has the old log. Bug: a ' +
-      'member copies old decisions from that replica into the new log.',
+    'All members of a cluster lose their disks and start a new log. A replica that is not a member still has the ' +
+      'old log. Bug: a member copies old decisions from that replica into the new log.',
   ),
 };
 
@@ -368,8 +369,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'Bug: a restarted acceptor forgets who the members are, and uses a wrong list. So it refuses every proposer ' +
-      'that has the correct list. If a quorum needs this acceptor, no leader can be elected.',
+      'Bug: after a restart, an acceptor may use a list of members that never took effect. So it rejects every ' +
+      'proposer that has the correct list. If no quorum can form without this acceptor, no leader can be elected.',
     known: null,
   },
   'heeds-unseated-proposers': {
@@ -382,9 +383,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Bug: acceptors report a slot as decided before they have saved the decision to disk. So the new leader ' +
-      'proposes nothing for that slot. Then the acceptors restart and forget the decision. No node is left that ' +
-      'can tell the learners.',
+      'Bug: acceptors tell a new leader that a slot is decided before they save the decision to disk. So the leader ' +
+      'proposes nothing for that slot. If the acceptors then restart, they forget the decision, and the learners ' +
+      'never receive it.',
     known: null,
   },
   'counts-twins-promises': {
@@ -397,22 +398,22 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'A restarted proposer has forgotten which ballots it used, so it asks the acceptors. Bug: the proposer ' +
-      'ignores the answer of a recently added acceptor. So it may use an old ballot again, for a different value.',
+      'After a restart, a proposer asks the acceptors which ballots it has already used. Bug: the proposer ignores ' +
+      'the answer of a recently added acceptor. So it may use an old ballot again, for a different value.',
     known: null,
   },
   'counts-votes-without-digest': {
     breaks: 'agreement',
     sentence:
-      'A vote contains a checksum that identifies its value. Bug: a learner ignores the checksum. So the learner may ' +
-      'count votes for one value as votes for another.',
+      'Each vote contains a checksum of the value that it is for. Bug: a learner ignores the checksum. So the ' +
+      'learner may count votes for one value as votes for another.',
     known: null,
   },
   'tells-each-value-once': {
     breaks: 'all-learned',
     sentence:
-      'A value that is submitted twice must be printed twice. One slot can hold a batch of several values. Bug: ' +
-      'if both copies are in the same batch, the learner prints only one.',
+      'If a value is submitted twice, a learner must print it twice. Bug: if both copies are decided together in ' +
+      'one slot, the learner prints only one.',
     known: null,
   },
 };

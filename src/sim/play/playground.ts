@@ -123,10 +123,7 @@ class PlaygroundSession implements Playground {
     );
     const opening = this.#script() === null ? '# Played by hand.\n' : '';
     const replay = replayScenario(`${opening}${blocks.join('\n\n')}\n`, this.options.createMachine);
-    if (!replay.ok)
-      throw new Error(
-        `cannot turn your steps into a scenario file, because one step fails when it is replayed: ${replay.reason}`,
-      );
+    if (!replay.ok) throw new Error(`cannot save your steps as a scenario. Replaying them failed: ${replay.reason}`);
     return replay.text;
   }
 

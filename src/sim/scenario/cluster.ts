@@ -176,7 +176,9 @@ function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): Par
   if (odd !== undefined) {
     return {
       ok: false,
-      reason: `"${odd}" in "friends=" is not valid; expected a letter, then up to 11 letters, digits, "-" or "_"`,
+      reason:
+        `the name "${odd}" in "friends=" is not valid. ` +
+        'Use up to 12 letters, digits, "-" or "_", and start with a letter',
     };
   }
   const twice = names.find((name, place) => names.findIndex((other) => isSameName(other, name)) < place);
@@ -189,7 +191,7 @@ function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): Par
     if (count > names.length)
       return {
         ok: false,
-        reason: `${seat}=${count} needs ${count} nodes, but "friends=" names only ${names.length}. Add more names`,
+        reason: `${seat}=${count} needs ${count} names, but "friends=" lists only ${names.length}`,
       };
   }
   const first = (seat: keyof RoleCounts): readonly NodeId[] =>

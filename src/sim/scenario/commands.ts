@@ -67,7 +67,7 @@ import { describeRecord, describeSend, formatPersist, formatTimer } from './word
 
 type CommandRefusals = { readonly [command in 'election' | 'propose' | 'submit' | 'open' | 'applied']: string | null };
 
-const submitRefusal = 'the command "submit" exists only in an atomic broadcast; use "propose CLIENT value=VALUE"';
+const submitRefusal = 'this cluster has no "submit" command; use "propose CLIENT value=VALUE"';
 
 /**
  * Some scenario commands exist only in some protocols. For each protocol and command, this table holds the error text,
@@ -149,7 +149,7 @@ const scenarioCommands: { readonly [name: string]: ScenarioCommand } = {
       completeHeldSync(cluster.world, node)
         ? describeNewRecords(scenario, cluster)
         : requestRejected(
-            `${name} has no disk write to finish. Use "hold-disk ${name}" first, to pause its next write`,
+            `${name} has no paused disk write to finish. To pause its next write, use "hold-disk ${name}"`,
           ),
     ),
   state: (_stage, cluster, [name]) =>

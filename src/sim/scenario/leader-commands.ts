@@ -126,14 +126,14 @@ function campaign(election: ScenarioElection): string | null {
   const isAsking = (): boolean => inFlight.some(isOwn) || hasEffect(election, 'scout');
   if (!expireElectionTimer(cluster, candidate, isAsking))
     return (
-      `${cluster.label(candidate)} did not start an election; ` +
-      'choose a running member that is not already a leader or candidate'
+      `${cluster.label(candidate)} did not start an election. ` +
+      'Choose a replica that is running, is a member of the cluster, and is a follower'
     );
   deliverElectionMessages(election, ['pre-vote', 'pre-vote-reply']);
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} could not start phase 1. Too few replicas agreed that the leader is gone ` +
-        '(pre-vote)';
+    : `${cluster.label(candidate)} could not start phase 1: in the pre-vote, ` +
+        'too few replicas agreed that a new leader is needed';
 }
 
 function becomeLeader(election: ScenarioElection): string | null {
