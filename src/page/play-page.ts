@@ -27,7 +27,7 @@ export class PlayPage {
     elementById('title').textContent = 'Play Paxos by hand';
     elementById('teaches').textContent =
       'Some friends use Paxos to choose a film. You are the network: you deliver every message. ' +
-      `${acceptorCount} of the friends are acceptors, and any ${quorumSize} acceptors form a quorum.`;
+      `There are ${acceptorCount} acceptors among the friends, and any ${quorumSize} acceptors form a quorum.`;
     const film = create('input', { id: 'film', type: 'text', value: 'Oppenheimer', 'aria-label': 'film' });
     elementById('actions').replaceChildren(
       create('b', { id: 'friend' }),

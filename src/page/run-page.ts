@@ -247,7 +247,7 @@ export class RunPage {
     );
     this.#branch = { story, changes, firstRow };
     this.#show(story, firstRow);
-    notice.textContent = 'From this event on, you see a simulation of what happens after your change.';
+    notice.textContent = 'From this event on, the run is simulated with your change.';
   }
 
   /**

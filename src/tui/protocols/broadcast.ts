@@ -96,8 +96,7 @@ export const broadcastScreen: ProtocolScreen = {
   unavailableReasons: {
     whyNoSlots: null,
     whyNoLoad: 'Only clients of a replicated log can generate load. Here, press p to submit one value.',
-    whyNoNextDecree:
-      'There is no next decree to start: the leader fills new slots automatically. Press p to submit a value.',
+    whyNoNextDecree: '"next decree" works only in single-decree Paxos. Here, press p to submit another value.',
     whyNoMembershipChange: 'You cannot change the acceptors of this cluster by hand.',
     whyNoPaceChange: null,
     whyNoCertificate: null,
@@ -191,9 +190,7 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
   const parts: { readonly [part in ReplicaView['state']]: string } = {
     idle: 'no, and this node does not know who leads',
     scouting: 'not yet: this node is asking for promises (phase 1)',
-    leading: node.isLeader
-      ? 'yes'
-      : 'not any more. Another node has a higher ballot, but this node has not noticed yet',
+    leading: node.isLeader ? 'yes' : 'no. This node still thinks that it leads, but another node has a higher ballot',
     following: 'no, it follows another proposer',
   };
   return [
@@ -205,7 +202,7 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    'if you wipe one more disk, the acceptors without data can form a quorum and overwrite a decision.',
+    'if one more acceptor loses its data, the empty acceptors can form a quorum and overwrite a decision.',
   ),
 ];
 
@@ -234,7 +231,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
     ),
     pageRow(
       'known',
-      replica.decidedBelow === null ? 'not reported yet' : `all decisions before slot ${replica.decidedBelow}`,
+      replica.decidedBelow === null ? 'not reported yet' : `all slots below ${replica.decidedBelow} are decided`,
     ),
     pageRow(
       'empty slots',

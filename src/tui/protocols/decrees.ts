@@ -126,8 +126,7 @@ function stateAndFaultText(node: NodeView, facts: RunFacts, width: number): stri
 
 function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   const disk = node.mustAbstain
-    ? 'erased. The node forgot its promises, so it does not vote. It also forgot which ballots it used, so it ' +
-      'does not propose'
+    ? 'erased. The node forgot its promises and the ballots that it used, so it no longer votes or proposes'
     : 'the original one';
   const phase = node.ballotPhase === '' ? '' : ` (${node.ballotPhase})`;
   const ballot = node.ballot === null ? 'none: this node has not proposed' : formatBallotIn(facts, node.ballot) + phase;
@@ -141,13 +140,13 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
         'role',
         node.hasAssignedRole
           ? node.roles.join(', ')
-          : `none yet. This node becomes ${node.roles.join(', ')} once the cluster has started up`,
+          : `none yet. After startup, this node will be: ${node.roles.join(', ')}`,
       ),
       pageRow(
         'election',
         node.isLeader
-          ? 'this node won the startup election, and assigned the roles. It is not a Paxos leader'
-          : 'this node was not elected to assign the roles at startup',
+          ? 'at startup, this node was elected to give each node its role (such as acceptor). It is not a Paxos leader'
+          : 'not elected. The startup election only picks the node that assigns the roles',
       ),
       pageRow('disk', disk),
     ],
@@ -190,10 +189,7 @@ function parseProposal(text: string, _state: State, facts: RunFacts): ParsedComm
 function inputHint(_text: string, _state: State, facts: RunFacts): string {
   const proposers = nodesOf(facts).filter((node) => node.roles.includes('proposer'));
   const labels = proposers.map((node) => node.label);
-  return (
-    `Type a value, such as 99. You may also name a proposer (${labels.join(', ')}) to send it to, as in "99 ` +
-    `${labels[0] ?? ''}".`
-  );
+  return `Type a value, such as 99. To pick the proposer (${labels.join(', ')}), type "99 ${labels[0] ?? ''}".`;
 }
 
 type Role = NodeView['roles'][number];

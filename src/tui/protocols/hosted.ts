@@ -103,9 +103,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   }
   if (hostedNode === null)
     return {
-      roleRows: [
-        pageRow('role', 'a built-in service, such as a key-value store; any node can send requests to this service'),
-      ],
+      roleRows: [pageRow('role', 'a service that paxos-tui provides to all nodes, such as a key-value store')],
       stateRows: [],
     };
   const { name: program = '' } = facts.cluster.preset ?? {};

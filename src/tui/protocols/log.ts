@@ -111,7 +111,7 @@ export const logScreen: ProtocolScreen = {
   nodeRows,
   wipeWarning: (node) =>
     isReplica(node)
-      ? 'The replica will forget its promises, so it must stop voting. To add it back as a new member, type ' +
+      ? 'The replica will forget its promises, so it must stop voting. To let it vote again, type ' +
         `":members remove r${node.node} add r${node.node}".`
       : lostVoteWarning,
   outcomeSegments,
@@ -128,9 +128,7 @@ export const logScreen: ProtocolScreen = {
   unavailableReasons: {
     whyNoSlots: null,
     whyNoLoad: null,
-    whyNoNextDecree:
-      'There is no next decree to start: each command gets its own slot automatically. Press p to propose a ' +
-      'command.',
+    whyNoNextDecree: '"next decree" works only in single-decree Paxos. Here, press p to propose another command.',
     whyNoMembershipChange: null,
     whyNoPaceChange: null,
     whyNoCertificate: null,
@@ -192,7 +190,7 @@ function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterVie
     scouting: 'not yet: this node is asking for promises (phase 1)',
     leading: node.isLeader
       ? 'yes'
-      : 'not any more. Another replica has a higher ballot, but this replica has not noticed yet',
+      : 'no. This replica still thinks that it leads, but another replica has a higher ballot',
     following: 'no, it follows another replica',
   };
   return [
@@ -220,12 +218,7 @@ function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, 
     pageRow('decided', upTo(replica.lastDecidedSlot)),
     pageRow('executed', upTo(replica.lastAppliedSlot)),
     pageRow('lag', lagText),
-    pageRow(
-      'snapshot',
-      replica.snapshotSlot === null
-        ? 'none'
-        : `the state after executing all slots before slot ${replica.snapshotSlot}`,
-    ),
+    pageRow('snapshot', replica.snapshotSlot === null ? 'none' : `covers all slots below ${replica.snapshotSlot}`),
     pageRow(
       'history',
       replica.historyDigest === null

@@ -96,7 +96,7 @@ export const lostVoteWarning = 'The node will forget everything, including any p
  * late.
  */
 export function proposeValue(facts: RunFacts, value: string, proposer: NodeId | null): ScreenCommand {
-  const proposed = `Proposed ${value}${proposer === null ? '' : ` to ${nodeLabelIn(facts, proposer)}`}`;
+  const proposed = `Proposed "${value}"${proposer === null ? '' : ` to ${nodeLabelIn(facts, proposer)}`}`;
   const winner = facts.cluster.chosenProposal;
   return {
     type: 'request',
@@ -104,7 +104,7 @@ export function proposeValue(facts: RunFacts, value: string, proposer: NodeId | 
     doneText:
       winner === null
         ? `${proposed}.`
-        : `${proposed}, but the value ${winner.value} is already chosen. Press d to start a new instance of Paxos, ` +
+        : `${proposed}, but "${winner.value}" is already chosen. Press d to start a new instance of Paxos, ` +
           'then propose again.',
   };
 }

@@ -110,7 +110,9 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
   return [
     pageRow(
       'checked',
-      checked.length === 0 ? `nothing. This run records too few details (trace=${level})` : `${checked.join(', ')}`,
+      checked.length === 0
+        ? `nothing, because this run records too few details (trace=${level})`
+        : `${checked.join(', ')}`,
     ),
     pageRow('not checked', `${names.join(', ')}${why}`),
   ];
@@ -344,7 +346,7 @@ function slotStateText(view: SlotView, facts: RunFacts): string {
   if (word === 'proposed') return 'a value is proposed, but no node has accepted it yet';
   if (word === 'accepted') return 'a value is accepted, but not yet by a quorum';
   if (word === 'decided' && decision === null)
-    return 'decided before this dashboard connected. The slot is now part of a snapshot, so its details are unknown';
+    return 'decided before this dashboard connected. A snapshot has replaced the slot, so its details are unknown';
   if (decision === null) return 'a gap: nothing was proposed here yet';
   const ballot = decision.ballot === null ? '' : ` in ballot ${formatBallotIn(facts, decision.ballot)}`;
   const took = (decision.atMs - firstSeenAtMs).toFixed(1);
@@ -463,7 +465,7 @@ function branchesPage({ columns }: State, facts: RunFacts, offset: number): Page
   const { event, atMs, thisBranch, otherBranch } = branchComparison;
   const blocks = [
     ['This branch', ...branchLines(thisBranch, event, facts)],
-    ['Other branch (V switches to it)', ...branchLines(otherBranch, event, facts)],
+    ['Other branch (press V to switch)', ...branchLines(otherBranch, event, facts)],
   ];
   return {
     title: `Two branches of the run, which split at event ${event} (${formatSeconds(atMs)} s)`,

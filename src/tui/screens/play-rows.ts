@@ -349,7 +349,7 @@ export function scenarioStepLines(
   if (scenarioProgress === null) {
     if (playedCommands.length > 1) return [];
     return lines(
-      'You deliver every message yourself. Press p to make the selected node propose a value (a film). Tab goes to ' +
+      'You deliver every message yourself. Press p to make the selected node propose a film. Press Tab for ' +
         'the next list.',
       accent,
     );

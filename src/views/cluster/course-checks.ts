@@ -69,7 +69,7 @@ function checkOnlyProposed(
   if (unproposedValues.count === 0) {
     const text =
       orderedLineCount === 0
-        ? 'no value was learned yet, so none can be wrong'
+        ? 'nothing to check: no value was learned yet'
         : proposedShareText(orderedLineCount, orderedLineCount);
     return { name, state: 'OK', text };
   }
@@ -141,7 +141,7 @@ export function notLearnedReason(view: ClusterView): string | null {
     );
     return isAnswered
       ? null
-      : `clients know the decision for ${acknowledgedCount} of ${formatQuantity(submittedCount, 'submitted value')}`;
+      : `clients got an answer for only ${acknowledgedCount} of ${formatQuantity(submittedCount, 'submitted value')}`;
   }
   const counts = learners.map(({ node }) => learnedValues.linesLearnedBy(node));
   const least = Math.min(...counts);

@@ -253,7 +253,7 @@ function messageAction(
     case 'pre-vote-reply':
       return `replies that it has ${message.hearsLeader ? 'a' : 'no'} leader`;
     case 'bootstrap-probe':
-      return 'asks if a cluster was formed before';
+      return 'asks if a cluster already exists';
     case 'bootstrap-empty':
       return 'replies that its disk is empty';
     case 'json':

@@ -362,8 +362,8 @@ function parsePlannedCrash(
   }
   if (!/^[1-9]\d{0,5}$/.test(nth) || more !== undefined)
     return requestRejected(
-      `Expected a positive number, found "${more ?? nth}". For example, "accept 2" means the 2nd accept message ` +
-        'from now.',
+      `Expected one positive number after the message type, found "${more === undefined ? nth : `${nth} ${more}`}". ` +
+        'For example, "accept 2" crashes the node at the 2nd accept message from now.',
     );
   return parsedValue({ type: 'plan-crash', node: node.value, crash: { point: where, on: type, nth: Number(nth) } });
 }

@@ -196,7 +196,8 @@ function parseHold(words: readonly string[], names: NamedNodes): ParseResult<Fau
   }
   if (place.includes('of'))
     return requestRejected(
-      'Name the message types only once. Write either "hold promise a3 -> p0" or "hold a3 -> p0 of promise".',
+      'Name the message types either before or after the link, not both. ' +
+        'Write "hold promise a3 -> p0" or "hold a3 -> p0 of promise".',
     );
   return parseLinkFault({ kind: 'hold' }, [...place, 'of', ...types], names);
 }

@@ -155,7 +155,7 @@ export function problemOfLoad(configuration: ClusterLayout, { client, workload }
   const { workloadProblem } = clientRequestRules[paxosProtocolOf(configuration)];
   if (workloadProblem !== null) return workloadProblem;
   if (workload?.type === 'load' && workload.outstanding < 1)
-    return 'the clients would send nothing: set "outstanding" (parallel operations per client) to 1 or more';
+    return '"outstanding" (the number of pending operations per client) must be 1 or more';
   return problemOfRole(configuration, client, configuration.clients, 'client');
 }
 
@@ -181,7 +181,7 @@ const clientRequestRules: { readonly [Name in PaxosProtocol]: ClientRequestRules
   broadcast: {
     findProblem: problemOfOperation,
     toInput: bytesOfText,
-    workloadProblem: 'clients of an atomic broadcast cannot send a stream of requests; press p to submit a value',
+    workloadProblem: 'clients of an atomic broadcast cannot generate load; press p to submit one value',
   },
 };
 
