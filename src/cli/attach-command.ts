@@ -54,8 +54,8 @@ export function addAttachCommand(
     .description('open a dashboard on a running cluster, or on nodes that you started yourself')
     .argument(
       '[url]',
-      "address of the cluster; not needed if only one is running. To see the address, press i in the cluster's own " +
-        'dashboard',
+      'address of the cluster; not needed if only one is running. To see the address, press i in the dashboard ' +
+        'that started the cluster',
     )
     .option('--config <file>', 'show the nodes that you started with this config file')
     .option('--key <file>', 'file with the secret key of the cluster, if its replicas run on several hosts')

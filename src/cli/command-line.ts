@@ -201,8 +201,8 @@ function createProgram(version: string): Command {
     .addOption(
       new Option(
         '--netem <where>',
-        'let the firewall drop messages, instead of simulating the loss. Needs root, and a preset that uses ' +
-          'multicast',
+        'make the firewall drop messages, instead of simulating the loss. You must be root, and the preset must ' +
+          'use multicast',
       ).choices(['kernel']),
     )
     .addOption(

@@ -157,9 +157,7 @@ class PendingRequests {
     if (this.#lostReason !== null) this.#reject(id, this.#lostReason, false);
     const late = (): void => {
       const hint =
-        this.#refusalHint === null
-          ? ''
-          : `. A possible cause is that this client or a node ignored a message, because ${this.#refusalHint}`;
+        this.#refusalHint === null ? '' : `. Possible cause: a message was ignored, because ${this.#refusalHint}`;
       this.#reject(id, `no answer within ${timeoutMs / 1_000} s${hint}`, true);
     };
     const timer = setTimeout(late, Math.min(timeoutMs, timeoutMaxMs));

@@ -119,12 +119,12 @@ async function attachToOnly(
   if (only === undefined) throw new PaxosError(noneText, false);
   const names = formatList(clusters.map(({ preset }) => preset.name));
   if (clusters.length > 1)
-    throw new PaxosError(`several clusters are running (${names}): name one in the "config" option`, false);
+    throw new PaxosError(`several clusters are running (${names}). Choose one with the option "config"`, false);
   const { preset } = only;
   if (preset.trace !== undefined && preset.trace !== 'steps')
     throw new PaxosError(
-      `this library needs a full trace, but the cluster "${preset.name}" runs with "trace: ${preset.trace}". ` +
-        'Restart the cluster with "--set trace=steps"',
+      `the cluster "${preset.name}" records only some events ("trace: ${preset.trace}"), but this library needs ` +
+        'all events. Restart the cluster with "--set trace=steps"',
       false,
     );
   const attached = await attachSession(only.url);

@@ -28,7 +28,7 @@ export function presetKindOf(data: unknown): PresetKindResult {
   }
   if (ofDecrees !== undefined && ofLog !== undefined) {
     const text =
-      `this setting needs replicas, but the preset has ${ofDecrees}. ` +
+      `this setting works only with replicas, but this preset has ${ofDecrees} instead. ` +
       'Remove the setting, or use replicas, as in "nodes: {replicas: 3}"';
     return { ok: false, problem: { path: [ofLog], text } };
   }

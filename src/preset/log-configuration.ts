@@ -49,7 +49,7 @@ function problemOfMembers({ f, nodes: { replicas, joiners }, ...shape }: LogShap
   }
   if (f !== undefined && replicas !== undefined && replicas !== 2 * f + 1) {
     const advice = `Set "replicas" to ${2 * f + 1}, or change or remove the setting "f"`;
-    const text = `"f: ${f}" means ${2 * f + 1} replicas (2f+1), but "replicas" is ${replicas}. ${advice}`;
+    const text = `with f = ${f}, the number of replicas must be ${2 * f + 1} (2f+1), not ${replicas}. ${advice}`;
     return { path: ['nodes', 'replicas'], text };
   }
   const sum = memberCountOf({ f, nodes: { replicas, joiners }, ...shape }) + joiners;
@@ -81,7 +81,7 @@ function problemOfQuorums(shape: LogShape): Problem | null {
   if (phase1 + phase2 > members) return null;
   const text =
     `the quorum sizes ${phase1} (phase 1) and ${phase2} (phase 2) are too small. ` +
-    `The quorums must overlap, so the sizes must add up to more than ${members}, the number of replicas`;
+    `For the quorums to overlap, the sizes must add up to more than the number of replicas (${members})`;
   return { path, text };
 }
 
@@ -103,7 +103,7 @@ export function problemOfClients(shape: LogShape): Problem | null {
     if (load !== undefined && !Number.isInteger(Math.round(load.reads * 1e6) / 1e4)) {
       return {
         path: [...path, 'load', 'reads'],
-        text: `expected a whole percentage, found ${Math.round(load.reads * 1e6) / 1e4}%`,
+        text: `expected a percentage without decimals, found ${Math.round(load.reads * 1e6) / 1e4}%`,
       };
     }
     const operations = operationCountOf(client);
@@ -130,7 +130,7 @@ function sessionEndMistake({ lanes = [], keys, times = 1 }: ClientShape): string
   }
   const count = ending.length * (keys?.length ?? 1) * times;
   if (count <= 1) return null;
-  const why = count > ending.length ? '. The settings "times" and "keys" repeat every operation' : '';
+  const why = count > ending.length ? '. It is repeated because of the setting "times" or "keys"' : '';
   return `this client would send "${endSessionCommand}" ${count} times, but may send it only once${why}`;
 }
 

@@ -70,7 +70,7 @@ export function problemOfMulticast(shape: MulticastShape): Problem | null {
   if (acceptors > most) {
     const text =
       `the preset has ${acceptors} acceptors, but "acceptors-max" allows only ${most}. ` +
-      `Set it to ${acceptors} or more`;
+      `Set "acceptors-max" to ${acceptors} or more`;
     return { path: ['broadcast', 'acceptors-max'], text };
   }
   return null;

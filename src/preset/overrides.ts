@@ -72,7 +72,7 @@ function listGapReason(data: unknown, path: DataPath): string | null {
     const length = Array.isArray(current) ? current.length : 0;
     if (typeof part === 'number' && part > length) {
       const place = formatPath(path.slice(0, index + 1));
-      return `${place}: this index is too high. The next free index is ${length}`;
+      return `${place}: this index would leave a gap in the list. To add an entry, use index ${length}`;
     }
     current = typeof current === 'object' && current !== null ? Reflect.get(current, part) : undefined;
   }

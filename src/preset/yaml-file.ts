@@ -85,8 +85,8 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
   if (alias !== undefined)
     return refuse(
       offsetOf(alias),
-      `YAML reads *${alias.source} as an alias (a reference to another value), and presets cannot use aliases. ` +
-        'Write out that value. If you meant plain text, put it in quotes',
+      `YAML reads *${alias.source} as a reference to another value (an alias). Presets cannot use aliases. ` +
+        'Write the value itself. If you meant plain text, put it in quotes',
     );
 
   if (document.contents === null) return { ok: false, reason: `${file}: is empty` };

@@ -28,5 +28,7 @@ export function parseAcceptors(text: string): { readonly running: number; readon
   const [, running, max = '3'] = /^(\d{1,2})(?:\/(\d{1,2}))?$/.exec(text) ?? [];
   const acceptors = { running: Number(running ?? Number.NaN), max: Number(max) };
   if (acceptors.running <= acceptors.max && acceptors.max > 0) return acceptors;
-  throw new InvalidArgumentError('expected a number such as 2 (two of three acceptors run) or 2/5 (two of five run)');
+  throw new InvalidArgumentError(
+    'expected how many acceptors to start, such as 2/5 for two out of five. A plain 2 means 2/3',
+  );
 }

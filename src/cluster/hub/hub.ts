@@ -128,7 +128,7 @@ export class WebSocketHub {
     } else if (admission.admittedAs === 'viewer' && this.#viewers.size >= viewersMax) {
       this.#noteOnce(
         'viewers',
-        `another dashboard was refused: too many are attached (the limit is ${viewersMax} connections)`,
+        `another dashboard could not attach, because the cluster has reached its limit of ${viewersMax} connections`,
       );
       refuseUpgrade(socket, '503 Service Unavailable', `${viewersMax} viewers are connected already`);
     } else {

@@ -67,7 +67,7 @@ async function runIptables(verb: '-I' | '-D', { address, port, probabilityText }
   if (!failed) return;
   const found = code === 'ENOENT' ? 'iptables was not found' : stderr.trim().split('\n')[0] || shortMessage;
   throw new Error(
-    `"--netem kernel" failed (${found}). It needs root rights and the program iptables. ` +
+    `"--netem kernel" failed (${found}). You must be root, and iptables must be installed. ` +
       'If you leave out --netem, the nodes simulate the message loss themselves',
   );
 }

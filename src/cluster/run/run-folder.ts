@@ -324,8 +324,7 @@ export function startRunFolderGuard(options: {
     onUnexpectedExit: () =>
       journal().note(
         'warning',
-        'the helper process that cleans up after a crash is no longer running. If paxos-tui is killed now, ' +
-          leftoverWarning,
+        'the cleanup process of paxos-tui has exited. If paxos-tui is killed now, ' + leftoverWarning,
       ),
   });
   teardown.add(() => guard.dismiss());

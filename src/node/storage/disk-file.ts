@@ -151,7 +151,7 @@ export function readDisk(bytes: Buffer, syncMarker: SyncMarker | null): ReadDisk
     logTail = next;
   }
   if (syncMarker !== null && syncMarker.diskId === identity.diskId && lacksSyncedBatches(logTail, syncMarker)) {
-    return damagedBatch(logTail, 'the disk had reported the write as saved');
+    return damagedBatch(logTail, 'the disk reported this write as saved, but it is missing or damaged');
   }
   return { ok: true, identity, records, logTail, lastBatchOffset };
 }
@@ -200,15 +200,17 @@ function readBatch(bytes: Buffer, at: DiskLogTail): DiskLogTail | null {
 function damageEvidence(bytes: Buffer, at: DiskLogTail): string | null {
   const broken = parseBatchAt(bytes, at.offset);
   const isHeaderWhole = broken !== null && broken.before === at.checksum && broken.number === at.batchCount;
-  if (isHeaderWhole && broken.endOffset < bytes.length) return 'more data was written afterwards';
+  if (isHeaderWhole && broken.endOffset < bytes.length)
+    return 'more data follows, so this write was not just cut short by a crash';
   const firstRecord = diskRecordTypeOf(bytes[at.offset + batchHeaderBytes + 4] ?? -1);
   if (at.batchCount === 0 && firstRecord === 'log-snapshot')
-    return 'it is a snapshot, and a node keeps only finished snapshots';
+    return 'this write is a snapshot, and a crash cannot leave a snapshot half-written';
   // The batch's length field may be corrupt, too, so we look for a following batch at every offset.
   for (let offset = at.offset; offset + batchHeaderBytes <= bytes.length; offset++) {
     const batch = parseBatchAt(bytes, offset);
     const mayFollow = batch !== null && batch.number >= at.batchCount && batch.number - at.batchCount <= bytes.length;
-    if (mayFollow && batch.isWhole()) return `a later write (#${batch.number}, at offset ${offset}) is intact`;
+    if (mayFollow && batch.isWhole())
+      return `a later write (#${batch.number}, at offset ${offset}) is intact, so this write had been saved`;
   }
   return null;
 }

@@ -196,7 +196,7 @@ function createDiskStorage(disk: {
     try {
       return act();
     } catch (error) {
-      fail(toWorkerFailure(error, `${path}: disk write #${end.batchCount} cannot be ${what}`));
+      fail(toWorkerFailure(error, `${path}: disk write #${end.batchCount} could not be ${what}`));
       return null;
     }
   };
@@ -226,7 +226,7 @@ function createDiskStorage(disk: {
         // Writes the number of durable batches to the sync marker file. That file is not synced, so after a power
         // failure the number may be too low, but never too high.
         if (
-          attempt('marked', () =>
+          attempt('marked as saved', () =>
             writeAll(syncMarkerDescriptor, encodeSyncMarker({ ...end, diskId: identity.diskId }), 0),
           ) === null
         )
@@ -245,7 +245,7 @@ function createDiskStorage(disk: {
       fdatasync(batch.file, (error) => {
         if (error !== null || !batch.replaces) done(error);
         else {
-          attempt('renamed', () => {
+          attempt('moved from its temporary file to this file', () => {
             renameSync(temporaryPathOf(path), path);
             closeSync(fileDescriptor);
             fileDescriptor = batch.file;

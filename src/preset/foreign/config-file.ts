@@ -95,7 +95,7 @@ function replicaLineMistake(
   const { host, port, id } = replica;
   const [first] = before;
   if (first !== undefined && (first.id === null) !== (id === null)) {
-    const [here, there] = id === null ? ['no id', 'one'] : ['an id', 'none'];
+    const [here, there] = id === null ? ['no id', 'an id'] : ['an id', 'no id'];
     return `this line has ${here}, but line ${first.lineNumber} has ${there}. Give an id on every line, or on no line`;
   }
   if (!isLocalReplica(replica) && remoteHostAdvice !== null) {
@@ -139,9 +139,7 @@ function replicaCountMistake(count: number, f: number | null): string | null {
   const found = `the file lists ${formatQuantity(count, 'replica')}`;
   if (f !== null && count !== 2 * f + 1) {
     const fitting = count % 2 === 1 ? `, or use f = ${(count - 1) / 2}` : '';
-    const needed =
-      `a cluster that survives ${formatQuantity(f, 'failure')} (f = ${f}) ` +
-      `has 2f+1 = ${formatQuantity(2 * f + 1, 'replica')}`;
+    const needed = `with f = ${f} it must list exactly ${2 * f + 1} (2f+1 replicas survive f failures)`;
     return `${found}, but ${needed}. ${count < 2 * f + 1 ? 'Add' : 'Remove'} replicas${fitting}`;
   }
   if (count % 2 === 0)

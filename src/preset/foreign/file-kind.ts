@@ -132,8 +132,8 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
   }
   if (!/(?:^|[\s/])(?:acceptor|learner)\.sh\s+\S/m.test(text)) return null;
   return [
-    `${file}: paxos-tui cannot run this script. To run it with bash, follow these two steps`,
-    'step 1: run "paxos-tui course-kit paxos" to put the programs for the nodes in the folder "paxos"',
+    `${file}: paxos-tui cannot run this script itself. You can run it with bash, in two steps`,
+    'step 1: run "paxos-tui course-kit paxos" to create the node programs in the folder "paxos"',
     `step 2: run "bash ${shellQuoted([file])} paxos 100" to start the nodes, with 100 values for each client`,
     'to start the same nodes without the script, run "paxos-tui multicast"',
   ].join('\n');

@@ -79,8 +79,8 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   return {
     lineNumber,
     reason:
-      `the numbers of proposers, acceptors and learners add up to ${seats}, ` +
-      `but the file lists ${formatQuantity(nodes, 'node')} (lines that end in "con")`,
+      `the file declares ${seats} proposers, acceptors and learners in total. ` +
+      `Each needs one line that ends in "con", but the file has ${formatQuantity(nodes, '"con" line')}`,
   };
 }
 

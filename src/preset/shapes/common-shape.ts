@@ -22,7 +22,7 @@ const portShape = wholeNumberShape(1, 65_535);
 
 const bugNameShape = v.picklist(bugNames, ({ input }) => {
   const guess = typeof input === 'string' ? didYouMean(input, bugNames) : '';
-  return `expected a broken version of Paxos ("paxos-tui gallery" lists them), found ${quote(input)}${guess}`;
+  return `expected the name of a broken version of Paxos (see "paxos-tui gallery"), found ${quote(input)}${guess}`;
 });
 
 /** The schemas of the keys that describe a preset to the user. They come first in a preset file. */
@@ -140,9 +140,9 @@ export const traceLevelFieldShape = {
   trace: v.optional(
     describe(
       oneOfShape(traceLevels),
-      'How much of the run is recorded. "steps" records everything that each node does. "decisions" records ' +
-        'the decisions and the events that lead to them, such as promises and votes. "counters" records only ' +
-        'counts, and events such as the start or crash of a node.',
+      'How much of the run is recorded. With "steps": everything that each node does. With "decisions": ' +
+        'the decisions and the events that lead to them, such as promises and votes. With "counters": only ' +
+        'statistics, and events such as the start or crash of a node.',
     ),
     'steps',
   ),

@@ -83,8 +83,8 @@ const clientShape = v.pipe(
     lanes: v.optional(
       describe(
         v.array(laneShape, expectedMessage('a list of lists of operations, such as [[put A 9, get A], [get B]]')),
-        'The operations that the client sends, as one or more lists (lanes), such as [[put A 9, get A], [get B]]. ' +
-          'The lanes run in parallel. Within a lane, the client waits for each answer before it goes on. ' +
+        'The operations that the client sends, such as [[put A 9, get A], [get B]]. Each inner list is a lane. ' +
+          'Lanes run in parallel. Within a lane, the client waits for each answer before it goes on. ' +
           "In an operation, $client stands for the client's number: 0, 1, and so on.",
       ),
     ),
@@ -156,8 +156,8 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. A membership change takes effect this many slots ' +
-        'after it is decided.',
+      'How many slots the leader may work on at the same time. Also delays membership changes: with 10, ' +
+        'a change decided in slot 5 takes effect in slot 15.',
     ),
     defaultLogSettings.window,
   ),
@@ -184,7 +184,7 @@ const logSettingsShape = sectionShape({
   'skip-slot': v.optional(
     describe(
       wholeNumberShape(0, slotMax),
-      'A slot that the first leader skips on purpose, so that you can watch how a gap in the log is filled.',
+      'The first leader skips this slot on purpose. You can then watch how the gap in the log is filled.',
     ),
   ),
   'log-dir': v.optional(
@@ -233,8 +233,8 @@ export const logShape = sectionShape({
         v.array(clientShape, expectedMessage('a list of clients')),
         v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
       ),
-      'The clients, each in its own process. A client sends either the operations that you list in its setting ' +
-        '"lanes", or random operations (setting "load"). A client with neither setting sends what you type.',
+      'The clients, each in its own process. With the setting "lanes", a client sends the operations that you ' +
+        'list there. With "load", it sends random operations. Otherwise it sends what you type.',
     ),
     [],
   ),

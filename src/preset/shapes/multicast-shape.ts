@@ -37,7 +37,7 @@ const clientShape = sectionShape({
   count: v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'How many identical clients to start from this entry of "clients". Each runs in its own process.',
+      'How many clients to start with these settings. Each runs in its own process.',
     ),
     1,
   ),
@@ -135,8 +135,8 @@ const broadcastSettingsShape = sectionShape({
   'acceptors-max': v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'Upper limit for the number of acceptors. This limit sets the quorum size: with a limit of 5, a quorum needs ' +
-        '3 acceptors, however many are running.',
+      'Maximum number of acceptors. A quorum is a majority of this number. With 5, a quorum is always ' +
+        '3 acceptors, even if fewer than 5 are running.',
     ),
   ),
 });

@@ -100,7 +100,7 @@ const lossBurstShape = sectionShape({
     'The chance that a message starts a burst, such as 5% or 0.05. A burst is a period in which messages are lost.',
   ),
   leave: ratioShape(
-    'The chance that a burst of losses ends after each message. With 25%, a burst lasts about 4 messages.',
+    'After each message, a burst of losses ends with this probability. With 25%, a burst lasts about 4 messages.',
   ),
   loss: v.optional(ratioShape('Probability that a message is lost during a burst.'), 1),
 });
@@ -150,8 +150,8 @@ export const crashShape = (naming: NodeNaming) =>
   textOrSectionShape(
     crashSectionShape(naming),
     `${naming.linkExample[1]} before-persist accept`,
-    'Plans a crash. Write the node, the moment, and a message type. In the following example, the node receives an ' +
-      'accept message, and crashes just before it writes to its disk.',
+    'Plans a crash. Write the node, the moment of the crash, and a message type. With "before-persist accept", ' +
+      'the node receives an accept message and crashes just before it writes to its disk.',
     (text) => {
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
@@ -167,13 +167,13 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
       oneOfShape(crashPoints),
       'The moment of the crash. A node receives a message, writes to its disk (persists), and then replies. It ' +
         'can crash before the write ("before-persist"), during the write ("torn-persist"), or between the write and ' +
-        'the reply ("after-persist"). With "before-send", it crashes just before it sends a message. The ' +
-        'setting "on" chooses the type of message.',
+        'the reply ("after-persist"). With "before-send", it crashes just before it sends a message. Give ' +
+        'the message type in the setting "on".',
     ),
     on: messageTypeShape(
       protocol,
       'Type of the message that triggers the crash. For "before-send", name a message that the node sends. ' +
-        'For all other crash points, name a message that the node receives.',
+        'Otherwise, name a message that the node receives.',
     ),
     nth: v.optional(
       describe(
@@ -269,7 +269,7 @@ const trueShape = (text: string) => describe(v.literal(true, expectedMessage('tr
 const faultFieldShapes = (naming: NodeNaming) => ({
   at: durationShape(`How long to wait before the fault, once all nodes are ready. ${slowedDownNote}`),
   start: v.optional(naming.nodeShape('Starts this node at the time given by "at". Until then, the node is down.')),
-  stop: v.optional(naming.nodeShape('Shuts this node down cleanly, unlike "kill".')),
+  stop: v.optional(naming.nodeShape('Shuts this node down cleanly. To crash the node instead, use "kill".')),
   kill: v.optional(naming.nodeShape('Kills this node (SIGKILL).')),
   restart: v.optional(naming.nodeShape('Restarts this node.')),
   wipe: v.optional(

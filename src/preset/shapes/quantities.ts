@@ -26,7 +26,7 @@ function parseDuration(text: string): number | null {
 }
 
 /** A sentence to append to the help text of every duration that slow motion stretches. */
-export const slowedDownNote = 'Slow motion stretches this time.';
+export const slowedDownNote = 'In slow motion, this time is longer.';
 
 /** The shape of a duration, such as `500ms`, `2s`, `1.5s` or `1m`. The result is in milliseconds. */
 export function durationShape(about: string) {

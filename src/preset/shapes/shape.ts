@@ -32,8 +32,8 @@ const clientShape = sectionShape({
   proposer: v.optional(
     describe(
       wholeNumberShape(0, 1_000_000),
-      'The proposer that this client asks first, counting from 0. Larger numbers wrap around: with three ' +
-        'proposers, 3 means proposer 0.',
+      'The proposer that this client asks first. 0 means the first proposer. Numbers that are too high wrap ' +
+        'around: with three proposers, 3 is the same as 0.',
     ),
     0,
   ),
@@ -58,8 +58,7 @@ export const singleDecreeShape = sectionShape({
       v.array(clientShape, expectedMessage('a list of clients')),
       v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
     ),
-    'The clients. Each runs in its own process. Node ids are given out in order, and the clients get the last ' +
-      'ones.',
+    'The clients. Each runs in its own process. The clients get the highest node ids.',
   ),
   ...udpTransportFieldShapes,
   ...runSettingFieldShapes(numericNodeNaming('decrees')),

@@ -108,7 +108,9 @@ function writeDatagramBody(writer: ByteWriter, message: Message): void {
   if (message.type === 'json')
     throw new Error('cannot send a JSON message as a datagram: a datagram can carry only the built-in Paxos messages');
   if (isPartOutOfRange(message))
-    throw new RangeError(`a message of ${message.parts} parts (numbered from 0) cannot have a part ${message.part}`);
+    throw new RangeError(
+      `part ${message.part} does not exist: the message has ${message.parts} parts, numbered from 0`,
+    );
   const layout = codec.layoutOf(message);
   writeUint8(writer, layout.code);
   layout.write(writer, message);
