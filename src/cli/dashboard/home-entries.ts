@@ -20,7 +20,7 @@ const tutorialScenarios = [
   {
     scenario: 'case-1',
     title: 'Case 1: a value is chosen',
-    who: 'A majority accepted the value. Any later quorum includes one of these acceptors, so the value stays.',
+    who: 'A majority accepted the value. Any later quorum includes one of these acceptors, so the value is final.',
   },
   {
     scenario: 'case-2',

@@ -114,7 +114,7 @@ async function savePage(
       isSaved: false,
       text:
         `This run is too long for a web page (over ${formatThousands(pageRecordsMax)} events). ` +
-        `Type :record to save the run. To export a part, use "paxos-tui export" with ${page.fittingPart}.`,
+        `Save it with :record. Then export a part of it: use "paxos-tui export" with ${page.fittingPart}.`,
     };
   }
   const problem = writeWholeLines(target, { lines: [page.text], canOverwrite: false, mode: 0o666 });
@@ -145,7 +145,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   const { configuration, quirks = [] } = preset;
   if (decisionUnitOf(configuration) === 'slot') {
     return {
-      problem: 'A run with slots cannot be saved as a scenario. Save it with :record.',
+      problem: 'Only single-decree Paxos runs can be saved as scenarios. Use :record.',
     };
   }
   const commands = commandsFromTrace(records, configuration, wholeTrace);
@@ -200,7 +200,7 @@ async function presetWithManualFaults(
     return fault === null ? [] : [{ atMs, fault }];
   });
   const [earliest] = written;
-  if (earliest === undefined) return { problem: 'No faults to save in a preset yet. Kill a node or cut a link first.' };
+  if (earliest === undefined) return { problem: 'There are no faults to save yet. Kill a node or cut a link first.' };
   if (!document.has('faults')) document.set('faults', document.createNode([]));
   for (const { atMs, fault } of written) {
     const at = `${Math.max(0, Math.round(clock.toPresetMs(atMs)))}ms`;

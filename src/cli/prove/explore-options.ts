@@ -35,9 +35,9 @@ export type ExploreOptions = {
 const unexplorableBugs: readonly BugName[] = ['answers-before-sync', 'wiped-disk-votes'];
 
 const unexplorableBugText = (bug: BugName, reason: string): string =>
-  `the search cannot find the bug "${bug}", because ${reason}. To see the bug, run "paxos-tui gallery ${bug}"`;
+  `"explore" cannot find the bug "${bug}", because ${reason}. To see the bug, run "paxos-tui gallery ${bug}"`;
 
-const perfectDisksReason = '"explore" assumes that disks are never slow and never lose data';
+const perfectDisksReason = 'it assumes that disks are never slow and never lose data';
 
 /** Returns what to explore: a single decree or a log, and its bounds. For invalid options, returns an error text. */
 export function explorationSubject(
@@ -62,7 +62,7 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
     return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
-    return 'you cannot combine --loss with "--duplicate any". Leave out --loss; lost messages are explored anyway';
+    return '--loss does not work with "--duplicate any". Leave out --loss: the search already includes lost messages';
   const ofLog = quirks.find(isLogBug);
   if (ofLog !== undefined) return `the bug "${ofLog}" occurs only in a replicated log; add --log to explore it`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
@@ -86,7 +86,8 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
     ['--rounds', rounds, roundsMax],
     ['--crash', crash, crashes],
   ] as const) {
-    if (value > max) return `${name} ${value}: expected at most ${max} for ${formatQuantity(acceptors, 'replica')}`;
+    const where = name === '--proposers' ? `for ${formatQuantity(acceptors, 'replica')}` : 'with --log';
+    if (value > max) return `${name} ${value}: expected at most ${max} ${where}`;
   }
   if (only !== undefined && !checkedLogProperties.includes(only)) {
     return `--only ${only}: this property is not checked with --log; choose from ${checkedLogProperties.join(', ')}`;
@@ -94,7 +95,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   const outside = quirks.find((name) => !explorableLogBugs.includes(name));
   if (outside !== undefined) {
     if (unexplorableBugs.includes(outside)) return unexplorableBugText(outside, perfectDisksReason);
-    if (isLogBug(outside)) return unexplorableBugText(outside, '"explore" does not run the code that has this bug');
+    if (isLogBug(outside)) return unexplorableBugText(outside, 'it never runs the faulty code');
     return `the bug "${outside}" occurs only in single-decree Paxos; leave out --log to explore it`;
   }
   const bounds = { replicas: acceptors, leaders: proposers, slots, rounds, catchUps: catchUp, crashes: crash };

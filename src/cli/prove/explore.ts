@@ -62,7 +62,7 @@ export async function runExploreCommand(options: RunOptions & ExploreOptions): P
     const rate = formatThousands(Math.round(result.states / seconds));
     const cost =
       `${rate} states per second on ${formatQuantity(count, 'core')}, ` +
-      `${formatMegabytes(result.bytes)} to store the states`;
+      `${formatMegabytes(result.bytes)} of memory for the states`;
     printNotice(`${formatThousands(result.transitions)} steps in ${seconds.toFixed(1)} s, ${cost}`);
   }
   if (result.end.state === 'stopped' && signal !== null) return reportInterruption(signal);

@@ -368,7 +368,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--loss',
-      'drop messages explicitly. Rarely needed: the search always includes runs in which messages never arrive',
+      'count each message loss as a step. Rarely needed: without this option, a lost message just never arrives',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(

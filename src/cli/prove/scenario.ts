@@ -49,7 +49,7 @@ async function playScenario(
   }
   const { text, blocks } = replay;
   if (blocks.length === 0)
-    return exitWithUsageError(`${name}: has no commands; begin with "cluster proposers=1 acceptors=3"`);
+    return exitWithUsageError(`${name}: the file has no commands. Begin it with "cluster proposers=1 acceptors=3"`);
   if (options.quiet !== true)
     process.stdout.write(isOneOfMany ? `# ${name}\n${printableText(text)}\n` : printableText(text));
   const differences = blocks.flatMap((block) => answerDifferenceOf(block) ?? []);

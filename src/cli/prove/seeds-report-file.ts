@@ -201,7 +201,7 @@ export function writeReportFile(file: string, kept: SeedsReportFile): string | n
 /** If a coverage goal is still missed after this many seeds, the summary says that the goal may be unreachable. */
 const seedsForFullCoverage = 1_000;
 const missingGoalsShownMax = 5;
-const unreachableGoalHint = 'not every corner case can occur in every cluster; for example, some need two proposers';
+const unreachableGoalHint = 'some situations may be impossible in this cluster; for example, some need two proposers';
 
 export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange = kept): readonly string[] {
   const { name, seeds, events, decrees, repeated, failed, sights, sightings, slotWord } = kept;
@@ -229,7 +229,7 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
 function repeatedSeedsText(seeds: number, repeated: number): string {
   if (repeated === 0) return 'paxos-tui did not check whether the same seed gives the same result twice';
   const which = repeated === seeds ? 'every seed' : `${formatThousands(repeated)} of the seeds`;
-  return `paxos-tui simulated ${which} twice, to check that both runs are the same`;
+  return `paxos-tui simulated ${which} twice, to check that the same seed gives the same run`;
 }
 
 /** Names the seeds that were not run yet. */

@@ -91,7 +91,7 @@ async function loadSimulatedPreset(
   }
   if (suggestedOverride === null) return loaded;
   printNotice(
-    `"${nameOrPath}" gives the clients nothing to send, so this run uses sample input. ` +
+    `the clients in "${nameOrPath}" have nothing to send, so this run uses sample input. ` +
       `To choose the input yourself, add an option such as --set ${shellQuoted([suggestedOverride])}`,
   );
   return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
@@ -169,7 +169,7 @@ function optionsProblem(options: SimCommandOptions): string | null {
   if (seed !== undefined) return 'give --seed or --seeds, not both';
   if (record !== undefined) return '--record needs one seed: use --seed instead of --seeds';
   if (shard !== undefined && shard.parts > seeds.last - seeds.first + 1) {
-    return `--shard ${shard.part}/${shard.parts}: too few seeds for ${shard.parts} parts; use fewer parts`;
+    return `--shard ${shard.part}/${shard.parts}: there are more parts than seeds; use fewer parts or more seeds`;
   }
   return whyNotWritable('--report', report);
 }
@@ -198,8 +198,8 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   if (mode === 'plain' && operations > operationsMax) {
     const [most, found] = [formatThousands(operationsMax), formatThousands(operations)];
     return exitWithUsageError(
-      `the preset "${preset.name}" has too many operations to simulate (${found}; the limit is ${most}); ` +
-        "reduce the clients' load",
+      `the preset "${preset.name}" has ${found} operations, but a simulation allows at most ${most}. ` +
+        'Give the clients fewer operations',
     );
   }
   const recording: TraceRecord[] = [];

@@ -31,7 +31,7 @@ export async function runWhyCommand(file: string, decreeText: string | null, isJ
   const { run, certifier, last, verdict } = decisionSearch.result();
   if (asked !== null && asked > last) {
     const place = decisionUnitOf(run.preset.configuration);
-    return exitWithUsageError(`${file}: there is no ${place} ${asked}: ${decreeRangeText(place, last)}`);
+    return exitWithUsageError(`${file}: there is no ${place} ${asked}; ${decreeRangeText(place, last)}`);
   }
   const decree = asked ?? certifier.lastDecided() ?? last;
   const certificates = certifier.certificatesOf(decree);

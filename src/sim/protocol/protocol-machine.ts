@@ -28,7 +28,8 @@ export type UserNode = {
 /** Returns the reason why the given value is not a protocol, or null if it is one. */
 export function protocolProblem(given: unknown): string | null {
   const { nodes, create, invariants = {} } = (given ?? {}) as Partial<UserProtocol>;
-  if (typeof create !== 'function') return 'expected a protocol with "nodes" and the function create(id, nodes, disk)';
+  if (typeof create !== 'function')
+    return 'a protocol needs "nodes" (the number of nodes) and a function create(id, nodes, disk)';
   if (!Number.isInteger(nodes) || Number(nodes) < 1 || Number(nodes) > nodesMax)
     return `nodes: expected a whole number from 1 to ${nodesMax}, found ${String(nodes)}`;
   const wrong = Object.entries(invariants).find(([, holds]) => typeof holds !== 'function');
@@ -124,9 +125,7 @@ function toEffect(effect: unknown, self: NodeId, nodes: readonly number[], timer
   if ('timer' in given) {
     const [name, ms] = [String(given.timer), Number(given.afterMs)];
     if (!(ms >= 0))
-      throw new Error(
-        `the timer "${name}" needs a number of milliseconds as its "afterMs", not ${String(given.afterMs)}`,
-      );
+      throw new Error(`"afterMs" of the timer "${name}" must be 0 or more milliseconds, not ${String(given.afterMs)}`);
     if (!timerNames.includes(name)) timerNames.push(name);
     return { type: 'set-timer', timer: { type: 'lane-due', lane: timerNames.indexOf(name) }, minMs: ms, maxMs: ms };
   }

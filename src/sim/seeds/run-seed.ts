@@ -136,7 +136,7 @@ function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   if (hasFailed(outcome)) return { state: 'failed', text: `${unfinishedWork}. The simulation gave up ${whenText}` };
   if (unfinishedWork === null) return { state: 'held', text: `${finishedWork}. The work was complete ${whenText}` };
   const text =
-    'no decision was required in this run: either too few nodes were still running, or no client had a value ' +
+    'this run did not have to decide anything, because too few nodes were running or no client had a value ' +
     'to propose';
   return { state: 'held', text };
 }
@@ -207,7 +207,7 @@ function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict
   const { record, text, slot } = finding;
   const { node = null, incarnation = 1, sequence = 0, atMs = 0 } = record ?? {};
   const where = slot === null ? text : `in slot ${slot}, ${text}`;
-  const at = { node, incarnation, sequence, atMs, text: 'the violation shows in this step' };
+  const at = { node, incarnation, sequence, atMs, text: 'the violation is detected in this step' };
   const begin = { node: null, incarnation: 1, sequence: 0, atMs: 0, text: 'the run begins' };
   const violation: Violation = { property: 'agreement', text: where, evidence: [begin, at] };
   return { ...emptyVerdict, state: 'violated', violations: [violation], violationCount: 1 };

@@ -66,7 +66,7 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
     }
     const cutOff = far.length === 0 ? '' : `${processNamesOf(far)} ${far.length === 1 ? 'is' : 'are'} cut off. `;
     const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
-    const reached = isToFew ? `. If ${node.name} sends a new list of members, ${receivers} can receive it` : '';
+    const reached = isToFew ? `. If ${node.name} sends a new list of members, ${receivers} can receive the list` : '';
     const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
     const start = isStarted ? `${each.name} ${how}. Then ` : '';
     walk.stepDescriptions.push(`${cutOff}${start}${node.name} looks for acceptors to add to the cluster${reached}`);
@@ -410,8 +410,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
   walk.stepDescriptions.push(
-    `${processNamesOf([leader, ...late])} restart. For a while, the only acceptor that ${leader.name} can reach is ` +
-      `${behind.name}, which still has the old list of acceptors`,
+    `${processNamesOf([leader, ...late])} restart. For a while, ${leader.name} can reach only one acceptor, ` +
+      `${behind.name}. That acceptor still has the old list of acceptors`,
   );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');
@@ -509,7 +509,7 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);
   walk.stepDescriptions.push(
-    `${learner.name} receives ${past.length} old messages, sent before the whole cluster restarted`,
+    `${learner.name} receives ${past.length} old messages that were sent before all nodes lost their disks`,
   );
   runCampaignOf(broadcastWalk, leader, {}, true);
   if (walk.expireTimer(learner, 'learn')) walk.deliverAll();

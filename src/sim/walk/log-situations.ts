@@ -105,7 +105,7 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
     `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. ` +
-      `${behind.name} must not copy decisions from the old log`,
+      `The decisions there belong to the old log, so ${behind.name} must not copy them`,
   );
   return true;
 }
@@ -149,9 +149,9 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   for (const inFlight of late) if (inFlight.to === node) walk.deliverMessage(inFlight);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${next.name} becomes the leader. The old leader ${node.name} gets a read from ${reader.name}. Then ` +
-      `${node.name} receives delayed replies to an old heartbeat. ${node.name} must not answer the read, ` +
-      'because its data may be outdated',
+    `${next.name} becomes the leader. The old leader ${node.name} receives a read request from ${reader.name}, ` +
+      `and then delayed replies to an old heartbeat. The data of ${node.name} may be outdated, so it must not ` +
+      'answer the read',
   );
   return true;
 }

@@ -121,7 +121,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
   const isFar = walk.chanceOneIn(2);
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
   walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: (inFlight) => isFar && isOfPast(inFlight) });
-  const note = isFar ? '; the simulator delivers these requests and their answers even over cut links' : '';
+  const note = isFar ? '. The requests and replies get through, even if a link is cut' : '';
   return `${node.name} asks for any decisions that it missed${note}`;
 };
 
@@ -238,7 +238,7 @@ function decideOnStoppingReplicas(
   const detail = isTold
     ? `but cannot reach ${names} for a while. Later, ${names} ${gone.length > 1 ? 'ask' : 'asks'} ` +
       'for the missed decisions'
-    : 'but its heartbeats, which announce the decisions to the other replicas, are lost';
+    : 'but its heartbeats are lost. They would have announced the decisions to the other replicas';
   walk.stepDescriptions.push(`${leader.name} leads and proposes more commands, ${detail}`);
 }
 

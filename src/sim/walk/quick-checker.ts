@@ -112,8 +112,8 @@ export class QuickChecker {
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
-        `a replica reported slot ${applied} as executed, but then lost that slot in a restart. Other replicas may ` +
-        'already have deleted their copies of the slot';
+        `a replica reported that it had executed slot ${applied}, but then lost the slot in a restart. Trusting ` +
+        'the report, other replicas may have deleted their copies';
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {
@@ -167,8 +167,8 @@ export class QuickChecker {
       case 'read-served': {
         const floor = this.#answeredBeforeRead.get(commandKeyOf(effect)) ?? 0;
         const text =
-          `a read is stale: it missed the command in slot ${floor - 1}, although that command had completed before ` +
-          'the read began';
+          `a read returned stale data. The command in slot ${floor - 1} completed before the read began, but the ` +
+          'read did not see it';
         return effect.index < floor ? { text, slot: null } : null;
       }
       case 'send': {
@@ -263,8 +263,8 @@ export class QuickChecker {
       if (chosen && chosen.value !== value) {
         return {
           text:
-            `the leader of ballot ${this.#ballotText(ballot)} wrongly announces that its own proposal was chosen. ` +
-            'A different value was chosen',
+            `the leader of ballot ${this.#ballotText(ballot)} announces that its own value was chosen. ` +
+            'In fact, a different value was chosen',
           slot,
         };
       }
@@ -308,7 +308,7 @@ export class QuickChecker {
       const before = this.#slotsByCommand.has(key) ? (this.#answers.get(key) ?? result) : result;
       if (before !== result)
         return {
-          text: `a client's request number ${sequence} got two different answers, "${before}" and "${result}"`,
+          text: `a client got two different answers to its request ${sequence}: "${before}" and "${result}"`,
           slot: null,
         };
       this.#answers.set(key, result);
@@ -328,7 +328,7 @@ export class QuickChecker {
       const known = this.#configurations.get(number) ?? disks;
       if (known !== disks)
         return {
-          text: `nodes disagree about which replicas belong to the cluster in configuration ${number}`,
+          text: `two nodes have different lists of members for configuration ${number}`,
           slot: null,
         };
       this.#configurations.set(number, disks);

@@ -284,7 +284,7 @@ function checkAppliedValues(world: Pick<LogWorld, 'replicas'>, state: Int32Array
     // chosen, every higher ballot proposes the same value, so the acceptors that chose it never switch to another.
     if (holding >= phase2) continue;
     const voters = holding === 0 ? 'no acceptor' : `only ${formatQuantity(holding, 'acceptor')}`;
-    const text = `${what}, but ${voters} accepted that value, and a quorum needs ${phase2}`;
+    const text = `${what}, but ${voters} accepted that value. A quorum is ${formatQuantity(phase2, 'acceptor')}`;
     findings.push({ property: 'learned-means-chosen', text });
   }
   return findings;

@@ -129,8 +129,8 @@ function historyAfterSend(
     if (!facts.votes.some((vote) => isSameProposal(vote, message.proposal))) {
       const { value, ballot } = message.proposal;
       const text =
-        `says that it accepted ${value} in ballot ${ballotText(ballot)}, but has not stored this vote. So a later ` +
-        'proposer may miss the vote';
+        `says that it accepted "${value}" in ballot ${ballotText(ballot)}, but has not stored this vote. A later ` +
+        'proposer may never hear of the vote';
       findings.push({ property: 'accept-respects-promise', text });
     }
     return facts;
@@ -171,7 +171,7 @@ function historyAfterDecision(facts: NodeHistory, proposal: Proposal, findings: 
   if (other !== undefined) {
     findings.push({
       property: 'integrity',
-      text: `decides ${proposal.value}, although it had already decided ${other.value}`,
+      text: `decides "${proposal.value}", although it had already decided "${other.value}"`,
     });
   }
   return { ...facts, decisions: withProposal(facts.decisions, proposal) };
@@ -189,7 +189,7 @@ const isSameProposal = (a: Proposal, b: Proposal): boolean =>
   compareBallots(a.ballot, b.ballot) === 0 && a.value === b.value;
 
 const proposalText = ({ value, ballot }: Proposal, ballotText: BallotFormatter): string =>
-  `${value} in ballot ${ballotText(ballot)}`;
+  `"${value}" in ballot ${ballotText(ballot)}`;
 
 const optionalBallotText = (ballot: Ballot | null, ballotText: BallotFormatter): string =>
   ballot === null ? 'nothing' : ballotText(ballot);
@@ -219,7 +219,7 @@ function checkAgreement({ configuration }: PropertyContext, nodes: readonly Hist
   const [first] = decisions;
   const other = decisions.find(({ value }) => value !== first?.value);
   if (first === undefined || other === undefined) return null;
-  const who = [first, other].map(({ node, value }) => `${labelOf(configuration, node)} decided ${value}`);
+  const who = [first, other].map(({ node, value }) => `${labelOf(configuration, node)} decided "${value}"`);
   return { property: 'agreement', text: `two different values are decided: ${who.join(', but ')}` };
 }
 
@@ -249,7 +249,7 @@ function checkOneValuePerBallot({ ballotText }: PropertyContext, nodes: readonly
       if (known !== value) {
         return {
           property: 'one-value-per-ballot',
-          text: `ballot ${key} is used for two different values: ${known} and ${value}`,
+          text: `ballot ${key} is used for two different values: "${known}" and "${value}"`,
         };
       }
       values.set(key, value);
@@ -278,8 +278,8 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);
-      const risk = 'a lower ballot may choose (or may have chosen) a different value';
-      const text = `${labelOf(configuration, node)} proposes ${what}. That is unsafe: ${risk}`;
+      const risk = 'a different value may have been chosen in a lower ballot, or still could be';
+      const text = `${labelOf(configuration, node)} proposes ${what}. That is unsafe, because ${risk}`;
       return { property: 'safe-at', text };
     }
   }
@@ -302,7 +302,8 @@ function checkChosenMeansQuorum(
       const isProposer = configuration.proposers.includes(node);
       const what = `${labelOf(configuration, node)} treats ${proposalText(decision, ballotText)} as chosen`;
       const voters = votes === 0 ? 'no acceptor' : `only ${formatQuantity(votes, 'acceptor')}`;
-      const text = `${what}, but ${voters} accepted that proposal, and a quorum needs ${phase2}`;
+      const quorum = `A quorum is ${formatQuantity(phase2, 'acceptor')}`;
+      const text = `${what}, but ${voters} accepted that proposal. ${quorum}`;
       return { property: isProposer ? 'chosen-means-quorum' : 'learned-means-chosen', text };
     }
   }
