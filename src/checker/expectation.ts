@@ -169,7 +169,7 @@ export function learnedExpectationState(view: ClusterView, elapsedMs: number, wi
 function unproposedValueText({ learnedValues }: ClusterView): string | null {
   const count = learnedValues?.unproposedValues.count ?? 0;
   if (count === 0) return null;
-  return `the checker has found no submission for ${count} of the learned values`;
+  return `as far as the checker knows, no client submitted ${count} of the learned values`;
 }
 
 function allLearnedText(view: ClusterView): string {
@@ -179,7 +179,7 @@ function allLearnedText(view: ClusterView): string {
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;
   if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
-  const excuse = 'The other values are not required, because their clients exited before getting an answer';
+  const excuse = 'That is enough, because the clients of the other values exited before getting an answer';
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 

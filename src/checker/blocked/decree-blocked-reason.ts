@@ -237,7 +237,7 @@ function undeliveredDecisionSentence(view: ClusterView, value: string): string |
   );
   if (parted.length === 0) return null;
   const labels = formatList(parted.map(({ label }) => label));
-  return `${value} is chosen, but the nodes that know this cannot reach ${labels}`;
+  return `${value} is chosen, but ${labels} cannot hear from any node that has learned it`;
 }
 
 const isLive = (node: NodeView): boolean => node.processState === 'up' || node.processState === 'starting';

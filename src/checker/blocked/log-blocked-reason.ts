@@ -313,8 +313,8 @@ export class LogBlockedReason {
       });
       const slot = Math.max(next, from);
       return (
-        `slot ${slot} needs ${needed} of ${members.length} members to work together, which is impossible with ` +
-        `${barrierText(faultSettings)}. ${each.join('; ')}`
+        `slot ${slot} needs ${needed} of ${members.length} members, but no member can reach that many because of ` +
+        `${barrierText(faultSettings)}: ${each.join('; ')}`
       );
     }
     const leader = this.leader;

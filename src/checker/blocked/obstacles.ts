@@ -95,7 +95,7 @@ export function partitionedSentence(settings: FaultSettings, able: AvailableNode
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
   return (
-    `because of ${cause}, only ${labelsText(capable)} can reach a quorum, but the clients are cut off from ` +
+    `because of ${cause}, only ${labelsText(capable)} can reach a quorum. But no client can reach ` +
     (capable.length === 1 ? 'that proposer' : 'those proposers')
   );
 }

@@ -153,7 +153,7 @@ export class ConfigurationChecker {
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
     if (other.number === configuration.number) {
-      charge(`two versions of it are in use, and only one of them includes ${this.#names(left)}`);
+      charge(`two versions of this list are in use, and only one includes ${this.#names(left)}`);
       return;
     }
     const newer = Math.max(other.number, configuration.number);
@@ -174,7 +174,7 @@ export class ConfigurationChecker {
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
       const sizes = `its quorums are too small (${quorumAnswersText(quorums)})`;
-      const rule = `Each quorum must contain more than half of the ${this.#acceptorsMax} acceptors`;
+      const rule = `The cluster may have up to ${this.#acceptorsMax} acceptors. Each quorum needs at least ${least}`;
       return `${sizes}. ${rule}, so that any two quorums overlap`;
     }
     if (from !== 0)

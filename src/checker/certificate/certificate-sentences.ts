@@ -78,7 +78,7 @@ export function progressSentence(progress: DecreeProgress | null, configuration:
   const { ballot, promises, proposal, votes, acceptors, quorum } = progress;
   const highest = `the highest ballot is ${ballotFormatterOf(configuration)(ballot)}`;
   const of = `of ${formatQuantity(acceptors.length, 'acceptor')}`;
-  if (proposal === null) return `${highest}. The proposer of that ballot has received promises from ${promises} ${of}`;
+  if (proposal === null) return `${highest}. Its proposer has promises from ${promises} ${of}`;
   const isChosen = votes >= quorum.phase2;
   const unknown = isChosen ? '. That is a quorum, so the value is chosen, but no node knows this yet' : '';
   const value = wordingByProtocol[protocolOf(configuration)].value(proposal.value);
@@ -120,7 +120,7 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
     const late = index >= quorum.phase2 ? ', after the quorum was complete' : '';
     if (vote.isRecovered === true) {
       const who = certificateNames.nodeLabel(vote.acceptor);
-      const proof = `The vote itself was not recorded, but ${who} read the vote from disk after a restart`;
+      const proof = `The recording shows only that ${who} found this vote on its disk after a restart`;
       return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}. ${proof}.`;
     }
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
@@ -149,7 +149,7 @@ function earlierPromiseText(
   if (order > 0 && isPromiseForgotten === true)
     return `${who} had promised the higher ballot ${name}, but FORGOT that promise in a restart`;
   if (order > 0) return `${who} had promised the higher ballot ${name}, so this vote BROKE that promise`;
-  return `${who} had promised only a lower ballot, ${name}, which does not forbid this vote`;
+  return `${who} had promised only the lower ballot ${name}, and so was free to accept`;
 }
 
 function adoptionSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
@@ -206,7 +206,7 @@ function submissionSentence(
   const time =
     submission === null ? 'at a time that the recording does not show' : `at ${secondsText(submission.atMs)}`;
   const submitted = `${nodeLabel(client)} submitted ${value} ${time}.`;
-  if (request === null) return `${submitted} Its arrival at the proposer was not recorded.`;
+  if (request === null) return `${submitted} The recording does not show when it reached the proposer.`;
   if (request.proposer === client) return submitted;
   const whose = request.client === client ? 'This request' : `The request of ${nodeLabel(request.client)}`;
   return `${submitted} ${whose} reached ${nodeLabel(request.proposer)} at ${secondsText(request.atMs)}.`;

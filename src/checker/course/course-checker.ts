@@ -158,7 +158,7 @@ export class CourseRunChecker {
     ) {
       const few = `only ${formatQuantity(this.#acceptors.size, 'acceptor')} ran (a quorum needs ${this.#quorum})`;
       const needs = `A quorum needs ${formatQuantity(this.#quorum, 'acceptor')}`;
-      const never = `${needs}, but too few acceptors have been running since the value was submitted`;
+      const never = `${needs}, but fewer were running from the moment the value was submitted`;
       const sentence = `${label} learned ${quoteBytes(text)} without a quorum. ${never}`;
       this.violations.addViolation('needs-quorum', sentence, evidence(this.#noQuorumSince, few), submitted, printed);
     }

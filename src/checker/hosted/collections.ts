@@ -169,7 +169,7 @@ export class ElementSetChecker extends FinalReadChecker {
       const example = `${lost.length === 1 ? 'The' : 'One'} missing value is ${shortenedText(element)}`;
       const text =
         `at the end of the run, ${reader} is missing ${share}. ` +
-        `${example}; ${who} had confirmed that this value was stored`;
+        `${example}, although ${who} had confirmed storing it`;
       return [{ read, acknowledgedOperation: other, text }];
     });
     return [...lacking, ...this.missingFinalReads()];
@@ -239,8 +239,7 @@ export class CounterChecker extends FinalReadChecker {
     const wrong = [...this.finalReads.values()].flatMap((read) => {
       const value = counterValueOf(read);
       if (value === null || sums.has(value)) return [];
-      const open =
-        this.#open.size === 0 ? '' : `. Even if some unconfirmed additions took effect, the sum cannot be ${value}`;
+      const open = this.#open.size === 0 ? '' : '. The unconfirmed additions cannot explain the difference';
       const who = this.violations.label(read.node);
       const sum = `the confirmed additions sum to ${this.#acknowledged}`;
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;

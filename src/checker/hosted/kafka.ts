@@ -179,7 +179,7 @@ export class KafkaChecker implements WorkloadChecker {
     const [who, where] = [this.#label(operation.node), this.#label(poll.node)];
     const text =
       `log "${key}" has lost an entry. ${who} confirmed storing ${shortenedText(message)} ` +
-      `at position ${offset}. But a read at ${where} skipped position ${offset} and jumped to ${before}`;
+      `at position ${offset}. But when a client read the log, ${where} skipped ahead to position ${before}`;
     this.#report('nothing-skipped', text, key, operation, poll);
   }
 

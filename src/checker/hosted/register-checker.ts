@@ -140,7 +140,7 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
     const [one, other] = [rival, culprit].map(
       ({ operation, writtenValue }) => `${label(operation.client)} changed ${old} to ${valueText(writtenValue)}`,
     );
-    return `two compare-and-sets on key ${key} replaced the same value, but only one may succeed. ${one}, and ${other}`;
+    return `${one} at key ${key}, and ${other}. Only one of these two compare-and-sets may succeed`;
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);

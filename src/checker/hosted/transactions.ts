@@ -183,7 +183,7 @@ export class TransactionChecker implements WorkloadChecker {
         known.add(key);
       }
     }
-    const what = `the order of ${unordered} of ${formatQuantity(all, 'write')} is not fully known`;
+    const what = `for ${unordered} of ${formatQuantity(all, 'write')}, the order is not fully known`;
     const why =
       'If a transaction writes a key without reading it first, the checker cannot tell which value was overwritten';
     return unordered === 0 ? [] : [`${what}. ${why}`];
@@ -217,8 +217,8 @@ export class TransactionChecker implements WorkloadChecker {
       const ownLaterWrite = values.find((each) => key.writers.get(each) === transaction && !expected.includes(each));
       if (ownLaterWrite !== undefined && (this.hasLists || expected.length === 0)) {
         const early = `T1 saw ${shortenedText(ownLaterWrite)} at key ${key.name}`;
-        const write = `before it ${this.hasLists ? 'appended' : 'wrote'} that value`;
-        return { ...step, contradiction: `transaction T1 read its own future write: ${early} ${write}` };
+        const write = `before T1 itself ${this.hasLists ? 'appended' : 'wrote'} that value`;
+        return { ...step, contradiction: `transaction ${early} ${write}` };
       }
       if (isExpected) return step;
       const list = before.isWhole

@@ -92,8 +92,8 @@ export class AppliedSlots {
       const label = this.violations.label(node);
       const applied = `${next < slot ? 'applied only the' : 'already applied all'} slots below ${next}`;
       const rule = installed
-        ? 'Installing an older snapshot undoes applied commands'
-        : 'A snapshot must contain exactly the applied slots';
+        ? 'Installing this snapshot undoes commands that were already applied'
+        : 'A snapshot must cover exactly the slots that were applied';
       const text = `${label} ${verb} a snapshot of the slots below ${slot}, although ${label} has ${applied}. ${rule}`;
       const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
       const second = evidence(origin, `the snapshot covers the slots below ${slot}`);
@@ -231,8 +231,8 @@ export class AppliedSlots {
       const below = this.slots.historyHashBelow(slot);
       if (below === null || extendHistoryHash(below, digest) === history) return;
       const who = this.violations.label(node);
-      const checksum = `a checksum for its log up to slot ${slot}`;
-      const text = `${who} reports ${checksum} that does not match the values in those slots`;
+      const checksum = `a wrong checksum for its log up to slot ${slot}`;
+      const text = `${who} reports ${checksum}. The checksum does not match the values in those slots`;
       const before = this.slots.findHistory(slot - 1);
       const first = evidence(
         before?.historyOrigin ?? origin,

@@ -42,7 +42,7 @@ type ExecutedLog = Pick<
 const answersWithoutSlotMax = 100_000;
 
 const unknownPositionText = (client: string): string =>
-  `${client} got an answer that cannot be checked, because the recording does not show the slot of the request`;
+  `${client} got an answer that cannot be checked, because the recording does not show which slot holds the request`;
 
 const requestText = (session: number, sequence: number): string => `request ${sequence} of client session ${session}`;
 

@@ -93,7 +93,7 @@ export class LogProperties {
     const before = this.acceptors.findAcceptor(node, disk);
     if (before !== null && !before.mayHaveLostReports && held.snapshotBelow > before.snapshotBelow) {
       const label = this.violations.label(node);
-      const known = `Its last snapshot before the restart covered only the slots below ${before.snapshotBelow}`;
+      const known = `Before the restart, ${label}'s snapshot covered only the slots below ${before.snapshotBelow}`;
       const text =
         `${label} restarts with a snapshot of the slots below ${held.snapshotBelow}, ` +
         `but never took or received that snapshot. ${known}`;

@@ -214,7 +214,9 @@ export class PendingQuorums {
   ): void {
     if (this.#pending.has(history.slot)) return;
     if (this.#pending.size >= pendingQuorumsMax) {
-      this.violations.addUnknownReason('the checker skipped some slots while it waited for too many missing votes');
+      this.violations.addUnknownReason(
+        'the checker skipped some slots, because it was already waiting for the votes of too many others',
+      );
       return;
     }
     const claim: PendingQuorum = { history, digest, node, origin };

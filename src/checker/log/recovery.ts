@@ -143,7 +143,7 @@ function judgeDurableState(
   // implies the promise (`isImplied`), and so hides the loss from `recordBoot`. We report that case here.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
-    const text = `${label} restarts, and its disk has lost its promise for ballot ${violations.ballotText(before)}`;
+    const text = `${label} restarts, and its promise for ballot ${violations.ballotText(before)} is gone from its disk`;
     const first = evidence(
       origin,
       `${label} had written its promise for ballot ${violations.ballotText(before)} to its disk`,

@@ -165,7 +165,7 @@ function judgePromiseSent(
     const stored = promised === null ? '' : `. Its last saved promise is for ballot ${held}`;
     const flaw = isLower
       ? `although it had promised the higher ballot ${held}`
-      : `which it has not saved to disk${stored}`;
+      : `but has not saved this promise to disk${stored}`;
     const text = `${label} sends a promise for ballot ${ballot}, ${flaw}`;
     const first = evidence(promised?.origin ?? record, `${label} had promised ${held}`);
     const property = 'promise-monotone';
@@ -215,7 +215,7 @@ function judgePromiseReport(
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
       `${label}'s promise for ballot ${violations.ballotText(ballot)} leaves out the votes for the slots below ` +
-      `${compactedBelow}. But ${label} has no snapshot that replaces those votes`;
+      `${compactedBelow}. But ${label} has no snapshot that covers all those slots`;
     const first = evidence(record, `${label}'s snapshot covers only the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }

@@ -76,8 +76,7 @@ const properties = {
   },
   'safe-at': {
     sentence:
-      'each proposer first got a quorum of promises. If they reported votes, it reused the value with the highest ' +
-      'ballot',
+      'each proposer waited for a quorum of promises, and reused the reported value with the highest ballot, if any',
     paperLabel: 'C2, A5',
     needsOnlyDecisions: true,
   },

@@ -111,8 +111,7 @@ const decreePropertySentences = {
   'accept-respects-promise': 'no acceptor broke a promise by accepting a value in a lower ballot',
   'one-value-per-ballot': 'no ballot was used for two different values',
   'safe-at':
-    'each proposer first got a quorum of promises. If they reported votes, it reused the value with the highest ' +
-    'ballot',
+    'each proposer waited for a quorum of promises, and reused the reported value with the highest ballot, if any',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
   progress: 'given enough time without faults, the nodes learned a decision',
@@ -181,7 +180,7 @@ const hostedPropertySentences = {
   'unique-offsets': 'no two entries of a log got the same position (offset)',
   'nothing-skipped': 'no read of a log skipped over a successfully appended entry',
   'growing-offsets': 'each read of a log returned entries in ascending order, from the requested position on',
-  'committed-offsets': 'no node overstated how far the clients had read a log (the committed offset)',
+  'committed-offsets': 'no node claimed that clients had committed (marked as read) more of a log than they had',
   'read-uncommitted': 'the writes took effect as if the transactions ran one at a time',
   'read-committed': 'no transaction saw the writes of an aborted or half-finished transaction',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
