@@ -113,7 +113,7 @@ const isBrokenSymlink = (file: string): boolean =>
 const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
 
 const windowsLineEndsText =
-  'Windows line endings, which can break a shell script: save scripts with Unix line endings (LF)';
+  'Windows line endings, which can break a shell script. Save your scripts with Unix line endings (LF)';
 
 /**
  * Finds configuration files under other names than paxos.conf, such as config.txt. A file qualifies if it has an

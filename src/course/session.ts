@@ -154,7 +154,7 @@ class CourseSession {
       },
       restart: (node) => this.#programs.restart(node, () => this.#start(node, [])),
       propose: (value) => this.#submitTypedValue(value),
-      loadRefusalReason: 'the number of values to submit is fixed at the start; set it with --values',
+      loadRefusalReason: 'you cannot change the load during this run; set it at the start with --values',
     });
   }
 
@@ -302,7 +302,7 @@ class CourseSession {
     const lastError = lastErrorText(program.output.lastErrorLine());
     const script = this.plan.conventions.programNameOf(role);
     if (first !== 'late') {
-      const how = `${script} ended ${exitText(first)} before it opened a socket for its multicast group`;
+      const how = `${script} ended ${exitText(first)} before it began to listen for multicast messages`;
       return { reason: `${name} failed to start: ${how}${lastError}`, problem: 'ended' };
     }
     const silent = `${name} did not start listening for multicast messages within ${listenTimeoutMs / 1_000} s`;
@@ -321,8 +321,8 @@ class CourseSession {
     const more =
       leftoverCommandLines.length === 1 ? '' : ` and ${formatQuantity(leftoverCommandLines.length - 1, 'other')}`;
     const why =
-      "Pass the path of the config file as an argument to every process that you start. The course's tests use " +
-      'that path to find and stop your processes';
+      "The course's tests stop only processes whose command line contains the config file's path. " +
+      'Pass that path to every process that you start';
     this.#run.note(
       'warning',
       `${name} was stopped, but left processes running: "${truncateText(first, 80)}"${more}. ${why}`,
@@ -488,7 +488,7 @@ class CourseSession {
     const learners = this.#nodesOf('learners').filter(({ program }) => program !== null);
     const isFull =
       submitted > 0 && learners.length > 0 && learners.every(({ printedLineCount }) => printedLineCount >= submitted);
-    return isFull ? 'each learner printed at least as many lines as there are submitted values' : null;
+    return isFull ? 'each learner printed enough lines (at least one per submitted value)' : null;
   }
 
   #runPlannedKills(): void {
@@ -517,7 +517,7 @@ class CourseSession {
       this.#run.note(
         'warning',
         `paxos-tui cannot forward messages from ${node.name} to other ${node.role}, so these messages are lost. ` +
-          'To fix this, install Perl, or Node.js 22.12 or later',
+          'To fix this, install Perl or upgrade Node.js to 22.12 or later',
       );
     }
     if (event.type === 'overflow') {
@@ -555,7 +555,7 @@ class CourseSession {
   #noteOwnTraffic({ name, role }: CourseNode): void {
     if (this.#rolesWithOwnTraffic.has(role)) return;
     this.#rolesWithOwnTraffic.add(role);
-    const limit = `Network faults never drop or delay the copy that ${name} sends to itself`;
+    const limit = `Network faults do not affect messages from ${name} to itself`;
     this.#run.note('info', `${name} multicasts to all ${role}, so it also receives its own messages. ${limit}`);
   }
 
@@ -578,7 +578,7 @@ const shellCommand = [...(existsSync('/bin/bash') ? ['/bin/bash', '--norc'] : ['
 const valueBatchMax = 500;
 
 const externalTrafficText =
-  "the programs' multicast messages might reach other computers, because no isolated network can be created here.\n" +
+  "paxos-tui cannot create an isolated network here, so the programs' messages might reach other computers.\n" +
   'To keep the messages on this machine, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1". ' +
   'To let them leave this machine, add --may-leave';
 

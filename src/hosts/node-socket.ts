@@ -49,7 +49,7 @@ export async function openHostSocket(options: HostSocketOptions): Promise<HostSo
     const hint =
       idHint === null
         ? `You may be on the wrong host: the config file expects replica ${own} on ${hosts[own]}. ` +
-          'Start the replica there, or free the port here'
+          'Start the replica there. To run it here anyway, free the port'
         : `Also, ${idHint}`;
     throw new WorkerFailure(error.code, `${error.message}. ${hint}`, { cause: error });
   });
@@ -61,9 +61,7 @@ export async function openHostSocket(options: HostSocketOptions): Promise<HostSo
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
   if (isStray)
-    note(
-      `the config file expects replica ${ownIndex} on another host, ${hosts[ownIndex]}. The replica runs here anyway`,
-    );
+    note(`starting replica ${ownIndex} on this host, although the config file expects it on ${hosts[ownIndex]}`);
   const all = `port ${socket.port} on every network interface of this host (${localAddresses().join(', ')})`;
   return {
     socket,

@@ -72,7 +72,7 @@ async function announceDashboard(options: DashboardAnnouncement): Promise<{ clos
       const other = decodeNotice(bytes, notice.cluster);
       if (other === null || hasRival || other.startedAtMs >= notice.startedAtMs) return;
       hasRival = true;
-      note(`the nodes send their events to another dashboard (on ${other.address}), which was started first`);
+      note(`another dashboard (on ${other.address}) was started first, so the nodes send their events there`);
     },
   });
   socket.listen(({ refusal, sender }) => {

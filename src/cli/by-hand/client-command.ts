@@ -56,12 +56,12 @@ export function addClientCommand(
     .option('--key <file>', 'file with the secret key; needed if the replicas run on several hosts')
     .option(
       '--f <number>',
-      'how many replicas may fail. The config file must list exactly 2f+1 replicas',
+      'f, the number of replicas that may fail. The config file must list exactly 2f+1 replicas',
       wholeNumberParser(0, 999_999),
     )
     .option(
       '--id <number>',
-      'your number in a chat; with --id 3, your messages begin with "client 3: "',
+      'in a chat: a number that identifies you. With --id 3, your messages begin with "client 3: "',
       wholeNumberParser(0, 999_999),
     )
     .option('--name <name>', 'in a chat: your messages begin with this name (default: your login name)', parseChatName)

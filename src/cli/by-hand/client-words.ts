@@ -29,9 +29,9 @@ export function commandProblem(line: string, app: AppName): string | null {
   if (!/^\/\w*$/.test(command) || ['/help', '/quit'].includes(line)) return null;
   if (app !== 'chat') return `${command} is not a command; the commands are /help and /quit`;
   if (parseChatLine(line).type === 'operation' || /^\/say\s/.test(line)) return null;
-  const aside = `to send your line as a chat message, type "/say ${printable(line)}"`;
-  if (command === '/history') return `/history expects a number, as in "/history 20"; ${aside}`;
-  return `${command} is not a command; the commands are /history, /members, /say, /help and /quit; ${aside}`;
+  const aside = `To send your line as a chat message, type "/say ${printable(line)}"`;
+  if (command === '/history') return `/history expects a number, as in "/history 20". ${aside}`;
+  return `${command} is not a command; the commands are /history, /members, /say, /help and /quit. ${aside}`;
 }
 
 export function refusedDatagramText(record: RefusedDatagramRecord): string {

@@ -39,8 +39,8 @@ export async function printDeployment(
   const { ports, multiHostSettings } = loaded.cluster;
   if (multiHostSettings === null)
     return exitWithUsageError(
-      `${config}: expected replicas on several hosts, but all are on this host. ` +
-        'Start each one with "paxos-tui replica" instead',
+      `${config}: all replicas are on this host, but this command is for several hosts. ` +
+        'Start each replica with "paxos-tui replica" instead',
     );
   const hosts = { hosts: multiHostSettings.hosts, ports, configFile: config, keyFile: key, app, version };
   const problem = deploymentProblems[print](hosts);
@@ -65,8 +65,8 @@ const deploymentProblems: { readonly [tool in DeploymentTool]: (hosts: Deploymen
     const index = hosts.findIndex((host, place) => host !== `${name}-${place}.${name}`);
     if (index < 0) return null;
     return (
-      'Kubernetes gives each replica a host name of the form POD.SERVICE, ' +
-      `so the config file must say "${name}-${index}.${name}" instead of "${hosts[index]}"`
+      'Kubernetes needs host names of the form POD.SERVICE. ' +
+      `Replace "${hosts[index]}" with "${name}-${index}.${name}"`
     );
   },
 };

@@ -22,8 +22,9 @@ Choosing an app:
 Files that replica 0 writes:
   logs/learner0.txt  the chat messages
   disks/replica0/    its "disk": a folder with its promises and votes
-  To choose other folders:
-  --log-dir out/logs  writes to out/logs/ and out/disks/
+
+Choosing other folders:
+  --log-dir out/logs  puts the chat in out/logs/ and the disk in out/disks/
   --storage my-disk   uses my-disk/ as the disk
 
 Restarting a replica:
@@ -52,7 +53,11 @@ export function addReplicaCommand(program: Command, setExitCode: (code: number) 
     .option('--id <n>', 'which replica to run: its line in the config file, counting from 0', parseCount)
     .option('--config <file>', 'file that lists the replicas, one per line, such as "localhost 10000"')
     .option('--key <file>', 'file with the secret key; needed if the replicas run on several hosts')
-    .option('--f <n>', 'how many replicas may fail. The config file must list exactly 2f+1 replicas', parseCount)
+    .option(
+      '--f <n>',
+      'f, the number of replicas that may fail. The config file must list exactly 2f+1 replicas',
+      parseCount,
+    )
     .option('--log-dir <folder>', 'folder in which the chat app saves its messages (default: logs)')
     .option('--loss <ratio>', 'fraction of received messages to drop, such as 5%', parseRatio)
     .option(

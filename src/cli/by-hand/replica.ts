@@ -183,7 +183,7 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
       const move = shellQuoted(['mv', log, `${log}.damaged`]);
       return (
         `${message}\n` +
-        'The replica cannot start from this file, because some of its promises may be lost. To recover:\n' +
+        'The replica cannot start from this file, because the file may have lost some promises. To recover:\n' +
         `1. Move the file away: ${move}\n` +
         '2. Start the replica again. It will have a new, empty disk\n' +
         `3. ${rejoinAdvice(id)}`
@@ -270,7 +270,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
         if (effect.reason === differentLogReason) {
           return [
             `replica ${effect.from} cannot join, ` +
-              'because its data belongs to another cluster that used the same config file. ' +
+              'because its data comes from a different cluster with the same config file. ' +
               `Stop replica ${effect.from}, empty its data folder and start it again`,
           ];
         }
@@ -348,7 +348,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
  * voting member. The replica then cannot know who is running, so the line does not claim "all members are running".
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
-  const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'keeps' : 'keep'} the log`;
+  const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'stores' : 'store'} the log`;
   if (number > 0) return `from slot ${from} on, ${keep}`;
   return isTold ? keep : `all members are running: ${keep}`;
 }
@@ -362,7 +362,7 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
   const why = isKnown
     ? 'it has a new disk and may have forgotten earlier promises'
     : 'it is not a member of the cluster';
-  return [`this replica cannot vote, because ${why}. It only learns decisions. ${advice}`];
+  return [`this replica learns decisions but cannot vote, because ${why}. ${advice}`];
 }
 
 /**

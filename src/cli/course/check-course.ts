@@ -85,7 +85,7 @@ export function formatCourseChecks(checks: readonly CourseCheck[], causes: reado
     'extra checks, which the course does not require:',
     ...own.flatMap((each) => courseCheckLines(each, width)),
     '',
-    ...(causes.length === 0 ? [] : ['the checks probably failed because of the format of the files:']),
+    ...(causes.length === 0 ? [] : ['the checks probably failed because the files have the wrong format:']),
     ...causes.map((cause) => `           ${cause}`),
     ...(causes.length === 0 ? [] : ['']),
     closingText(checks),
@@ -108,7 +108,7 @@ function closingText(checks: readonly CourseCheck[]): string {
   if (failed.length > 0)
     return `${formatQuantity(failed.length, 'check')} failed: ${failed.map(({ name }) => name).join(', ')}`;
   const must = checks.some(({ state, mustFail }) => state === 'Failed' && mustFail);
-  return must ? 'every check has the expected result' : 'every check is OK';
+  return must ? 'every check is OK or was expected to fail' : 'every check is OK';
 }
 
 /** Creates the JSON report. Values go through `quoteBytes`, which escapes the bytes that JSON cannot hold. */

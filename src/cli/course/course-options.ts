@@ -80,7 +80,7 @@ const courseFlags = {
   ttl: {
     environmentVariable: 'PAXOS_TTL',
     placeholder: 'N',
-    about: 'use 0 to keep messages on this machine, or 1 to reach the local network (default: 1, or 0 on loopback)',
+    about: 'how far messages travel: 0 = this machine, 1 = the local network (default: 1, or 0 on loopback)',
     expected: 'a whole number from 0 to 255',
     isValid: isWholeNumber(0, 255),
   },
@@ -175,10 +175,10 @@ function buildCourseOptions(
     return { ok: false, reason: `expected an id from 1 to ${idMax}, found ${quote(id)}` };
   const acceptorsMax = Number(given.get('acceptors') ?? 3);
   if (role === 'acceptor' && Number(id) > acceptorsMax) {
-    const advice = `to have ${id} acceptors in total, start every process with --acceptors ${id}`;
+    const advice = `To have ${id} acceptors in total, start every process with --acceptors ${id}`;
     return {
       ok: false,
-      reason: `there is no acceptor ${id}, since the highest acceptor id is ${acceptorsMax}; ${advice}`,
+      reason: `there is no acceptor ${id}: the highest acceptor id is ${acceptorsMax}. ${advice}`,
     };
   }
   if (role !== 'learner' && given.has('out')) return { ok: false, reason: '--out works only for learners' };
@@ -221,6 +221,6 @@ const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {
   proposer: 'Proposes values if it is the leader. Otherwise it waits, ready to take over. Runs until you stop it.',
   acceptor:
     'Accepts or rejects proposals. This acceptor has no disk, so it forgets its promises when it restarts. ' +
-    'The other nodes then ignore its votes.',
+    'After a restart, the other nodes therefore ignore its votes.',
   learner: 'Prints the learned values, one per line. All learners print them in the same order.',
 };

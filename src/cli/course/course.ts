@@ -139,7 +139,7 @@ function inputWarnings([first = '']: readonly string[]): readonly string[] {
 
 const lineTooLongText = (lineNumber: number, lengthMax: number): string =>
   `line ${lineNumber} of standard input is longer than the limit of ${lengthMax} bytes. ` +
-  'Only the earlier lines were submitted, and they were all decided';
+  'All earlier lines were decided. This line and later lines were not submitted';
 
 /** Splits bytes into lines. Each line is a string with one character (U+0000 to U+00FF) for each byte. */
 export type LineSplitter = {

@@ -27,7 +27,7 @@ export function createLearnedValueWriter(
       if (effect.type !== 'chat-log' || effect.lines.length === 0) continue;
       if (effect.from !== count)
         throw new Error(
-          `values were learned out of order: expected value number ${count + 1}, but got number ${effect.from + 1}`,
+          `values were learned out of order: value ${effect.from + 1} arrived when value ${count + 1} was next`,
         );
       count += effect.lines.length;
       output.write(Buffer.from(`${effect.lines.join('\n')}\n`, 'latin1'));

@@ -16,7 +16,7 @@ The tests are:
 
   run            each of two clients sends 100 values
   run-1000       each of two clients sends 1,000 values
-  loss           10% of the messages are lost, and reach nobody
+  loss           10% of the messages are lost for all receivers
   own-loss       each receiver loses a different 10% of the messages
   catch-up       one learner starts late and must learn the earlier values
   2-acceptors    only two of the three acceptors are started
@@ -37,8 +37,8 @@ The test "calm" injects no faults. Each other test injects one kind of fault:
 
 Reading the table of results:
 
-  FAILED    no safety violation was found, but the test did not succeed; for
-            example, values were not learned or requests not answered in time
+  FAILED    the test failed, but no safety violation was found; for example,
+            values were not learned in time, or requests got no answer
   WRONG     safety was violated; for example, learners disagree on the order,
             or a learner learned the same value twice
   too busy  the result does not count, because other software was

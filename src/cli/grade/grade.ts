@@ -39,7 +39,7 @@ export async function gradeSubmissions(
   const { csv, junit, recordings, only } = options;
   if (submissions.length === 0)
     return exitWithUsageError(
-      'nothing to grade: list the folders of the submissions, or list programs and add -w WORKLOAD',
+      'nothing to grade: give one folder per submission. To grade program files instead, add -w WORKLOAD',
     );
   const unknown = only?.find((name) => kind.tests.every((test) => test.name !== name));
   if (unknown !== undefined) {

@@ -158,7 +158,7 @@ export function addHostCommand(
     )
     .option(
       '--nemesis-interval <seconds>',
-      'average length of a fault, and of the pause between two faults',
+      'how long a fault lasts on average; the gap between faults is about as long',
       parseSeconds,
       10,
     )
@@ -172,7 +172,7 @@ export function addHostCommand(
     )
     .option(
       '--availability <share>',
-      'fraction of requests that must succeed, such as 0.95, or "total" for all',
+      'fraction of requests that must succeed, such as 0.95. "total" means all requests',
       parseAvailability,
     )
     .addOption(createConsistencyOption())
@@ -214,7 +214,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--acceptors <n>',
-        'with --course: how many of the three acceptors to start. To start four of five instead, write 4/5',
+        'with --course: how many acceptors to start. "2" starts two out of three, and "4/5" starts four out of five',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),

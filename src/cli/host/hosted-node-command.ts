@@ -3,19 +3,18 @@ import type { Command } from 'commander';
 import type { HostedNodeOptions } from './hosted-node.js';
 
 const helpText = `
-Runs one node of paxos-tui's own Paxos, so that a test tool can check it. The
+Runs one node of the built-in Paxos, so that a test tool can check it. The
 node reads messages from standard input and writes messages to standard output,
 one JSON object per line (see "paxos-tui host --help"). Any test tool that uses
 this format will work.
 
 Together, the nodes form a key-value store with read, write and compare-and-set.
-To test such a store, give "paxos-tui host" the option -w lin-kv.
+To test this store, run "paxos-tui host" with -w lin-kv.
 
 With --disk, a node remembers its promises after it is killed. Without --disk, a
 restarted node cannot vote.
 
-Example: generate a start script, then test the nodes while --nemesis injects
-three kinds of faults.
+Example (write a start script, then test the nodes under three kinds of faults):
   paxos-tui node --script ./paxos-node --disk disks
   paxos-tui host --bin ./paxos-node -w lin-kv --nemesis partition,kill,pause
 
@@ -30,10 +29,7 @@ export function addNodeCommand(program: Command, setExitCode: (code: number) => 
     .command('node')
     .description('run one built-in replica, to be tested by "paxos-tui host"')
     .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
-    .option(
-      '--script <file>',
-      'write a script that starts the node, then exit. Give the script to a test tool as the program to test',
-    )
+    .option('--script <file>', 'do not run the node; write a script that a test tool can use to start it')
     .addHelpText('after', helpText)
     .action(async (options: HostedNodeOptions) => {
       setExitCode(await (await import('./hosted-node.js')).runHostedNode(options));

@@ -66,7 +66,7 @@ export async function runHostedNode({ disk, script }: HostedNodeOptions): Promis
         return exitWithUsageError(error.message);
       }
       if (replica === null)
-        return exitWithUsageError('the init message needs "node_id", and a list "node_ids" that contains this id');
+        return exitWithUsageError('the "init" message needs a "node_id" that is also listed in "node_ids"');
       sendReply(message, { type: 'init_ok' });
     }
   }
@@ -251,7 +251,7 @@ function writeStartScript(file: string, disk: string | undefined): number {
   );
   if (disk !== undefined && path.isAbsolute(disk)) {
     printNotice(
-      `--disk ${disk} is an absolute path, so a test may find old data from an earlier test there. Use a relative ` +
+      `--disk ${disk} is an absolute path, so data from one test is still there in the next. Use a relative ` +
         'path, so that each test starts with empty disks',
     );
   }

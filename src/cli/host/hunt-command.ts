@@ -25,9 +25,9 @@ to a file. Replay that file after each change to your program:
 Use --time-limit to set how long the search may take. Shortening a failing
 schedule takes extra time.
 
-Each node runs in its own folder, and its files survive a kill. If your program
-keeps its state only in memory, a kill erases that state. For such a program,
-use "--faults loss": then messages are lost, but no node is killed.
+Each node runs in its own folder. A killed node keeps its files but loses its
+memory. If your program does not save its state in files, use "--faults loss".
+Then messages are lost, but no node is killed.
 
 Exit codes:
   0  no schedule violated a property

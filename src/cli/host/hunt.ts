@@ -128,14 +128,14 @@ async function search(
     const code = reportFailure(shortest, own, options, seed, scheduleCount);
     const when = signal === null ? `after ${shorteningLimitS} s (to search longer, raise --time-limit)` : 'early';
     if (shrunk === null)
-      printNotice(`a shorter failing run might exist: paxos-tui stopped shortening this run ${when}\n${tried}`);
+      printNotice(`paxos-tui stopped shortening the failing run ${when}. A shorter run might also fail\n${tried}`);
     return signal === null ? code : reportInterruption(signal);
   }
   if (signal !== null) {
     if (signal !== 'SIGPIPE') printNotice(`no violation so far: ${tried}`);
     return reportInterruption(signal);
   }
-  const text = `no property was violated: ${tried}\neach schedule is one order of messages and faults\n`;
+  const text = `no property was violated: ${tried}\na schedule is a sequence of message deliveries and faults\n`;
   process.stdout.write(options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount }) : text);
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
@@ -158,7 +158,7 @@ function reportFailure(
   const about = [
     `${shortest.failure.property} is violated: ${shortest.failure.text}.`,
     `With seed ${seed}, paxos-tui tried ${formatQuantity(scheduleCount, 'schedule')} ` +
-      '(orders of messages and faults). Below is the shortest failing schedule found. ' +
+      '(sequences of deliveries and faults). Below is the shortest failing schedule found. ' +
       `It delivers ${formatQuantity(deliveries, 'message')}.`,
     `Repeat it: ${command}`,
   ];

@@ -48,7 +48,9 @@ const missingInputPattern = /\bEOFError\b|\bNo line found\b|\bEOF when reading\b
  */
 export function lastErrorText(line: string): string {
   if (line === '') return '';
-  const advice = missingInputPattern.test(line) ? '. Under paxos-tui, your program cannot ask a user for input' : '';
+  const advice = missingInputPattern.test(line)
+    ? '. Your program must not wait for keyboard input when paxos-tui runs it'
+    : '';
   return `. Its last output was "${line}"${advice}`;
 }
 

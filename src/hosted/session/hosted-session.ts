@@ -230,8 +230,8 @@ class HostedSession {
     const name = this.#programs.nodes[place]?.name;
     this.#run.note(
       'warning',
-      `${name} answered the "topology" message (a list of each node's neighbours) with the error ${error}; ` +
-        'the expected reply is "topology_ok"',
+      `${name} answered the "topology" message with the error ${error}. ` +
+        `That message lists each node's neighbours; answer it with "topology_ok"`,
     );
     return null;
   }
@@ -370,8 +370,8 @@ class HostedSession {
 
   #warnOfDelayedAnswers({ name }: HostedNode): void {
     this.#warnOnce(
-      `${name} answers each request only when the next one arrives. Perhaps it reads several lines at once, but ` +
-        'handles only the first. Make it handle all of them before it reads again',
+      `${name} answers each request only when the next one arrives. Perhaps your program reads several lines ` +
+        'at once, but handles only the first. Handle every line before you read more input',
     );
   }
 
