@@ -99,8 +99,8 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '○',
     text:
-      'in the last line of the diagram, the circle marks a node that waits for a timer. The timer fires within ' +
-      'the time shown beside the circle',
+      'in the last line of the diagram, the circle marks a node that waits for a timer. The time left is shown ' +
+      'beside the circle',
   },
   {
     keys: '░ ┊',
@@ -115,8 +115,8 @@ const symbolHelp: readonly HelpLine[] = [
     keys: 'E',
     hint: 'ring election',
     text:
-      'marks the winner of the startup election. This node assigns the roles (proposer, acceptor, learner), but it ' +
-      'is not a leader',
+      'marks the node that was elected at startup to assign the roles (proposer, acceptor, learner). This node is ' +
+      'not a Paxos leader',
   },
   {
     keys: 'START',
@@ -155,11 +155,11 @@ const symbolHelp: readonly HelpLine[] = [
   { keys: 'time', text: 'the time on the clock of a simulation' },
   {
     keys: 'side 1 of 2',
-    text: 'the network is split into 2 sides by a partition, and this node is on side 1',
+    text: 'a partition has split the network in two, and this node is on side 1',
   },
   {
     keys: 'asks in 6 s',
-    text: 'a countdown to the node\'s next request or question. On a narrow screen, it says just "in 6 s"',
+    text: 'the node will send its next request within 6 s. A narrow screen shows only "in 6 s"',
   },
   {
     keys: 'retry 6s',
@@ -170,8 +170,8 @@ const symbolHelp: readonly HelpLine[] = [
   {
     keys: 'sent token 10',
     text:
-      'a token is a message of the startup election. It names a candidate, here node 10. The winner assigns the ' +
-      'roles',
+      'at startup, the nodes elect one node to assign the roles. A "token" is a message that names a candidate, ' +
+      'here node 10',
   },
   { keys: 'asks 55', text: 'the client asks the cluster to choose the value 55' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
@@ -192,8 +192,8 @@ const logWordHelp: readonly HelpLine[] = [
   {
     keys: 'decided, executed',
     text:
-      'these columns show up to which slot the replica knows the decisions, and up to which slot it has executed ' +
-      'them',
+      'two columns. The replica knows every decision up to the slot under "decided". It has executed the commands ' +
+      'up to the slot under "executed"',
   },
   {
     keys: 'history',
@@ -224,8 +224,8 @@ const logWordHelp: readonly HelpLine[] = [
   {
     keys: 'bootstrap-probe',
     text:
-      'a message that asks whether a cluster exists already. The replica with the lowest id asks all the others ' +
-      'before it forms a new cluster',
+      'a message that asks whether a cluster exists already. The replica with the lowest id sends it to all other ' +
+      'replicas before forming a new cluster',
   },
   {
     keys: 'bootstrap-empty',
@@ -254,14 +254,14 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'acked',
     text:
-      'short for "acknowledged". This column counts how many of the client\'s values the leader has confirmed as ' +
-      'decided',
+      'short for "acknowledged". The leader acknowledges a client\'s value once the value is decided. This column ' +
+      'counts these values',
   },
   {
     keys: 'known',
     text:
-      'how many slots the acceptor knows to be decided, counting from slot 0 up to the first gap. It is updated ' +
-      'only now and then',
+      'how many slots the acceptor knows to be decided, counting from slot 0 up to the first gap. This number can ' +
+      'lag behind',
   },
   {
     keys: 'top',
@@ -270,8 +270,8 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'output OK so far',
     text:
-      'the learners\' output has failed no check, but some checks have no result yet. For example, "all learned" ' +
-      'waits until every value is printed',
+      'no error was found in the learners\' output, but some checks are not finished. For example, the check "all ' +
+      'learned" must wait until every value is printed',
   },
   {
     keys: 'same order',
@@ -279,7 +279,9 @@ const broadcastWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'only proposed',
-    text: 'paxos-tui checks that learners print only submitted values, and no extra copies of them',
+    text:
+      'paxos-tui checks that learners print only values that clients submitted, and no value more often than it was ' +
+      'submitted',
   },
   {
     keys: 'all learned',
@@ -291,8 +293,8 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'NODE, FROM, TO',
     text:
-      'each of these words stands for one or more nodes. You can type names ("a3 a4"), a role ("acceptors"), or ' +
-      '"all"',
+      'in a command, replace each of these words with one or more nodes. Type names ("a3 a4"), a role ' +
+      '("acceptors"), or "all"',
   },
   {
     keys: 'TYPE',
@@ -308,12 +310,15 @@ const commandWordHelp: readonly HelpLine[] = [
       'part of the "burst" command: the chance that a burst ends after a message. With 25%, a burst lasts about 4 ' +
       'messages',
   },
-  { keys: 'lose 80%', text: 'makes a burst lose only 80% of the messages, instead of all' },
+  {
+    keys: 'lose 80%',
+    text: 'part of the "burst" command: during a burst, only 80% of the messages are lost, instead of all',
+  },
   {
     keys: 'load 100 64b 20%',
     text:
-      'makes each client send operations nonstop, 100 at a time. "64b" is the size of an operation in bytes. ' +
-      '"20%" is the share of reads',
+      'makes each client send operations nonstop, 100 at a time. Each operation is 64 bytes long, and 20% of the ' +
+      'operations are reads',
   },
   {
     keys: 'mend, heal',
@@ -358,8 +363,8 @@ const playWordHelp: readonly HelpLine[] = [
   {
     keys: '1.Amy',
     text:
-      "this is Amy's ballot in round 1. A higher round wins, so 2.Amy beats 1.Ben. Within a round, 1.Ben beats " +
-      '1.Amy, because Ben comes after Amy in the Friends table',
+      "this is Amy's ballot in round 1. A higher round wins, so 2.Amy beats 1.Ben. If the rounds are equal, the " +
+      'name that comes later in the Friends table wins: 1.Ben beats 1.Amy',
   },
   {
     keys: 'promised',

@@ -206,8 +206,8 @@ const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 export const commandNotes: ReadonlyMap<string, string> = new Map([
   [
     membersUsage,
-    'changes which replicas vote, as in "members add r3". The two numbers in "quorums 2+2" are the quorum sizes of ' +
-      'phase 1 and phase 2',
+    'changes which replicas vote, as in "members add r3". In "quorums 2+2", the first number is the quorum size of ' +
+      'phase 1, and the second that of phase 2',
   ],
 ]);
 
@@ -354,7 +354,7 @@ function parseSlotCommand(text: string, facts: RunFacts): ParsedCommand {
 }
 
 function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedCommand | null {
-  const limit = 'only scenarios understand the word "written". Leave that word out';
+  const limit = '"written" is allowed only in scenario files. Type the command without it';
   const command = parseProcessCommand(words, ['kill', 'stop', 'pause', 'resume', 'restart', 'wipe'], limit);
   if (command === null) return null;
   // A mistyped "crash" may have been meant as a planned crash, such as "crash a2 torn accept". So we leave it to the

@@ -30,7 +30,7 @@ const mayRemoveFault: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   return chosenFaultItem(state, facts)?.type === 'in-force'
     ? null
-    : 'You can remove only a fault that is in force. Select one in the upper list.';
+    : 'To remove a fault, first select it in the upper list, "In force".';
 };
 
 const mayReleaseMessages: Permission = (state, facts) => {
@@ -102,7 +102,7 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'd',
         label: null,
-        effect: releaseChosenMessage('duplicate', ' The key to duplicate has changed from d to 2.'),
+        effect: releaseChosenMessage('duplicate', ' Next time, press 2 instead of d.'),
         whyUnavailable: mayReleaseMessages,
       },
       {
@@ -167,7 +167,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
  */
 function undoOrShowRun(state: State, facts: RunFacts): Transition {
   if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = 'There is nothing to undo. This page describes the run; Esc closes it.';
+  const text = "Nothing to undo, so u shows the run's details. Esc closes this page.";
   return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
 }
 

@@ -270,7 +270,7 @@ export function undoLastChange(state: State, facts: RunFacts): Transition {
   const text =
     deed.type === 'end'
       ? `Nothing to undo: ${nodeLabelIn(facts, deed.node)} is already running again.`
-      : `Cannot undo "${deed.text}": the faults were changed again afterwards.`;
+      : `Cannot undo "${deed.text}": the faults have changed since then.`;
   return transitionTo(withFooterNotice(left, text, 'warning'));
 }
 
@@ -301,7 +301,7 @@ export function parseFaultCommand(
     case 'release':
       if (words.join(' ') !== 'all')
         return requestRejected(
-          'To release all held messages, type "release all". To pick one, close this prompt (Esc) and press h.',
+          'Type "release all" to release all held messages. To release just one, press Esc, then h.',
         );
       return facts.heldMessages.length === 0
         ? requestRejected('Nothing is held.')

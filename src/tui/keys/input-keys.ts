@@ -228,7 +228,7 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   },
   'home-filter': {
     prompt: () => 'Search:',
-    hint: () => 'Up/Down select, Enter opens. Tab moves to the search results. Esc cancels.',
+    hint: () => 'Select with Up/Down, open with Enter. Tab goes to the results. Esc cancels.',
     parse(text, { home }) {
       if (text.trim() === '') return parsedCommands();
       return chosenEntry(home) === undefined

@@ -192,7 +192,7 @@ export const filterKeys: readonly KeySection[] = [
       {
         keys: 'c',
         hint: 'copy',
-        label: 'copy the pane that you are in, or the open page, to the clipboard (if your terminal allows it)',
+        label: 'copy the text of the current pane or page to the clipboard (if your terminal allows it)',
         effect: perform({ type: 'copy' }),
       },
     ],

@@ -16,7 +16,7 @@ import { ask, type KeySection, mayControl, type Permission } from './key-row.js'
 
 /** Describes how to undo a stop or a kill: by restarting the node. */
 const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): UndoableChange => {
-  const undoneText = `Undone: the ${how} of ${label}. The node restarts with the data on its disk.`;
+  const undoneText = `The ${how} is undone: ${label} restarts with the data on its disk.`;
   return { type: 'end', text: `the ${how} of ${label}`, undoneText, node };
 };
 
@@ -155,7 +155,7 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (!wipe && !isRisky) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const warning = isRisky
-    ? 'This is unsafe: a whole quorum of acceptors would have no data. They could overwrite a decision.'
+    ? 'This is unsafe. Acceptors with no data would then form a quorum, and could overwrite a decision.'
     : protocolScreenOf(facts).wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

@@ -59,10 +59,7 @@ const mayContinuePlay = playPermission(({ playView, playState }, state, facts) =
     case 'friends':
       return mayProposePlayValue(state, facts);
     case 'diagram':
-      return (
-        'No row of the diagram is selected. Select one with Up or Down, and press Enter to rewind to that row. ' +
-        'Tab goes to the messages.'
-      );
+      return 'To rewind, select a row of the diagram with Up or Down, then press Enter. Tab goes to the messages.';
   }
 });
 
@@ -70,7 +67,7 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
   if (scenarioProgress === null) {
     return title === 'play' || title === ''
       ? 'No scenario is loaded. Press Enter to deliver a message.'
-      : 'You have left the scenario by making your own moves. Press u to undo them, or Enter to keep playing.';
+      : 'You left the scenario and made your own moves. Press u to undo them, or Enter to keep playing.';
   }
   return scenarioProgress.nextCommand === null
     ? 'The scenario has no more steps. You can go on with moves of your own.'
@@ -79,7 +76,7 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
 
 const mayPlayFreely = playPermission(({ playState: { scenarioProgress } }) =>
   scenarioProgress === null || scenarioProgress.nextCommand === null
-    ? 'There is no scenario step to follow, so you choose every move. Press u to undo a move.'
+    ? 'You already choose the moves yourself: there is no scenario step left to follow. Press u to undo a move.'
     : null,
 );
 
@@ -431,7 +428,7 @@ function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Trans
 function withNewKeyNotice(effect: KeyEffect, action: string, newKey: string): KeyEffect {
   return (before, facts) => {
     const { state, commands } = effect(before, facts);
-    const text = `The key to ${action} has changed. Next time, press ${newKey}.`;
+    const text = `This key is outdated. Next time, press ${newKey} to ${action}.`;
     return transitionTo(withFooterNotice(state, text, 'info'), ...commands);
   };
 }

@@ -126,7 +126,7 @@ export const programKeys: readonly KeySection[] = [
     rows: [
       {
         keys: 'ctrl-c',
-        label: 'quit; press it twice to quit immediately',
+        label: 'quit; press ctrl-c twice to quit immediately',
         effect: interruptDashboard,
       },
       { keys: 'ctrl-l', label: 'draw the screen again', effect: perform({ type: 'redraw' }) },
@@ -142,7 +142,7 @@ export const programKeys: readonly KeySection[] = [
 function toggleMouse(state: State): Transition {
   const isOn = !state.isMouseEnabled;
   const text = isOn
-    ? 'Mouse on: click a row to select it, and again to open it. To select text, turn the mouse off with M.'
+    ? 'Mouse on: click a row to select it; click again to open it. To select text, press M (mouse off).'
     : 'You can select text with the mouse again.';
   return transitionTo({ ...withFooterNotice(state, text, 'info'), isMouseEnabled: isOn }, { type: 'mouse', isOn });
 }

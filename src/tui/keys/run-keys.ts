@@ -27,7 +27,7 @@ const mayPropose: Permission = (state, facts) => {
   const clients = [...facts.cluster.nodes.values()].filter((node) => node.roles.includes('client'));
   if (clients.length === 0) {
     return facts.cluster.isManuallyStarted
-      ? 'Only a client can submit a value, and there is none yet. Start a client in another terminal.'
+      ? 'Only a client can submit a value, and no client has started yet. Start a client in another terminal.'
       : 'Only a client can submit a value, and this cluster has no client.';
   }
   return clients.some((node) => node.processState === 'up')

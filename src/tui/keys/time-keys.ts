@@ -68,7 +68,7 @@ const mayBranch: Permission = (state, facts) => {
 
 const mayCompareBranches: Permission = (_state, facts) =>
   facts.branchComparison === null
-    ? 'This run has no branch to compare with. To start one, go back with the Left arrow, and press A.'
+    ? 'There is no rerun to compare with. Go back with the Left arrow, then press A to rerun from there.'
     : null;
 
 const mayReturnToPresent: Permission = (state, facts) => {
@@ -104,7 +104,7 @@ export const timeKeys: KeySection = {
         // frozen or shows a past event, there is nothing to freeze, and we hide the hint.
         return viewedEvent === null ? 'freeze' : '';
       },
-      label: 'stop or resume a simulation. If the nodes are real processes, only the screen freezes',
+      label: 'stop or resume a simulation. With real processes, this freezes the screen while the nodes keep running',
       effect: toggleClock,
       whyUnavailable: mayToggleClock,
     },
@@ -128,7 +128,7 @@ export const timeKeys: KeySection = {
       keys: 'V',
       hint: 'compare',
       currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other branch' : null),
-      label: 'compare a branch (see A) with the original run. Press V again to switch between the two',
+      label: 'compare a branch (a rerun started with A) with the original run. Press V again to switch between the two',
       effect: compareBranches,
       whyUnavailable: mayCompareBranches,
     },
@@ -340,7 +340,7 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
     const event = findMomentOfLongRun(events, text, atEvent ?? 0, searchedEventsMax);
     if (event !== null) return parsedEffect((state, facts) => goToEvent(state, facts, event));
     return requestRejected(
-      `Only part of this long run was searched, and "${text}" is not in that part. Try a time such as "2.0s", a ` +
+      `"${text}" was not found, but this run is too long to search completely. Try a time such as "2.0s", a ` +
         'slot such as "slot 7", or a ballot.',
     );
   }

@@ -80,8 +80,7 @@ export const tourSteps: readonly TourStep[] = [
       'Enter. Do her first messages name the film?',
     explanation:
       "Amy's first messages do not name the film. They carry only her ballot, 1.Amy. A ballot is a round number " +
-      'plus a name. The name makes each ballot unique. Each new attempt uses a higher ballot, so everybody can ' +
-      'tell which attempt is newer.',
+      "plus the proposer's name, so two proposers never share a ballot. Each new attempt uses a higher ballot.",
     isDone: ({ playState }) => playState?.friends.some(({ ballotProgress }) => ballotProgress !== null) === true,
   },
   {
@@ -92,8 +91,8 @@ export const tourSteps: readonly TourStep[] = [
       'Phase 1: Amy asks for promises. Press Enter to deliver messages until she has promises from a majority (2 of ' +
       'the 3 friends). What do the friends promise?',
     explanation:
-      "The friends promise to reject every ballot below 1.Amy. Each promise also reports the friend's last vote, " +
-      'but nobody has voted yet. From such reports, a proposer finds out whether a film may already be chosen.',
+      "The friends promise to reject every ballot below 1.Amy. A promise also reports the friend's last vote, so " +
+      'that Amy finds out whether a film may already be chosen. Here, nobody has voted yet.',
     isDone: (seen) => proposedValue(seen, 'Amy') !== '',
     offTrackReason: noMessagesHint,
   },
@@ -103,7 +102,7 @@ export const tourSteps: readonly TourStep[] = [
     continues: true,
     task:
       'Phase 2: now Amy names her film, Alien. Deliver her accept messages one by one until the film is CHOSEN. How ' +
-      'many votes does that take, and who knows that the film is chosen?',
+      'many votes are needed? Does anybody know that the film is chosen?',
     explanation:
       'A film is chosen for good once two friends (a majority) have voted for it in the same ballot. But nobody ' +
       "knows that yet, since no friend has heard of another friend's vote.",
@@ -116,10 +115,10 @@ export const tourSteps: readonly TourStep[] = [
     continues: true,
     task:
       'The film Alien is chosen, but nobody knows it. Deliver votes (the "accepted" messages) until a friend finds ' +
-      'out. How many votes does a friend need, and must they be from the same ballot?',
+      'out. How many votes must that friend receive? Must they be from the same ballot?',
     explanation:
-      'To learn the result, a friend must receive two votes (a majority) from the same ballot. Votes from ' +
-      "different ballots do not add up. Even Amy's own vote reaches her as a message, which you must deliver.",
+      'To learn the result, a friend must receive two votes (a majority) from the same ballot. Votes from different ' +
+      'ballots do not add up. Amy counts even her own vote only after you deliver it to her.',
     isDone: ({ playState }) => playState?.chosenValues.some(({ learnedBy }) => learnedBy.length > 0) === true,
     offTrackReason: noMessagesHint,
   },
@@ -144,16 +143,16 @@ export const tourSteps: readonly TourStep[] = [
       'and select Cal with Down. Press p, then Enter, to let him propose. Deliver messages until he has the ' +
       'promises of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, the film from the higher ballot. For all he knows, Barbie may already be chosen. ' +
-      'The ballot for Alien cannot succeed, because a majority now rejects it.',
+      'Cal must propose Barbie, the film from the higher ballot. He cannot tell whether Barbie is already chosen. ' +
+      'Alien cannot win in its old ballot, because a majority has promised a higher one.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
     offTrackReason: (seen) =>
       proposedValue(seen, 'Cal') === ''
         ? noMessagesHintForCal(seen)
-        : 'Cal began phase 2 before he had heard of both films. Press u to go back. Then deliver the promises of ' +
-          'Amy and Ben first.',
+        : 'Cal began phase 2 too early: this task needs the promises of both Amy and Ben. Press u to go back, then ' +
+          'deliver these two promises first.',
   },
   {
     name: 'without-phase-1',
@@ -169,8 +168,8 @@ export const tourSteps: readonly TourStep[] = [
       'chosen. Press 1, and select Cal with Down. Press p, then Enter, to let him propose. Deliver his accept ' +
       'messages. Is Alien still the only chosen film?',
     explanation:
-      'Now two films are chosen, so the friends may go to different cinemas. Cal never heard about Alien, since he ' +
-      'asked nobody. Phase 1 exists to prevent this.',
+      'Now two films are chosen, so the friends may go to different cinemas. Cal skipped phase 1, so nobody told ' +
+      'him about Alien. That is why Paxos needs phase 1.',
     isDone: ({ playState }) => playState !== null && playState.chosenValues.length > 1,
     offTrackReason: (seen) => (proposedValue(seen, 'Cal') === '' ? null : noMessagesHint(seen)),
   },
@@ -198,8 +197,8 @@ export const tourSteps: readonly TourStep[] = [
       'Amy and Ben have accepted Alien, so it is chosen. Now Ben loses his disk. Press 1, then Down, to select ' +
       'Ben. Press X to crash him. Press R (shift-r) to restart him with an empty disk. May he still vote?',
     explanation:
-      'Ben must not vote. He forgot his vote for Alien, and Cal never voted. If a proposer asked only these two, ' +
-      'it would not hear of Alien. It could then get a second film chosen. So a node without its disk never votes.',
+      'Ben must not vote. He forgot his vote for Alien, and Cal never voted. Together, Ben and Cal are a majority ' +
+      'that knows nothing of Alien. They could choose a second film. So a node that has lost its disk never votes.',
     isDone: (seen) => findFriend(seen, 'Ben')?.mustAbstain === true,
     offTrackReason: (seen) =>
       playedCommandsOf(seen).at(-1) === 'restart Ben'
@@ -210,12 +209,13 @@ export const tourSteps: readonly TourStep[] = [
     name: 'duel',
     setup: { type: 'play', commands: duelSetup },
     task:
-      'Amy is in phase 2, but Cal has started phase 1. Each has sent Ben a message. Deliver Cal\'s "prepare" to ' +
-      'Ben first, then Amy\'s "accept". (Up and Down select a message; Enter delivers it.) How does Ben answer ' +
-      'Amy, and what will she do?',
+      'Amy is in phase 2. Meanwhile, Cal has started phase 1 with a higher ballot. Deliver Cal\'s "prepare" to Ben ' +
+      'first, then Amy\'s "accept". (Up and Down select a message; Enter delivers it.) How does Ben answer Amy, and ' +
+      'what will she do?',
     explanation:
-      "Ben rejects Amy's ballot, because Cal's is higher. Amy will retry with an even higher ballot, and then Cal " +
-      'may be rejected. Such a duel can go on for ever. To end it, real systems use random waits or elect a leader.',
+      "Ben rejects Amy's ballot, because Cal's is higher. Amy will retry with an even higher ballot, and then Cal's " +
+      'ballot may be rejected. Such a duel can go on for ever. To end it, real systems use random waits or elect a ' +
+      'leader.',
     isDone: ({ playState }) =>
       playState?.messages.some(({ description }) => description.startsWith('rejected 1.Amy')) === true,
     offTrackReason: (seen) =>
@@ -267,9 +267,9 @@ export const tourSteps: readonly TourStep[] = [
     name: 'no-op',
     setup: { type: 'preset', name: 'skip-slot', isSimulated: true },
     task:
-      'To agree on many commands, nodes keep a log of numbered slots, and run Paxos once per slot. A leader proposes ' +
-      'the commands. Here the leader leaves slot 0 empty and dies. Press 4 to list the slots, and g to select slot ' +
-      '0. What will the next leader put there?',
+      'To agree on many commands, nodes keep a log of numbered slots, and run Paxos once per slot. A leader ' +
+      'proposes the commands. Here the leader leaves slot 0 empty and dies. Press 4 to list the slots, then g to ' +
+      'select slot 0. What will the next leader put there?',
     explanation:
       'The new leader fills slot 0 with a no-op, a command that does nothing. Replicas execute slots in order, so ' +
       'an empty slot would block all later ones. Press the "]" key for three more tasks about logs, or P for the ' +
@@ -340,8 +340,8 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   3: {
     quirk: 'accepts-below-promise',
     explanation:
-      'The answer is bug 3: a friend promises to reject lower ballots, but still votes in them. So an old ballot ' +
-      'can still choose one film, while a newer ballot chooses another.',
+      'The answer is bug 3: a friend promises to reject lower ballots, but accepts them anyway. So one film can be ' +
+      'chosen in an old ballot, and a different film in a newer ballot.',
   },
 };
 
@@ -405,7 +405,7 @@ export const challenges: readonly TourStep[] = [
         return 'A film is chosen, but your goal is a duel in which nothing is chosen. Press u to go back.';
       return hasManualBallot(playState)
         ? 'You pressed n to force a new ballot, which this challenge does not allow. Press u until that ballot is ' +
-            'undone. Then let a timer expire instead.'
+            'undone. Then make a timer expire: press Tab to go to the timers, then Enter.'
         : null;
     },
     fewestCommands: 40,
@@ -423,9 +423,8 @@ export const logTourSteps: readonly TourStep[] = [
       'Three replicas keep one log, with one command in each slot. The leader is marked L. Select it with Up ' +
       'or Down, press X to kill it, and wait. Who leads then, and is a command lost?',
     explanation:
-      'A new leader took over. No chosen command is lost, because a majority reported their votes to the new ' +
-      'leader in phase 1. To try another failure, press the "{" key to go back in time. Then press A to rerun from ' +
-      'that moment.',
+      'A new leader took over. In phase 1, it collected the earlier votes of a majority, so no chosen command is ' +
+      'lost. To try another failure, press the "{" key to go back in time. Then press A to rerun from that moment.',
     isDone: (seen) => {
       const leader = replicaNodes(seen).find((node) => node.isLeader);
       const isOther = leader !== undefined && isAlive(leader) && (leader.ballot?.round ?? 0) > 1;
@@ -450,12 +449,12 @@ export const logTourSteps: readonly TourStep[] = [
     name: 'new-seat',
     setup: { type: 'preset', name: 'replicas', isSimulated: true },
     task:
-      'A replica that loses its disk forgets its promises, and may vote again only as a new member. Select r2 and ' +
-      'press X to kill it. Press R, then y, to restart it with an empty disk. Then type ":members remove r2 add ' +
+      'A replica that loses its disk forgets its promises. To vote again, it must rejoin as a new member. Select r2 ' +
+      'and press X to kill it. Press R, then y, to restart it with an empty disk. Then type ":members remove r2 add ' +
       'r2" and press Enter.',
     explanation:
-      'r2 has rejoined as a new member, so its forgotten promises do no harm. The change was a command in the log, ' +
-      'like any other. So all replicas agree on when r2 may start to vote.',
+      'r2 has rejoined as a new member, so its forgotten promises do no harm. Your "members" command was decided in ' +
+      'the log, like any other command. So all replicas agree on when r2 may start to vote.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {
