@@ -28,7 +28,7 @@ import {
   type ManuallyMovedMessage,
 } from './other-events.js';
 import { messageNoun, type Naming, nodeNames, type StepToExplain } from './explanation-words.js';
-import { datagramRefusalWords, ignoredReasonWords } from '../words/message-words.js';
+import { shownRefusalWords, ignoredReasonWords } from '../words/message-words.js';
 import { quorumWords } from '../words/words.js';
 import { VotingStatus } from './voting-status.js';
 import { ballotFormatterOf, labelOf, protocolOf } from '../../paxos/configuration.js';
@@ -71,7 +71,8 @@ export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, n
     }
     case 'decree':
       return [
-        `A new instance of Paxos begins (decree ${record.decree}). It chooses one value, with new ballots and votes.`,
+        `A new instance of Paxos begins (decree ${record.decree}). ` +
+          'The nodes choose one more value, with new ballots and votes.',
       ];
     default:
       return [];
@@ -111,7 +112,7 @@ function explainStep(step: StepToExplain): string[] {
   if (refusal !== undefined) {
     const self = step.label(record.node);
     return step.statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true
-      ? [`${self} does not vote any more, because ${self}'s disk with its promises was lost.`]
+      ? [`${self}'s disk was lost, so ${self} may have forgotten promises and no longer votes.`]
       : [`${self} ignores the message: ${ignoredReasonWords(refusal.reason, step.ballotText)}.`];
   }
   const wrongStep = explainWrongStep(step, input);
@@ -141,8 +142,8 @@ function explainStep(step: StepToExplain): string[] {
 function refusalText(record: RefusedDatagramRecord, from: string, self: string, hasLostDisk: boolean): string {
   if (record.reason === 'not the disk of that seat')
     return `${from}'s disk was lost, so ${from} may have forgotten promises and must not vote or propose`;
-  if (record.reason !== 'not for this disk' || !hasLostDisk) return datagramRefusalWords(record);
-  return `${self}'s disk was lost, so ${self} now counts as a new node. The message is meant for the old ${self}`;
+  if (record.reason !== 'not for this disk' || !hasLostDisk) return shownRefusalWords(record);
+  return `${from} sent it without knowing that ${self}'s disk was lost. With a new disk, ${self} counts as a new node`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {

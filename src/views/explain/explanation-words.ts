@@ -2,7 +2,7 @@
 import type { BallotFormatter, NodeId } from '../../paxos/ballot.js';
 import type { StepRecord } from '../../schema/trace.js';
 import type { VotingStatus } from './voting-status.js';
-import { formatList } from '../words/words.js';
+import { formatList, valueWords } from '../words/words.js';
 
 /** Functions that format nodes and ballots for the reader. */
 export type Naming = { readonly label: (node: NodeId) => string; readonly ballotText: BallotFormatter };
@@ -29,7 +29,9 @@ export const messageNoun = (type: string): string =>
  */
 export function valueWithSubmitter(step: StepToExplain, value: string, speaker: NodeId): string {
   const owner = step.statusBefore.submitterByValue.get(value);
-  return owner === undefined || owner === speaker ? value : `${value} (${step.label(owner)}'s value)`;
+  return owner === undefined || owner === speaker
+    ? valueWords(value)
+    : `${valueWords(value)} (${step.label(owner)}'s value)`;
 }
 
 /**
@@ -37,7 +39,8 @@ export function valueWithSubmitter(step: StepToExplain, value: string, speaker: 
  * know these values from the votes of all acceptors; the nodes themselves may not know them yet.
  */
 export const chosenValuesText = ({ chosenProposals }: VotingStatus): string =>
-  `${formatList(chosenProposals.map(({ value }) => value))} ${chosenProposals.length === 1 ? 'is' : 'are'}`;
+  `${formatList(chosenProposals.map(({ value }) => valueWords(value)))} ` +
+  (chosenProposals.length === 1 ? 'is' : 'are');
 
 /**
  * Returns the phrase for a node that has a decision: normally "knows what is chosen". If Paxos was broken and the
@@ -49,5 +52,5 @@ export function knownDecisionText({ statusBefore }: StepToExplain, node: NodeId)
     held === undefined ||
     statusBefore.isPaxosIntact ||
     (statusBefore.isChosen(held) && statusBefore.chosenProposals.length === 1);
-  return isTrue ? 'knows which value is chosen' : `believes that ${held} is chosen`;
+  return isTrue ? 'knows which value is chosen' : `believes that ${valueWords(held)} is chosen`;
 }

@@ -14,7 +14,7 @@ import {
 import { applyEvent, createNodeView } from '../cluster/node-steps.js';
 import type { NodeView } from '../trace/node-view.js';
 import type { VotingStatus } from './voting-status.js';
-import { formatQuantity, formatList } from '../words/words.js';
+import { formatQuantity, formatList, valueWords } from '../words/words.js';
 import { findSentMessage, hasEffect, receiversOf } from '../trace/step.js';
 import { hasEvent, readDisk } from '../trace/step-events.js';
 
@@ -26,7 +26,7 @@ export function explainSubmit(step: StepToExplain, value: string, proposer: Node
   const irony =
     statusBefore.chosenProposals.length > 0 && !statusBefore.hasLearned(record.node) && !statusBefore.isChosen(value);
   const late = irony ? ` ${self} does not know that ${chosenValuesText(statusBefore)} already chosen.` : '';
-  return [`${self} wants ${value} to be chosen${to}.${late}`];
+  return [`${self} wants ${valueWords(value)} to be chosen${to}.${late}`];
 }
 
 /** Explains what a proposer does when a client asks it to propose `value`. */
@@ -37,7 +37,7 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
     return from === record.node
       ? [`${self} already ${knownDecisionText(step, record.node)}: there is nothing left to propose.`]
       : [
-          `${self} ${knownDecisionText(step, record.node)}. So ${self} does not propose ${value}, ` +
+          `${self} ${knownDecisionText(step, record.node)}. So ${self} does not propose ${valueWords(value)}, ` +
             `and tells ${step.label(from)} the decision.`,
         ];
   }
@@ -46,14 +46,14 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
   }
   if (statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {
     return [
-      `${self}'s disk was lost, and with it the record of the ballots that ${self} has used. ` +
-        `A ballot must never be used for two values, so ${self} must not propose.`,
+      `${self} must not propose, because ${self}'s disk was lost. ` +
+        `Without the disk, ${self} might reuse an old ballot for a different value.`,
     ];
   }
   if (!hasEvent(step.record, 'began-round')) {
     const own = statusBefore.requestedValues.get(record.node);
-    const kept = own === undefined || own === value ? '' : `, and still wants ${own}`;
-    return [`${self} has a ballot in progress${kept}. So this request starts no new ballot.`];
+    const kept = own === undefined || own === value ? '' : `, and still wants ${valueWords(own)}`;
+    return [`${self} starts no new ballot for this request: ${self} already has a ballot in progress${kept}.`];
   }
   return explainNewBallot(step);
 }
@@ -85,12 +85,12 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
       if (timer.repeating === 'prepare') {
         return [
           `${self} got no answer from ${others('prepare')}, and sends the prepare message again. ` +
-            'An acceptor that gets it twice just answers twice.',
+            'A duplicate does no harm: the acceptor just answers again.',
         ];
       }
       return [
         `${self} got no answer from ${others('accept')}, and sends the accept message again. ` +
-          'An acceptor that gets it twice just answers twice.',
+          'A duplicate does no harm: the acceptor just answers again.',
       ];
     case 'decision-resend':
       return [`${self} got no confirmation from ${others('decision')}, and sends the decision again.`];
@@ -99,7 +99,7 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
     case 'request-due':
     case 'request-retry':
       return hasEffect(step.record, 'failover')
-        ? [`${self} asked a proposer to propose a value, but got no answer. So ${self} asks another proposer.`]
+        ? [`${self} got no answer to the request, and sends it to another proposer.`]
         : [
             `${self} has not heard of a decision yet, and sends the request again.`,
             ...(hasEvent(step.record, 'began-round') ? explainNewBallot(step) : []),
@@ -124,7 +124,7 @@ function retryText(step: StepToExplain): string {
   const tally = step.statusBefore.progressByProposer.get(step.record.node);
   if (tally === undefined || tally.phase === 'backing off') return 'tries again';
   const left = `gives up ballot ${step.ballotText(tally.ballot)}`;
-  return `${left}. Giving up is always safe. Acceptors keep any votes that they cast in that ballot`;
+  return `${left}. This is safe, because acceptors keep any votes that they cast in that ballot`;
 }
 
 export function explainDecision(
@@ -139,8 +139,8 @@ export function explainDecision(
   const own = statusBefore.requestedValues.get(record.node);
   const phase = statusBefore.progressByProposer.get(record.node)?.phase;
   const isAtIt = own !== undefined && own !== proposal.value && phase !== undefined && phase !== 'chosen';
-  const end = isAtIt ? ` So ${self} gives up on the value ${own}.` : '';
-  return [`${self} learns from ${step.label(from)} that ${proposal.value} is chosen.${end}`];
+  const end = isAtIt ? ` So ${self} gives up on the value ${valueWords(own)}.` : '';
+  return [`${self} learns from ${step.label(from)} that ${valueWords(proposal.value)} is chosen.${end}`];
 }
 
 /**
@@ -157,7 +157,7 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
-      `${who} asks ${self} what was decided. ${self} does not know, and reports an earlier vote instead. ` +
+      `${who} asks ${self} what was decided. ${self} does not know, and can only report an earlier vote. ` +
         'A vote is not yet a decision.',
       ...inquiry,
     ];
@@ -188,7 +188,7 @@ export function explainRestart(step: StepToExplain): string[] {
     const left = kept.length === 0 ? 'The disk holds no promise or vote' : `The disk holds only ${formatList(kept)}`;
     return [
       `${self} restarts, and has forgotten ${formatList(gone)}. ${left}.`,
-      `The other nodes still expect ${self} to remember every promise and vote.`,
+      `That is dangerous: Paxos relies on ${self} to remember every promise and vote.`,
     ];
   }
   const what = kept.length === 0 ? 'holds no promise and no vote' : `still holds ${formatList(kept)}`;
@@ -207,7 +207,7 @@ function durableStateTexts(
     ...(promisedBallot === null ? [] : [`the promise for ballot ${ballotText(promisedBallot)}`]),
     ...(acceptedProposal === null
       ? []
-      : [`the vote for ${acceptedProposal.value} in ballot ${ballotText(acceptedProposal.ballot)}`]),
+      : [`the vote for ${valueWords(acceptedProposal.value)} in ballot ${ballotText(acceptedProposal.ballot)}`]),
   ];
 }
 
@@ -271,9 +271,9 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'accepted':
       return 'A vote still counts even if nobody hears of it';
     case 'rejected':
-      return `${to} will try again later, without knowing of the higher ballot`;
+      return `So ${to} does not hear of the higher ballot, and will try again later`;
     case 'decision':
-      return `The value stays chosen, and ${to} can ask later which value it is`;
+      return `The value stays chosen, and ${to} can ask for the decision later`;
     case 'query':
       return `${from} will ask for the decision again later`;
     default:

@@ -12,7 +12,7 @@ import {
   valueWithSubmitter,
 } from './explanation-words.js';
 import { type BallotProgress, highestProposalInPromises } from './voting-status.js';
-import { formatList, formatQuantity } from '../words/words.js';
+import { formatList, formatQuantity, valueWords } from '../words/words.js';
 import { findSentMessage, hasEffect, receiversOf } from '../trace/step.js';
 import { hasEvent } from '../trace/step-events.js';
 
@@ -23,12 +23,13 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
   const self = step.label(record.node);
   const sender = step.label(from);
   const tally = statusBefore.progressByProposer.get(record.node);
-  const bound = `${sender} must still keep the promise, and reject ballots below ${step.ballotText(ballot)}.`;
+  const bound = `Even so, ${sender} must keep the promise and reject ballots below ${step.ballotText(ballot)}.`;
   if (tally === undefined) return [`${self} has no ballot in progress, and so ignores this promise.`];
   if (!isSameBallot(ballot, tally.ballot)) {
     const now = step.ballotText(tally.ballot);
     return [
-      `This promise is for the old ballot ${step.ballotText(ballot)} and does not count: ${self} now uses ${now}.`,
+      `${sender}'s promise for ballot ${step.ballotText(ballot)} does not count: ` +
+        `${self} has moved on to ballot ${now}.`,
     ];
   }
   if (tally.phase === 'backing off') {
@@ -40,10 +41,10 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     const late = `${sender}'s promise comes too late: ${self} already has a quorum and has proposed a value.`;
     if (accepted === null) return [`${late} ${bound}`];
     const { value } = accepted;
-    const ignored = `The promise reports a vote for ${value}, but ${self} ignores that vote.`;
+    const ignored = `The promise reports a vote for ${valueWords(value)}, but ${self} ignores that vote.`;
     const safe =
-      ` This is safe: any two quorums overlap, so ${self}'s quorum cannot have missed a value chosen in a lower ` +
-      'ballot.';
+      ` This is safe: if a lower ballot had chosen a value, ${self}'s quorum would have reported that value, ` +
+      'because any two quorums overlap.';
     return [`${late} ${ignored}${statusBefore.isPaxosIntact ? safe : ''}`];
   }
   if (tally.promisedBy.includes(from)) {
@@ -68,9 +69,9 @@ function explainPromiseCount(
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
     const proof =
-      `No promise reports a vote, so no ballot below ${step.ballotText(ballot)} has chosen a value. ` +
-      `${self} cannot have missed a chosen value, because any two quorums overlap`;
-    const why = ` ${self} started this ballot only to learn whether a value is chosen. ${proof}.`;
+      `If a ballot below ${step.ballotText(ballot)} had chosen a value, every quorum would include a voter. ` +
+      'But no promise reports a vote, so no lower ballot has chosen a value';
+    const why = ` ${self} only wants to find out whether a value is chosen. ${proof}.`;
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
   const promises = formatQuantity(promisedBy.length, 'promise');
@@ -79,9 +80,11 @@ function explainPromiseCount(
   const report = proposalsInPromises.find((each) => each.reporter === from);
   if (report === undefined) return [count];
   const { proposal } = report;
-  const what = `${step.label(from)} reports a vote for ${proposal.value} in ballot ${step.ballotText(proposal.ballot)}`;
+  const what =
+    `${step.label(from)} reports a vote for ${valueWords(proposal.value)} ` +
+    `in ballot ${step.ballotText(proposal.ballot)}`;
   const unless = 'unless another promise reports a vote in a higher ballot';
-  return [count, `${what}. So ${self} must propose ${proposal.value}, ${unless}.`];
+  return [count, `${what}. So ${self} must propose ${valueWords(proposal.value)}, ${unless}.`];
 }
 
 function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises, ballot }: BallotProgress): string[] {
@@ -96,15 +99,15 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   const own = statusBefore.requestedValues.get(record.node) ?? null;
   const highest = highestProposalInPromises(proposalsInPromises);
   if (highest === null) {
-    const free = `${self} is free to propose ${own ?? 'a value'}`;
+    const free = `${self} is free to propose ${own === null ? 'a value' : valueWords(own)}`;
     if (statusBefore.isPaxosIntact) {
-      const none = 'No promise reports a vote, and these acceptors now reject all lower ballots.';
-      const picks = own === null ? '' : `, and picks ${own}`;
-      const overlap = 'That leaves too few acceptors for a lower ballot to succeed.';
-      return [quorum, `${none} ${overlap} ${self} may therefore propose any value${picks}.`];
+      const none = 'No promise reports a vote, so no lower ballot has chosen a value.';
+      const picks = own === null ? '' : `, and picks ${valueWords(own)}`;
+      const overlap = 'Lower ballots cannot succeed later either, because this quorum now rejects them.';
+      return [quorum, `${none} ${overlap} So ${self} may propose any value${picks}.`];
     }
     if (statusBefore.chosenProposals.length === 0) return [quorum, `No promise reports a vote, so ${free}.`];
-    const wanted = own === null ? 'any value' : `the value ${own}`;
+    const wanted = own === null ? 'any value' : `the value ${valueWords(own)}`;
     const chosen = statusBefore.chosenProposals.length === 1 ? 'the value' : 'the values';
     const isChosenEarlier = statusBefore.chosenProposals.some((choice) => compareBallots(choice.ballot, ballot) < 0);
     const missed = isChosenEarlier
@@ -126,11 +129,11 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
   );
   const who = several === '' ? step.label(reporter) : reporters;
   const verb = who.includes(' and ') ? 'report' : 'reports';
-  const vote = `a vote for ${proposal.value} in ballot ${step.ballotText(proposal.ballot)}`;
+  const vote = `a vote for ${valueWords(proposal.value)} in ballot ${step.ballotText(proposal.ballot)}`;
   const reported = `${several}${who} ${verb} ${vote}.`;
   const may = `This value may already be chosen`;
   const value = valueWithSubmitter(step, proposal.value, record.node);
-  const notOwn = own === null || own === proposal.value ? '' : ` instead of ${own}`;
+  const notOwn = own === null || own === proposal.value ? '' : ` instead of ${valueWords(own)}`;
   return [quorum, reported, `${may}, so ${self} must propose ${value}${notOwn}.`];
 }
 
@@ -155,11 +158,12 @@ export function explainAccepted(
   }
   const voters = [...heard, from];
   if (hasEffect(step.record, 'chosen') || hasEffect(step.record, 'decide')) {
-    const quorum = `a quorum of votes for ${proposal.value} in ballot ${ballot} (from ${nodeNames(step, voters)})`;
+    const quorum =
+      `a quorum of votes for ${valueWords(proposal.value)} in ballot ${ballot} ` + `(from ${nodeNames(step, voters)})`;
     const spread = told.length === 0 ? '' : `, and tells ${nodeNames(step, told)}`;
-    return [`${self} has ${quorum}. Now ${self} KNOWS that ${proposal.value} is chosen${spread}.`];
+    return [`${self} has ${quorum}. Now ${self} KNOWS that ${valueWords(proposal.value)} is chosen${spread}.`];
   }
-  const votes = `${formatQuantity(voters.length, 'vote')} for ${proposal.value} in ballot ${ballot}`;
+  const votes = `${formatQuantity(voters.length, 'vote')} for ${valueWords(proposal.value)} in ballot ${ballot}`;
   const count = `${self} now has ${votes} (from ${nodeNames(step, voters)})`;
   return [`${count}, and needs ${statusBefore.quorumSize} for a quorum.${explainUnlearnedChoice(step, proposal)}`];
 }
@@ -175,10 +179,10 @@ function explainUnlearnedChoice(
   if (statusBefore.chosenProposals.length === 0) return '';
   const self = label(record.node);
   if (statusBefore.isChosen(proposal.value))
-    return ` In fact, ${proposal.value} is already chosen, but ${self} does not know that yet.`;
+    return ` In fact, ${valueWords(proposal.value)} is already chosen, but ${self} does not know that yet.`;
   const never = statusBefore.isPaxosIntact
-    ? ` in a higher ballot. Ballot ${ballotText(proposal.ballot)} can never get a quorum, ` +
-      'because too many acceptors now reject it'
+    ? ` in a higher ballot. Too many acceptors now reject ballot ${ballotText(proposal.ballot)}, ` +
+      'so it will never get a quorum of votes'
     : '';
   return ` ${self} does not know that ${chosenValuesText(statusBefore)} already chosen${never}.`;
 }
@@ -195,8 +199,8 @@ export function explainRejected(
   const higher = step.ballotText(promised);
   if (tally !== undefined && hasEffect(step.record, 'preempted')) {
     return [
-      `${self} hears that ${sender} rejected ballot ${step.ballotText(ballot)}. ` +
-        `${sender} has promised the higher ballot ${higher}.`,
+      `${self} hears that ${sender} rejected ballot ${step.ballotText(ballot)}, ` +
+        `because ${sender} has promised a higher ballot (${higher}).`,
       explainPreemption(step, tally),
     ];
   }
@@ -209,15 +213,15 @@ function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): stri
   const [winner, loser] = [step.label(higher.node), step.label(lower.node)];
   // A label such as "p1" shows the node's number. A name such as "Amy" does not.
   const isNumbered = winner.slice(1) === String(higher.node);
-  const reason = isNumbered ? `${winner} has the higher number` : 'the friends have a fixed rank';
-  return ` Within a round, ${winner}'s ballot beats ${loser}'s, because ${reason}.`;
+  const reason = isNumbered ? `${winner} has the higher number` : `${winner} always ranks above ${loser}`;
+  return ` Both ballots are in round ${higher.round}, and ${winner} wins the tie because ${reason}.`;
 }
 
 function explainPreemption(step: StepToExplain, { ballot, proposal }: BallotProgress): string {
   const self = step.label(step.record.node);
   const name = step.ballotText(ballot);
   const next = 'will try a higher ballot after a random wait';
-  const votes = proposal === null ? '' : ` Any votes already cast in ballot ${name} still count.`;
+  const votes = proposal === null ? '' : ` Acceptors keep any votes that they cast in ballot ${name}.`;
   return `${self} gives up ballot ${name}, and ${next}.${votes}`;
 }
 
@@ -245,7 +249,7 @@ export function explainPrepare(
   const what = from === record.node ? `ballot ${asked}` : `${step.label(from)}'s ballot ${asked}`;
   if (promised !== null && compareBallots(ballot, promised) < 0) {
     const higher = step.ballotText(promised);
-    return [`${self} wrongly promises ${what}, although ${self} has promised the higher ballot ${higher}.`, report];
+    return [`${self} has already promised the higher ballot ${higher}, but wrongly promises ${what}.`, report];
   }
   if (!hasEvent(step.record, 'promised')) {
     return [`${self} promises ${what}, but does not write the promise to disk: a crash would erase it.`, report];
@@ -260,12 +264,14 @@ export function explainPrepare(
 function explainProposalInPromise(step: StepToExplain, accepted: Proposal | null): string {
   const self = step.label(step.record.node);
   if (accepted === null) return `The promise reports that ${self} has accepted nothing so far.`;
-  const truth = `${self} has accepted ${accepted.value} in ballot ${step.ballotText(accepted.ballot)}`;
+  const truth = `${self} has accepted ${valueWords(accepted.value)} in ballot ${step.ballotText(accepted.ballot)}`;
   const told = findSentMessage(step.record, 'promise')?.accepted ?? null;
   if (told === null) return `${truth}, but wrongly leaves this vote out of the promise.`;
   if (told.value === accepted.value && isSameBallot(told.ballot, accepted.ballot))
     return `${truth}, and reports that vote in the promise.`;
-  return `${truth}, but falsely reports a vote for ${told.value} in ballot ${step.ballotText(told.ballot)}.`;
+  return (
+    `${truth}, but falsely reports a vote for ${valueWords(told.value)} ` + `in ballot ${step.ballotText(told.ballot)}.`
+  );
 }
 
 export function explainAccept(
@@ -282,9 +288,9 @@ export function explainAccept(
     const why = `${self} has promised the higher ballot ${step.ballotText(rejection.promised)}`;
     const tie = sameRoundText(step, rejection.promised, proposal.ballot);
     return [
-      `${self} rejects ${step.label(from)}'s proposal of ${proposal.value}, because ${why}.${tie}`,
-      `If acceptors broke their promises, two values could be chosen: ${proposal.value} in ballot ${ballot}, and ` +
-        `another value in ballot ${step.ballotText(rejection.promised)}.`,
+      `${self} rejects ${step.label(from)}'s proposal of ${valueWords(proposal.value)}, because ${why}.${tie}`,
+      `If acceptors broke their promises, two values could be chosen: ${valueWords(proposal.value)} ` +
+        `in ballot ${ballot}, and another value in ballot ${step.ballotText(rejection.promised)}.`,
     ];
   }
   const isVote = hasEvent(step.record, 'accepted');
@@ -295,29 +301,35 @@ export function explainAccept(
   if (!isVote && isBelow)
     return [
       `${self} has promised ballot ${step.ballotText(promised)}, and so must reject the lower ballot ${ballot}.`,
-      `But ${self} votes for ${proposal.value} anyway. ${self} also fails to write this vote to disk.`,
+      `But ${self} votes for ${valueWords(proposal.value)} anyway. ${self} also fails to write this vote to disk.`,
     ];
   if (!isVote) {
-    const what = `${self} accepts ${proposal.value} in ballot ${ballot}, but does not write the vote to disk`;
+    const what =
+      `${self} accepts ${valueWords(proposal.value)} in ballot ${ballot}, ` + `but does not write the vote to disk`;
     return [`${what}. After a crash, ${self} would not remember the vote.`, ...explainVoteCount(step, proposal)];
   }
   if (isBelow) {
-    const what = `${self} accepts ${proposal.value} in ballot ${ballot}${despite}`;
-    return [`${what}. This breaks the promise.`, ...explainVoteCount(step, proposal)];
+    const what = `${self} accepts ${valueWords(proposal.value)} in ballot ${ballot}${despite}`;
+    return [`${what}. This vote breaks that promise.`, ...explainVoteCount(step, proposal)];
   }
   const forgotten = statusBefore.forgottenPromises.get(record.node);
   if (forgotten !== undefined && compareBallots(forgotten, proposal.ballot) >= 0) {
-    const which = isSameBallot(forgotten, proposal.ballot)
-      ? 'this ballot'
-      : `the higher ballot ${step.ballotText(forgotten)}`;
-    const promise = `${self} had promised ${which}, but then restarted and forgot that promise`;
-    return [`${self} accepts ${proposal.value} in ballot ${ballot}. ${promise}.`, ...explainVoteCount(step, proposal)];
+    const lost = `${self} forgot the promise for ballot ${step.ballotText(forgotten)} in a restart`;
+    const vote = `${valueWords(proposal.value)} in ballot ${ballot}`;
+    const text = isSameBallot(forgotten, proposal.ballot)
+      ? `${lost}. A vote needs no earlier promise, so ${self} still accepts ${vote}.`
+      : `${lost}. So ${self} accepts ${vote}, although that promise forbids votes in lower ballots.`;
+    return [text, ...explainVoteCount(step, proposal)];
   }
   const isPromised = promised !== null && compareBallots(promised, proposal.ballot) === 0;
   const how = isPromised
     ? `, because ${self} has promised no higher ballot`
-    : `. ${self} never promised this ballot, but may still vote in it. From now on, ${self} rejects lower ballots`;
-  return [`${self} accepts ${proposal.value} in ballot ${ballot}${how}.`, ...explainVoteCount(step, proposal)];
+    : ` without having promised this ballot. That is allowed, because ${self} has promised no higher ballot. ` +
+      `From now on, ${self} rejects lower ballots`;
+  return [
+    `${self} accepts ${valueWords(proposal.value)} in ballot ${ballot}${how}.`,
+    ...explainVoteCount(step, proposal),
+  ];
 }
 
 function hasAcceptedBefore({ statusBefore, record }: StepToExplain, { ballot, value }: Proposal): boolean {
@@ -335,38 +347,39 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
   const voters = [...earlier, record.node];
   const { value } = proposal;
   const ballot = step.ballotText(proposal.ballot);
-  if (voters.length > quorumSize) return [`${value} was chosen already: one more vote changes nothing.`];
+  if (voters.length > quorumSize) return [`One more vote changes nothing: ${valueWords(value)} is already chosen.`];
   if (voters.length < quorumSize) {
     const votes = voters.length === 1 ? 'That is the first vote' : `That makes ${voters.length} votes`;
     const [other] = others;
     if (other === undefined || chosen !== null)
       return [`${votes} in ballot ${ballot}. A value needs ${quorumSize} votes to be chosen.`];
-    const already = `${other.value} was already chosen in ballot ${step.ballotText(other.ballot)}`;
+    const already = `${valueWords(other.value)} was already chosen in ballot ${step.ballotText(other.ballot)}`;
     const outlook = isPaxosIntact
-      ? 'This ballot will never get enough votes, because too many acceptors have promised a higher ballot. ' +
+      ? 'But too many acceptors have promised a higher ballot, so this ballot will never get enough votes. ' +
         `In fact, ${already}`
       : `But ${already}. If ballot ${ballot} also gets a quorum of votes, a second value will be chosen`;
     return [`${votes} in ballot ${ballot}. A quorum needs ${quorumSize} votes. ${outlook}.`];
   }
   const who = nodeNames(step, voters);
   if (chosen !== null) {
-    const again = `${value} was already chosen in ballot ${step.ballotText(chosen.ballot)}`;
+    const again = `${valueWords(value)} was already chosen in ballot ${step.ballotText(chosen.ballot)}`;
     return [
-      `A quorum (${who}) has accepted ${value} in ballot ${ballot}. This changes nothing: ` +
+      `A quorum (${who}) has accepted ${valueWords(value)} in ballot ${ballot}. This changes nothing: ` +
         `${again}.${isPaxosIntact ? ' No other value can ever be chosen.' : ''}`,
     ];
   }
   if (others.length > 0) {
     const earlier = formatList(
-      others.map((other) => `${other.value} was chosen in ballot ${step.ballotText(other.ballot)}`),
+      others.map((other) => `${valueWords(other.value)} was chosen in ballot ${step.ballotText(other.ballot)}`),
     );
     return [
-      `A quorum (${who}) has accepted ${value} in ballot ${ballot}, so ${value} is CHOSEN. But ${earlier}. ` +
+      `A quorum (${who}) has accepted ${valueWords(value)} in ballot ${ballot}, ` +
+        `so ${valueWords(value)} is CHOSEN. But ${earlier}. ` +
         'Agreement is broken: Paxos must choose only one value.',
     ];
   }
   const isAlone = voters.length === 1;
-  const what = `A quorum (${who}) has accepted ${value}${isAlone ? '' : ' in the same ballot'}`;
+  const what = `A quorum (${who}) has accepted ${valueWords(value)}${isAlone ? '' : ' in the same ballot'}`;
   const knowledge = isAlone ? '' : ', although no node knows that yet';
-  return [`${what}. From this moment, ${value} is CHOSEN${isPaxosIntact ? ' forever' : ''}${knowledge}.`];
+  return [`${what}. From this moment, ${valueWords(value)} is CHOSEN${isPaxosIntact ? ' forever' : ''}${knowledge}.`];
 }

@@ -8,7 +8,7 @@ import type { Message } from '../../paxos/message.js';
 import { chosenValuesText, type StepToExplain, nodeNames } from './explanation-words.js';
 import { highestProposalInPromises, type ProposalInPromise } from './voting-status.js';
 import { findSentMessage, hasEffect } from '../trace/step.js';
-import { formatQuantity } from '../words/words.js';
+import { formatQuantity, valueWords } from '../words/words.js';
 import { hasEvent, readEffect } from '../trace/step-events.js';
 
 /**
@@ -41,16 +41,17 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
   const voters = [...new Set([...statusBefore.votesReceivedBy(record.node, ballot), ...(isVote ? [from] : [])])];
   if (voters.length >= statusBefore.quorumSize) return null;
   const self = step.label(record.node);
-  const what = `${self} believes that ${value} is chosen in ballot ${step.ballotText(ballot)}`;
+  const what = `${self} believes that ${valueWords(value)} is chosen in ballot ${step.ballotText(ballot)}`;
   const needed = `"accepted" messages from a quorum (${formatQuantity(statusBefore.quorumSize, 'acceptor')})`;
-  const heard = voters.length === 0 ? 'has received none' : `has heard only from ${nodeNames(step, voters)}`;
+  const heard = voters.length === 0 ? 'has not received any' : `has heard only from ${nodeNames(step, voters)}`;
   if (message?.type === 'promise') {
     return [
-      `${step.label(from)}'s promise reports a vote for ${value}, so ${self} believes that ${value} is chosen. ` +
-        `But a promise does not prove that. ${self} would need ${needed}.`,
+      `${step.label(from)}'s promise reports a vote for ${valueWords(value)}, ` +
+        `so ${self} believes that ${valueWords(value)} is chosen. ` +
+        `But a reported vote is no proof: ${self} would need ${needed}.`,
     ];
   }
-  return [`${what}. To be sure, ${self} would need ${needed}, but ${self} ${heard}.`];
+  return [`${what}. The proof would be ${needed}, but ${self} ${heard}.`];
 }
 
 /** Explains a wrong proposal: the node lacks a quorum of promises, or ignores the value that the promises require. */
@@ -73,10 +74,10 @@ function explainWrongProposal(step: StepToExplain, from: NodeId, message: Messag
           ? `with only ${self}'s own promise`
           : `with ${promises.length === 1 ? 'a promise' : 'promises'} only from ${nodeNames(step, promises)}`;
     return [
-      `${self} proposes ${proposal.value} in ballot ${ballot} ${held}. Paxos requires ` +
+      `${self} proposes ${valueWords(proposal.value)} in ballot ${ballot} ${held}. Paxos requires ` +
         `${formatQuantity(statusBefore.quorumSize, 'promise')} first.`,
       ...explainWrongPromise(step, from, message, proposal.ballot),
-      `So ${self} cannot know whether another value is chosen already.`,
+      `Without a quorum of promises, ${self} cannot know whether another value is already chosen.`,
     ];
   }
   const late = promise?.accepted == null ? [] : [{ reporter: from, proposal: promise.accepted }];
@@ -88,7 +89,9 @@ function explainWrongPromise(step: StepToExplain, from: NodeId, message: Message
   const sender = step.label(from);
   if (message?.type === 'rejected') return [`${self} wrongly counts ${sender}'s rejection as a promise.`];
   if (message?.type !== 'promise' || isSameBallot(message.ballot, ballot)) return [];
-  return [`${self} wrongly counts ${sender}'s promise for a different ballot (${step.ballotText(message.ballot)}).`];
+  return [
+    `${self} wrongly counts ${sender}'s promise, which is for ballot ${step.ballotText(message.ballot)} instead.`,
+  ];
 }
 
 function explainIgnoredPromise(
@@ -104,11 +107,12 @@ function explainIgnoredPromise(
   const votedIn = step.ballotText(ballot);
   const reported =
     reports.length > 1
-      ? `Several promises report a vote. ${reporter}'s vote for ${value} has the highest ballot, ${votedIn}`
-      : `${reporter} reports a vote for ${value} in ballot ${votedIn}`;
+      ? `Several promises report a vote. ${reporter}'s vote for ${valueWords(value)} has the highest ballot, ${votedIn}`
+      : `${reporter} reports a vote for ${valueWords(value)} in ballot ${votedIn}`;
   return [
-    `${self} has a quorum of promises. ${reported}. So ${value} may already be chosen, and ${self} must propose it.`,
-    `Instead, ${self} proposes ${proposal.value}.`,
+    `${self} has a quorum of promises. ${reported}. ` +
+      `So ${valueWords(value)} may already be chosen, and ${self} must propose it.`,
+    `Instead, ${self} proposes ${valueWords(proposal.value)}.`,
   ];
 }
 
@@ -120,8 +124,8 @@ function explainUnsavedBallot(step: StepToExplain, input: Input): string[] | nul
   const self = step.label(step.record.node);
   const ballot = step.ballotText(prepare.ballot);
   return [
-    `${self} asks for promises for ballot ${ballot}, but does not write this ballot to disk: ` +
-      `after a crash, ${self} may use the same ballot again.`,
+    `${self} starts ballot ${ballot} without writing it to disk. ` +
+      `After a crash, ${self} might reuse this ballot for a different value.`,
   ];
 }
 
@@ -134,7 +138,8 @@ function explainSecondValue(step: StepToExplain, input: Input): string[] | null 
   const ballot = step.ballotText(first.ballot);
   const self = step.label(step.record.node);
   return [
-    `${self} resends the accept message, but with ${accept.proposal.value} instead of ${first.value}. ` +
+    `${self} resends the accept message, but with ${valueWords(accept.proposal.value)} ` +
+      `instead of ${valueWords(first.value)}. ` +
       `Ballot ${ballot} now has two values, which Paxos forbids.`,
   ];
 }
@@ -145,7 +150,8 @@ function explainFalseQueryReply(step: StepToExplain, from: NodeId, message: Mess
   if (message?.type !== 'query' || decision === null || step.statusBefore.hasLearned(step.record.node)) return null;
   const self = step.label(step.record.node);
   return [
-    `${self} does not know the decision, but tells ${step.label(from)} that ${decision.proposal.value} is chosen. ` +
+    `${self} does not know the decision, but tells ${step.label(from)} ` +
+      `that ${valueWords(decision.proposal.value)} is chosen. ` +
       `${self} treats a single vote as if it were a decision.`,
   ];
 }
@@ -159,7 +165,7 @@ function explainFalseDecision(step: StepToExplain, from: NodeId, message: Messag
   if (statusBefore.isChosen(value)) return null;
   const truth = statusBefore.chosenProposals.length === 0 ? 'nothing is' : chosenValuesText(statusBefore);
   return [
-    `${step.label(from)} claims that ${value} is chosen, and ${step.label(record.node)} believes it. ` +
+    `${step.label(from)} claims that ${valueWords(value)} is chosen, and ${step.label(record.node)} believes it. ` +
       `In fact, ${truth} chosen.`,
   ];
 }

@@ -3,7 +3,7 @@ import { textOfBytes } from '../../paxos/broadcast/value-bytes.js';
 import type { Effect, Input } from '../../paxos/effect.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { shortOperation } from '../words/log-words.js';
-import { formatFirstValues, formatNodes, formatQuantity, restartText } from '../words/words.js';
+import { formatFirstValues, formatNodes, formatQuantity, restartText, valueWords } from '../words/words.js';
 import {
   decisionSentences,
   infoOnce,
@@ -43,7 +43,7 @@ function inputSentence(
   input: Input,
   { record, label, operationText, ballotText }: LogSentenceContext,
 ): Sentence | null {
-  if (input.type === 'propose') return info(`is asked to submit ${operationText(input.value)}`);
+  if (input.type === 'propose') return info(`is asked to submit ${valueWords(operationText(input.value))}`);
   if (input.type !== 'boot') return null;
   const { incarnation, recovered, canVote } = input;
   if (incarnation === 1 && recovered.length === 0) return debug('starts');
@@ -51,7 +51,7 @@ function inputSentence(
   const role = label(record.node).charAt(0);
   if (role === 'c')
     return info(
-      `${starts} and forgets what it has submitted. If it submits a value again, learners may print it twice`,
+      `${starts} and forgets what it has submitted. If it submits a value again, learners may print that value twice`,
     );
   if (role === 'l') return info(`${starts} and prints all values again from the beginning`);
   if (role === 'a' && !canVote) {

@@ -71,7 +71,9 @@ function inputSentence({ node, input, effects }: StepRecord, context: SentenceCo
     case 'open-decree':
       return debug(`opens decree ${input.decree}`);
     case 'load':
-      return info(input.workload === null ? 'stops its stream of requests' : 'starts sending a stream of requests');
+      return info(
+        input.workload === null ? 'stops sending its stream of requests' : 'starts sending a stream of requests',
+      );
     case 'message':
       if (input.message.type === 'decision') return lateAnswerSentence(node, input.message, effects, context);
       return input.message.type === 'role' ? roleSentence(input.message, label) : null;
@@ -113,7 +115,7 @@ function recoveredStateText(recovered: readonly DiskEvent[], ballotText: BallotF
 function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
   return debug(
     `receives the list of proposers, acceptors and learners from ${label(message.leader)}, ` +
-      'which was elected to assign these roles',
+      'the winner of the startup election',
   );
 }
 
@@ -268,7 +270,7 @@ function unansweredMessageSentence(
         `does not forward ${tokenWords(message.candidate, label)}, ` +
           (message.candidate < self
             ? `because ${label(self)} has a higher id, and the highest id wins`
-            : `since ${label(self)} has seen it before`),
+            : `because ${label(self)} has seen this token before`),
       );
     case 'promise':
     case 'accepted':
@@ -391,7 +393,7 @@ function rejectionText(ballot: Ballot, promised: Ballot, { input }: StepRecord, 
     promised.round === ballot.round
       ? ` (same round, but ${label(promised.node)} ranks above ${label(ballot.node)})`
       : '';
-  const why = `having promised the higher ballot ${ballotText(promised)}${order}`;
+  const why = `because it has promised the higher ballot ${ballotText(promised)}${order}`;
   return `rejects ${what}, ${why}`;
 }
 

@@ -62,7 +62,7 @@ export function recoveredLogWords(recovered: readonly DiskEvent[], ballotText: B
   }
   const parts = [promised, snapshot].filter((part) => part !== null);
   if (accepted >= 0) parts.push(`its votes up to slot ${accepted}`);
-  if (decided >= 0) parts.push(`decisions up to slot ${decided}`);
+  if (decided >= 0) parts.push(`the decided values up to slot ${decided}`);
   if (parts.length === 0 && recovered.some(({ type }) => type === 'saved-members')) return 'the list of members';
   return formatList(parts);
 }
@@ -144,7 +144,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const slots = formatSlots(pvalues.map(({ slot }) => slot));
       const votes = pvalues.length === 0 ? 'no votes' : `its ${pvalues.length === 1 ? 'vote' : 'votes'} in ${slots}`;
       const again = debug(
-        `sends ${receivers} its promise for ballot ${ballot}${partText(message)}, reporting ${votes}`,
+        `sends ${receivers} its promise for ballot ${ballot}${partText(message)}, and reports ${votes}`,
       );
       if (part > 0) return again;
       const range = pvalues.length === 0 && from > 0 ? ` in slot ${from} or later` : '';
@@ -154,7 +154,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     }
     case 'slot-rejected': {
       const [lower, higher] = [ballotText(message.ballot), ballotText(message.promised)];
-      const text = `rejects ballot ${lower}, having promised the higher ballot ${higher}`;
+      const text = `rejects ballot ${lower}, because it has promised the higher ballot ${higher}`;
       return once('rejects', `${lower} ${higher}`, text);
     }
     case 'client-request':
@@ -194,11 +194,11 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
     case 'join-reply': {
       const joiners = to.filter((each) => !logTracker.settings.members.includes(each));
       const names = formatList(joiners.map(label));
-      const [subject, object] = joiners.length === 1 ? [names, 'it'] : ['they', 'them'];
+      const object = joiners.length === 1 ? names : 'them';
       const text =
         joiners.length === 0
           ? `tells ${receivers} which replicas are members of the cluster`
-          : `lets ${names} copy the log, but ${subject} cannot vote until you add ${object} with "members add"`;
+          : `lets ${names} copy the log. To let ${object} vote too, use "members add"`;
       return once('welcomes', receivers, text);
     }
     case 'acceptor-probe': {
@@ -244,12 +244,12 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
   const sentences: Sentence[] = [];
   if (adopted.length > 0) {
     const from = new Set(adopted.flatMap(({ adoptedFrom }) => (adoptedFrom === null ? [] : ballotText(adoptedFrom))));
-    const [values, they] = adopted.length === 1 ? ['the value', 'it'] : ['the values', 'they'];
+    const [values, them] = adopted.length === 1 ? ['value', 'it'] : ['values', 'them'];
     const earlier = `${from.size === 1 ? 'ballot' : 'ballots'} ${formatList([...from])}`;
     sentences.push(
       info(
-        `must propose ${values} reported for ${slots(adopted)} (from ${earlier}), since ${they} may already be ` +
-          'chosen',
+        `learns from the promises about earlier votes in ${slots(adopted)} (${earlier}). ` +
+          `The reported ${values} may already be chosen, so ${context.label(record.node)} must propose ${them} again`,
       ),
     );
   }
@@ -406,7 +406,7 @@ const snapshotText = ({
   readonly installed: boolean;
 }): string =>
   `${installed ? 'loads' : 'creates'} a snapshot of all slots below ${slot} ` +
-  `(their checksum: ${formatDigest(history)})`;
+  `(checksum of these slots: ${formatDigest(history)})`;
 
 // Sentences for traces that record only protocol events and counters, instead of every step of a node.
 
@@ -439,7 +439,7 @@ function protocolEventSentence(
   switch (event.type) {
     case 'booted': {
       const held = event.promised === null ? 'no promise' : `its promise for ballot ${ballotText(event.promised)}`;
-      const slots = event.applied === 0 ? 'no decisions' : `the decisions up to slot ${event.applied - 1}`;
+      const slots = event.applied === 0 ? 'no decisions' : `the decided values up to slot ${event.applied - 1}`;
       return info(`starts; its disk contains ${held} and ${slots}`);
     }
     case 'promised':
@@ -471,8 +471,8 @@ export function activityCountsSentence(counts: ActivityCountsRecord): Sentence {
   const harm =
     lost + refused === 0
       ? ''
-      : `. It lost ${formatQuantity(lost, 'message')} to injected faults. ` +
-        `It refused ${formatQuantity(refused, 'incoming message')} as invalid or outdated`;
+      : `. Injected faults dropped ${formatQuantity(lost, 'message')}. ` +
+        `The node refused ${formatQuantity(refused, 'incoming message')} as invalid or outdated`;
   const operations = invoked === 0 ? '' : `. It got answers to ${answered} of ${formatQuantity(invoked, 'operation')}`;
   return debug(`has so far ${work}${harm}${operations}`);
 }

@@ -129,10 +129,11 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceNa
 function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: string): string {
   const affected =
     leaveRatio === 0 ? 'all later messages' : `about ${formatQuantity(Math.round(1 / leaveRatio), 'message')} in a row`;
-  const effect = lossRatio === 1 ? `drops ${affected}` : `hits ${affected} and drops ${formatRatio(lossRatio)} of them`;
+  const effect =
+    lossRatio === 1 ? `drops ${affected}` : `affects ${affected} and drops ${formatRatio(lossRatio)} of them`;
   return (
-    `loses ${what.replace(/^all /, '')} in bursts. Each message has a ${formatRatio(enterRatio)} chance to start a ` +
-    `burst, and a burst ${effect}`
+    `loses ${what.replace(/^all /, '')} in bursts. Each message has a ${formatRatio(enterRatio)} chance of starting ` +
+    `a burst. A burst ${effect}`
   );
 }
 

@@ -66,7 +66,7 @@ function inputSentence(logContext: LogSentenceContext): Sentence | null {
     case 'load':
       return info(
         input.workload === null
-          ? 'stops its stream of requests'
+          ? 'stops sending its stream of requests'
           : `starts a stream of requests: ${workloadWords(input.workload)}`,
       );
     case 'message':
@@ -118,7 +118,7 @@ function waitingReadSentence(
 ): Sentence | null {
   const isAnswered = (['client-reply', 'redirect'] as const).some((type) => findSentMessage(record, type) !== null);
   if (isAnswered || hasEffect(record, 'ignored') || isChatPoll(operation)) return null;
-  const read = `${label(from)}'s read "${shortOperation(operation)}"`;
+  const read = `the read "${shortOperation(operation)}" from ${label(from)}`;
   const leads = `that ${label(record.node)} still leads`;
   const text = logTracker.bugs.includes('reads-unconfirmed')
     ? `handles ${read} without waiting for a quorum to confirm ${leads}`
@@ -135,7 +135,7 @@ function repeatedCommandSentence(from: NodeId, { record, label, logTracker }: Lo
     effect.type === 'send' && effect.message.type === 'client-reply' ? [effect.message.answers] : [],
   );
   if (answers.length === 0 || hasEffect(record, 'applied')) return null;
-  const text = `has executed this command from ${label(from)} before, so it does not execute it again`;
+  const text = `gets an already executed command from ${label(from)}, and only repeats the answer`;
   return infoOnce(logTracker, text, `${record.node} repeats`, answers.join());
 }
 
@@ -173,7 +173,9 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
     case 'ignored':
       return leadershipSentence(effect, logContext);
     case 'suspect':
-      return warning(`suspects that ${label(effect.node)} is down, since that node has been silent for a while`);
+      return warning(
+        `suspects that ${label(effect.node)} is down, because ${label(effect.node)} has been silent for a while`,
+      );
     case 'failover': {
       const text = `gets no answer from ${label(effect.from)}, so it asks ${label(effect.to)} instead`;
       return infoOnce(logTracker, text, `${record.node} failover`, `${effect.from} ${effect.to}`);

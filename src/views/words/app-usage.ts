@@ -28,7 +28,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
   register: [
     { syntax: 'read', description: 'reads the value' },
     { syntax: 'write VALUE', description: 'sets the value' },
-    { syntax: 'cas OLD NEW', description: 'sets the value to NEW if it is OLD; type (none) for no value' },
+    { syntax: 'cas OLD NEW', description: 'changes the value from OLD to NEW; if unset: cas (none) NEW' },
   ],
   custom: [],
 };

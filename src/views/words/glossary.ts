@@ -41,7 +41,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'One instance of Paxos, in which the nodes agree on one value. A cluster can run many, one after the ' +
       'other: decree 0, decree 1 and so on.',
-    screenLocation: 'The header shows the current decree, and d starts the next one',
+    screenLocation: 'The header shows the current decree. Press d to start the next one',
   },
   {
     word: 'ballot',
@@ -87,7 +87,8 @@ export const glossary: readonly GlossaryTerm[] = [
     word: 'accept',
     text:
       'In phase 2, each acceptor accepts (votes for) the proposed value, unless it has promised a higher ballot. ' +
-      'If the promises reported earlier votes, the proposer must reuse the value with the highest ballot.',
+      'If the promises reported earlier votes, the proposer must use the value of the vote with the ' +
+      'highest ballot.',
     screenLocation: 'See the "accepted" column of the node table',
   },
   {
@@ -102,8 +103,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'pre-empted',
     text:
-      'Beaten by a higher ballot. An acceptor has promised that higher ballot, and so rejects the lower one. The ' +
-      'proposer then waits for a moment, and tries again with a higher number.',
+      'A ballot is pre-empted when an acceptor rejects it, because the acceptor has promised a higher ballot. The ' +
+      'rejected proposer waits for a moment, and then tries again with a higher ballot.',
     screenLocation: 'To see this happen, run the preset "duel"',
   },
   {
@@ -205,7 +206,7 @@ export const glossary: readonly GlossaryTerm[] = [
     text:
       'The program that executes the commands of the log, such as a database. Each replica runs a copy of it. All ' +
       'copies get the same commands in the same order, so they hold the same data.',
-    screenLocation: 'To see how far a replica has got, select it and press Enter',
+    screenLocation: "To see a replica's progress, select it and press Enter",
   },
   {
     word: 'snapshot',
@@ -270,8 +271,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     word: 'certificate',
     text:
-      'The votes that prove a decision: which acceptors accepted the value, in which ballot. A certificate also ' +
-      'shows which promises allowed the proposer to propose this value.',
+      'The proof of a decision. It lists the acceptors that voted for the value, and their ballot. It also lists ' +
+      'the promises that allowed the proposer to propose this value.',
     screenLocation: 'Press y to see the certificate of a decision',
   },
   {

@@ -250,6 +250,12 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
   return `the sender runs another version of paxos-tui${detail}; start all nodes with the same version`;
 }
 
+/** Like `datagramRefusalWords`, but for the screen. Scenario files store the other wording as expected output. */
+export const shownRefusalWords = (record: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string =>
+  record.reason === 'not for this disk'
+    ? "the message went to the wrong node, or its sender did not know that this node's disk was replaced"
+    : datagramRefusalWords(record);
+
 /** Turns "datagrams 3" into "unknown datagram format 3", and "message 41" into "unknown message type 41". */
 const unknownPartWords = (found: string): string =>
   found.replace(/^datagrams /, 'unknown datagram format ').replace(/^message /, 'unknown message type ');

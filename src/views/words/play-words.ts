@@ -38,6 +38,8 @@ export function timerActionText(words: string): string {
       return `will try a ballot above ${ballot}`;
     case 'learn-query':
       return 'will ask everyone for the decision';
+    case 'request-due':
+      return 'will submit the value';
     case 'request-retry':
       return 'will submit the value again';
     case 'decision-resend':
