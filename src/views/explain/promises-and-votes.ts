@@ -158,7 +158,8 @@ export function explainAccepted(
   }
   const voters = [...heard, from];
   if (hasEffect(step.record, 'chosen') || hasEffect(step.record, 'decide')) {
-    const quorum = `a quorum of votes for ${valueWords(proposal.value)} in ballot ${ballot} (from ${nodeNames(step, voters)})`;
+    const names = nodeNames(step, voters);
+    const quorum = `a quorum of votes for ${valueWords(proposal.value)} in ballot ${ballot} (from ${names})`;
     const spread = told.length === 0 ? '' : `, and tells ${nodeNames(step, told)}`;
     return [`${self} has ${quorum}. Now ${self} KNOWS that ${valueWords(proposal.value)} is chosen${spread}.`];
   }
@@ -268,7 +269,8 @@ function explainProposalInPromise(step: StepToExplain, accepted: Proposal | null
   if (told === null) return `${truth}, but wrongly leaves this vote out of the promise.`;
   if (told.value === accepted.value && isSameBallot(told.ballot, accepted.ballot))
     return `${truth}, and reports that vote in the promise.`;
-  return `${truth}, but falsely reports a vote for ${valueWords(told.value)} in ballot ${step.ballotText(told.ballot)}.`;
+  const vote = `a vote for ${valueWords(told.value)} in ballot ${step.ballotText(told.ballot)}`;
+  return `${truth}, but falsely reports ${vote}.`;
 }
 
 export function explainAccept(
@@ -301,7 +303,8 @@ export function explainAccept(
       `But ${self} votes for ${valueWords(proposal.value)} anyway. ${self} also fails to write this vote to disk.`,
     ];
   if (!isVote) {
-    const what = `${self} accepts ${valueWords(proposal.value)} in ballot ${ballot}, but does not write the vote to disk`;
+    const vote = `${valueWords(proposal.value)} in ballot ${ballot}`;
+    const what = `${self} accepts ${vote}, but does not write the vote to disk`;
     return [`${what}. After a crash, ${self} would not remember the vote.`, ...explainVoteCount(step, proposal)];
   }
   if (isBelow) {
