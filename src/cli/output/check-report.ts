@@ -6,7 +6,7 @@ import type { RunCost } from '../../schema/run-cost.js';
 import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
 import { batchWords } from '../../views/words/log-words.js';
 import { printable } from '../../views/words/printable.js';
-import { notCheckedReason, nothingCheckedText } from './verdict-lines.js';
+import { notCheckedReason, nothingCheckedText, violatedText } from './verdict-lines.js';
 
 export type PropertyFinding = {
   readonly property: PropertyName;
@@ -183,7 +183,8 @@ function closingText({ state, violationCount, properties, core }: CheckReport): 
     return 'the recording cannot be trusted: paxos-tui ran its steps again and got different results';
   }
   if (properties.every((finding) => finding.state === 'not checked')) return nothingCheckedText;
-  if (state === 'violated') return `safety is VIOLATED: ${formatQuantity(violationCount, 'violation')}`;
+  const violations = properties.flatMap((finding) => finding.violations);
+  if (state === 'violated') return violatedText(violations, violationCount);
   return state === 'holds'
     ? 'safety holds: no property was violated'
     : 'safety is unknown: no violation was found, but the check is incomplete';

@@ -1,6 +1,6 @@
 /** The verdict of a run, as lines of text and as an exit code. */
 import { noReasonFoundText } from '../../checker/expectation.js';
-import type { Verdict } from '../../checker/verdict/verdict.js';
+import type { Verdict, Violation } from '../../checker/verdict/verdict.js';
 import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
 import { printable } from '../../views/words/printable.js';
 import { formatQuantity } from '../../views/words/words.js';
@@ -28,7 +28,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
   const { checked, notChecked } = verdict;
   const safety = {
     holds: checked.length === 0 ? nothingCheckedText : 'safety holds: no property was violated',
-    violated: `safety is VIOLATED: ${formatQuantity(verdict.violationCount, 'violation')}`,
+    violated: violatedText(verdict.violations, verdict.violationCount),
     unknown: `safety is unknown: ${verdict.unknown[0]}`,
   }[verdict.state];
   const violations = verdict.violations.flatMap(({ property, text, evidence }) => [
@@ -57,6 +57,16 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
     options,
   );
 }
+
+/** Whether any of the violations concerns safety. `progress` is the only property that does not. */
+export const isSafetyViolated = (violations: readonly Violation[]): boolean =>
+  violations.some(({ property }) => property !== 'progress');
+
+/** Sums up a run with violations. A cluster that only got stuck is not called unsafe. */
+export const violatedText = (violations: readonly Violation[], violationCount: number): string =>
+  isSafetyViolated(violations)
+    ? `safety is VIOLATED: ${formatQuantity(violationCount, 'violation')}`
+    : 'progress is VIOLATED: the cluster got stuck. No safety violation was found';
 
 /** Returns the seed of a run of real processes. Unlike in a simulation, the seed does not fix the whole run. */
 export const liveSeedText = (seed: number): string =>
