@@ -27,7 +27,10 @@ type Reply = { readonly id?: number; readonly method?: string; readonly result?:
 
 export async function startChromium(program: string): Promise<Browser> {
   const profile = mkdtempSync(path.join(tmpdir(), 'paxos-tui-chromium-'));
-  const options = ['--headless=new', '--no-sandbox', '--disable-gpu', '--remote-debugging-port=0'];
+  const offline = ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--no-first-run'];
+  // Chromium refuses to start as root unless its sandbox is off.
+  const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
+  const options = ['--headless=new', '--disable-gpu', '--remote-debugging-port=0', ...offline, ...sandbox];
   const child = spawn(program, [...options, `--user-data-dir=${profile}`, '--window-size=1280,720', 'about:blank'], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
