@@ -157,7 +157,7 @@ describe('many seeds', () => {
     expect(many.code).toBe(1);
     const failure = new RegExp(
       '^seed (\\d+) FAILED\\n {2}progress is VIOLATED: .*\\n(?: {4}.*\\n){2} {2}.* still to be submitted\\. .*\\n' +
-        ' {2}why: (.*)\\n {2}see it: paxos-tui (.*)\\n {2}shrink it: paxos-tui \\3 --shrink\\n$',
+        ' {2}why: (.*)\\n {2}see it: paxos-tui (.*)\\n$',
     );
     const [, seed = '', why = '', shown = ''] = failure.exec(many.stdout) ?? [];
     expect(shown).toBe(`sim multicast --seed ${seed} --swarm ${wrong.join(' ')}`);
