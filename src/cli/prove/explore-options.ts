@@ -46,7 +46,7 @@ export function explorationSubject(
 ): Exploration['subject'] | string {
   const ofBroadcast = quirks.find(isBroadcastBug);
   if (ofBroadcast !== undefined) {
-    return unexplorableBugText(ofBroadcast, '"explore" does not support atomic broadcast');
+    return unexplorableBugText(ofBroadcast, 'it does not support atomic broadcast');
   }
   return options.log === true ? replicatedLogSubject(options, quirks) : singleDecreeSubject(options, quirks);
 }

@@ -509,7 +509,7 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);
   walk.stepDescriptions.push(
-    `${learner.name} receives ${past.length} old messages that were sent before all nodes lost their disks`,
+    `${learner.name} receives some old messages that were sent before all nodes lost their disks`,
   );
   runCampaignOf(broadcastWalk, leader, {}, true);
   if (walk.expireTimer(learner, 'learn')) walk.deliverAll();
