@@ -166,7 +166,7 @@ export class ElementSetChecker extends FinalReadChecker {
       const who = `${this.violations.label(other.node)}${other.node === read.node ? ' itself' : ''}`;
       const share = `${lost.length} of ${formatQuantity(this.#acknowledged.size, 'value')} that clients had stored`;
       const reader = this.violations.label(read.node);
-      const example = `${lost.length === 1 ? 'The' : 'One'} missing value is ${shortenedText(element)}`;
+      const example = `${lost.length === 1 ? 'The' : 'For example, the'} value ${shortenedText(element)} is missing`;
       const text =
         `at the end of the run, ${reader} is missing ${share}. ` +
         `${example}, although ${who} had confirmed storing it`;

@@ -215,7 +215,7 @@ export class PendingQuorums {
     if (this.#pending.has(history.slot)) return;
     if (this.#pending.size >= pendingQuorumsMax) {
       this.violations.addUnknownReason(
-        'the checker skipped some slots, because it was already waiting for the votes of too many others',
+        'the checker skipped some slots, because it was already waiting for votes in too many other slots',
       );
       return;
     }
