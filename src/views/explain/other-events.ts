@@ -271,7 +271,7 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'accepted':
       return 'A vote still counts even if nobody hears of it';
     case 'rejected':
-      return `So ${to} does not hear of the higher ballot, and will try again later`;
+      return `So ${to} will not hear of the higher ballot, and will try again later`;
     case 'decision':
       return `The value stays chosen, and ${to} can ask for the decision later`;
     case 'query':

@@ -248,7 +248,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     const earlier = `${from.size === 1 ? 'ballot' : 'ballots'} ${formatList([...from])}`;
     sentences.push(
       info(
-        `learns from the promises about earlier votes in ${slots(adopted)} (${earlier}). ` +
+        `sees that the promises report earlier votes in ${slots(adopted)} (${earlier}). ` +
           `The reported ${values} may already be chosen, so ${context.label(record.node)} must propose ${them} again`,
       ),
     );
