@@ -29,6 +29,6 @@ export function parseAcceptors(text: string): { readonly running: number; readon
   const acceptors = { running: Number(running ?? Number.NaN), max: Number(max) };
   if (acceptors.running <= acceptors.max && acceptors.max > 0) return acceptors;
   throw new InvalidArgumentError(
-    'expected how many acceptors to start, such as 2/5 for two out of five. A plain 2 means 2/3',
+    'expected how many acceptors were running, such as 2/5 for two out of five. A plain 2 means 2/3',
   );
 }
