@@ -99,8 +99,8 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '○',
     text:
-      'in the last line of the diagram, the circle marks a node that waits for a timer. The time left is shown ' +
-      'beside the circle',
+      'in the last line of the diagram, the circle marks a node that waits for a timer. The timer fires within ' +
+      'the time shown beside the circle',
   },
   {
     keys: '░ ┊',
@@ -159,7 +159,7 @@ const symbolHelp: readonly HelpLine[] = [
   },
   {
     keys: 'asks in 6 s',
-    text: 'the node will send its next request within 6 s. A narrow screen shows only "in 6 s"',
+    text: 'the node will send its next request or question within 6 s. A narrow screen shows only "in 6 s"',
   },
   {
     keys: 'retry 6s',

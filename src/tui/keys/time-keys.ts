@@ -68,7 +68,7 @@ const mayBranch: Permission = (state, facts) => {
 
 const mayCompareBranches: Permission = (_state, facts) =>
   facts.branchComparison === null
-    ? 'There is no rerun to compare with. Go back with the Left arrow, then press A to rerun from there.'
+    ? 'There is no rerun to compare with. In a simulation, go back with the Left arrow, then press A to rerun.'
     : null;
 
 const mayReturnToPresent: Permission = (state, facts) => {
