@@ -36,7 +36,7 @@ export function addAskCommand(program: Command, installation: Installation, setE
       const [typed, options] = [words.join(' '), program.opts<RunOptions>()];
       const number = /^\d+$/.test(typed) ? Number(typed) : null;
       const rule = withoutRule === undefined ? 0 : withoutRule === true ? 1 : Number(withoutRule);
-      if (withoutRule !== undefined && (number === null || !(rule >= 1))) {
+      if (withoutRule !== undefined && (number === null || !Number.isInteger(rule) || rule < 1)) {
         setExitCode(
           exitWithUsageError(
             number === null

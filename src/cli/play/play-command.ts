@@ -49,7 +49,7 @@ export function addPlayCommand(
     .option('--print', 'print all steps of a scenario as text (automatic without a terminal)')
     .addOption(new Option('--as <format>', 'export the game as a web page').choices(['html']))
     .option('--out <file>', 'with --as html: write the web page to this file')
-    .option('--acceptors <n>', 'number of acceptors (default: 5; only without a scenario)', parseCount)
+    .option('--acceptors <n>', 'number of acceptors (default: 5 or one per name; only without a scenario)', parseCount)
     .option('--proposers <n>', 'number of proposers (default: all nodes; only without a scenario)', parseCount)
     .option('--names <names>', 'names of the nodes, such as Ann,Bob,Cleo (only without a scenario)', parseNames)
     .addHelpText('after', helpText)
