@@ -85,7 +85,7 @@ export function formatCourseChecks(checks: readonly CourseCheck[], causes: reado
     'extra checks, which the course does not require:',
     ...own.flatMap((each) => courseCheckLines(each, width)),
     '',
-    ...(causes.length === 0 ? [] : ['the checks probably failed because the files have the wrong format:']),
+    ...(causes.length === 0 ? [] : ['the checks probably failed because the files differ in format:']),
     ...causes.map((cause) => `           ${cause}`),
     ...(causes.length === 0 ? [] : ['']),
     closingText(checks),
