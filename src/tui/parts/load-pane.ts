@@ -70,7 +70,7 @@ export function parseLoad(words: readonly string[], facts: RunFacts): ParsedComm
 
 /** Parses one word of the `load` command, such as "64b" or "20%". Returns the option, or an error message. */
 function parseLoadOption(word: string): Partial<LoadWorkload> | string {
-  const [, digits, unit] = /^(\d{1,6})(b|%|)$/.exec(word) ?? [];
+  const [, digits, unit] = /^(\d+)(b|%|)$/.exec(word) ?? [];
   const value = Number(digits);
   if (digits === undefined) {
     return (
@@ -80,13 +80,13 @@ function parseLoadOption(word: string): Partial<LoadWorkload> | string {
   }
   if (unit === 'b') {
     return value < 1 || value > operationBytesMax
-      ? `The size of an operation must be 1 to ${operationBytesMax} bytes, not ${value}.`
+      ? `The size of an operation must be 1 to ${operationBytesMax} bytes, not ${digits}.`
       : { bytes: value };
   }
   if (unit === '%')
-    return value > 100 ? `The share of reads must be 0 to 100 %, not ${value}.` : { readsPercent: value };
+    return value > 100 ? `The share of reads must be 0 to 100 %, not ${digits}.` : { readsPercent: value };
   if (value >= 1 && value <= outstandingRequestsMax) return { outstanding: value };
-  return `The number of pending operations must be 1 to ${outstandingRequestsMax}, not ${value}.`;
+  return `The number of pending operations must be 1 to ${outstandingRequestsMax}, not ${digits}.`;
 }
 
 /** Number of rows for the pane: title, throughput and latency. */

@@ -334,6 +334,9 @@ export function crashedText(recorded: string): string {
   return `crashed as planned, ${crashPointTexts[point](which)}`;
 }
 
+/** The largest message count of a planned crash. Presets have the same limit for "nth". */
+const crashCountMax = 1_000_000;
+
 function parsePlannedCrash(
   words: readonly string[],
   names: NamedNodes,
@@ -360,10 +363,12 @@ function parsePlannedCrash(
         : unknownTypeText(on),
     );
   }
-  if (!/^[1-9]\d{0,5}$/.test(nth) || more !== undefined)
+  if (!/^[1-9]\d*$/.test(nth) || more !== undefined)
     return requestRejected(
       `Expected one positive number after the message type, found "${more === undefined ? nth : `${nth} ${more}`}". ` +
         'For example, "accept 2" crashes the node at the 2nd accept message from now.',
     );
+  if (Number(nth) > crashCountMax)
+    return requestRejected(`The number after the message type must be at most ${crashCountMax}, not ${nth}.`);
   return parsedValue({ type: 'plan-crash', node: node.value, crash: { point: where, on: type, nth: Number(nth) } });
 }

@@ -189,7 +189,7 @@ export function runCostLines(
     ...(shownByAll === null ? [] : [row('time for a write to reach all nodes', times(shownByAll))]),
     ...(missingCount === 0
       ? []
-      : [`  ${formatQuantity(missingCount, 'write')} had not reached all nodes when the run ended`]),
+      : [`  ${formatQuantity(missingCount, 'write')} had not been seen on all nodes when the run ended`]),
     `messages between nodes per request: ${messagesPerRequest}`,
   ];
 }
