@@ -143,13 +143,18 @@ function refusalText(record: RefusedDatagramRecord, from: string, self: string, 
   if (record.reason === 'not the disk of that seat')
     return `${from}'s disk was lost, so ${from} may have forgotten promises and must not vote or propose`;
   if (record.reason !== 'not for this disk' || !hasLostDisk) return shownRefusalWords(record);
-  return `${from} sent it without knowing that ${self}'s disk was lost. With a new disk, ${self} counts as a new node`;
+  return `${self} lost its disk and now counts as a new node, but the message is addressed to the old ${self}`;
 }
 
 function explainMessage(step: StepToExplain, from: NodeId, message: Message): string[] {
   const isPast = 'decree' in message && message.decree < step.statusBefore.decree;
   const self = step.label(step.record.node);
-  if (isPast) return [`${self} gets a late message about an earlier instance of Paxos (decree ${message.decree}).`];
+  if (isPast) {
+    return [
+      `${self} gets a late message about decree ${message.decree}, an earlier instance of Paxos. ` +
+        'The message does not count in the current instance.',
+    ];
+  }
   const { record, statusBefore } = step;
   const isVote = findSentMessage(step.record, 'promise') !== null || findSentMessage(step.record, 'accepted') !== null;
   if (isVote && statusBefore.clusterView.nodes.get(record.node)?.mustAbstain === true) {

@@ -52,8 +52,12 @@ export function explainRequest(step: StepToExplain, from: NodeId, value: string)
   }
   if (!hasEvent(step.record, 'began-round')) {
     const own = statusBefore.requestedValues.get(record.node);
-    const kept = own === undefined || own === value ? '' : `, and still wants ${valueWords(own)}`;
-    return [`${self} starts no new ballot for this request: ${self} already has a ballot in progress${kept}.`];
+    const kept =
+      own === undefined || own === value ? '' : `, and still wants ${valueWords(own)} from an earlier request`;
+    return [
+      `${self} is asked to propose ${valueWords(value)}, but already has a ballot in progress. ` +
+        `So ${self} starts no new ballot${kept}.`,
+    ];
   }
   return explainNewBallot(step);
 }
@@ -96,7 +100,14 @@ export function explainTimer(step: StepToExplain, timer: Timer): string[] {
       return [`${self} got no confirmation from ${others('decision')}, and sends the decision again.`];
     case 'learn-query':
       return [`${self} does not know the decision yet, and asks ${others('query')} what was decided.`];
-    case 'request-due':
+    case 'request-due': {
+      const submit = record.effects.find((effect) => effect.type === 'submit');
+      if (submit === undefined) return [];
+      return [
+        `${self} sends a request to propose ${valueWords(submit.value)}.`,
+        ...(hasEvent(step.record, 'began-round') ? explainNewBallot(step) : []),
+      ];
+    }
     case 'request-retry':
       return hasEffect(step.record, 'failover')
         ? [`${self} got no answer to the request, and sends it to another proposer.`]
@@ -135,7 +146,7 @@ export function explainDecision(
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   if (statusBefore.hasLearned(record.node))
-    return [`${self} already knows this decision, and only confirms that the message arrived.`];
+    return [`${self} already knows this decision, and only sends ${step.label(from)} a confirmation.`];
   const own = statusBefore.requestedValues.get(record.node);
   const phase = statusBefore.progressByProposer.get(record.node)?.phase;
   const isAtIt = own !== undefined && own !== proposal.value && phase !== undefined && phase !== 'chosen';
@@ -153,7 +164,7 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
   if (receiversOf(step.record, 'decision').length > 0)
     return [`${self} ${knownDecisionText(step, step.record.node)}, and sends that decision to ${who}.`];
   const inquiry = hasEvent(step.record, 'began-round')
-    ? [`To find out whether a value was chosen, ${self} starts a new ballot.`]
+    ? [`To find out, ${self} starts a new ballot: the promises will show which values the acceptors voted for.`]
     : [];
   if (receiversOf(step.record, 'accepted').length > 0) {
     return [
@@ -162,7 +173,7 @@ export function explainQuery(step: StepToExplain, from: NodeId): string[] {
       ...inquiry,
     ];
   }
-  return [`${who} asks ${self} what was decided. ${self} does not know, and does not answer.`, ...inquiry];
+  return [`${who} asks ${self} what was decided. ${self} does not know, and so cannot answer now.`, ...inquiry];
 }
 
 /** Explains what the disk still contains after a restart, and what is lost. */
@@ -185,9 +196,10 @@ export function explainRestart(step: StepToExplain): string[] {
   const kept = durableStateTexts(disk, step);
   const gone = before === undefined ? [] : durableStateTexts(before, step).filter((each) => !kept.includes(each));
   if (gone.length > 0) {
-    const left = kept.length === 0 ? 'The disk holds no promise or vote' : `The disk holds only ${formatList(kept)}`;
+    const forgotten = `${self} has forgotten ${gone.length === 1 ? 'it' : 'both'}`;
+    const left = kept.length === 0 ? '' : ` ${self} remembers only ${formatList(kept)}.`;
     return [
-      `${self} restarts, and has forgotten ${formatList(gone)}. ${left}.`,
+      `${self} restarts. The disk lacks ${formatList(gone)}, so ${forgotten}.${left}`,
       `That is dangerous: Paxos relies on ${self} to remember every promise and vote.`,
     ];
   }
@@ -196,7 +208,11 @@ export function explainRestart(step: StepToExplain): string[] {
   const used = recovered.findLast((event) => event.type === 'began-round');
   if (used === undefined) return [finds];
   const ballot = step.ballotText({ round: used.round, node: record.node });
-  return [finds, `${self}'s last ballot, ${ballot}, is on disk. So ${self} will pick a higher ballot next time.`];
+  const last = `${self}'s last ballot (${ballot})`;
+  const next = `So ${self} will pick a higher ballot next time.`;
+  return kept.length === 0
+    ? [`${self} restarts. The disk holds ${last}, but no promise or vote.`, next]
+    : [finds, `The disk also holds ${last}. ${next}`];
 }
 
 function durableStateTexts(
@@ -245,7 +261,8 @@ export function explainLostMessages(lost: readonly ManuallyMovedMessage[], namin
     // Skip "the message is lost", and say only what follows from the loss. After a `drop` command, the text just above
     // this explanation has already reported the loss.
     if (copies.length === 1 && (type === 'prepare' || type === 'accept')) {
-      if (from === to) return `So ${from} does not ${type === 'prepare' ? 'promise' : 'vote in'} this ballot yet.`;
+      const answer = type === 'prepare' ? 'promise' : 'vote in';
+      if (from === to) return `Without this ${messageNoun(type)}, ${from} does not ${answer} the ballot yet.`;
       return `${to} never gets ${from}'s ${messageNoun(type)}, and so cannot answer it.`;
     }
     if (new Set(copies.map((copy) => copy.from)).size > 1) {

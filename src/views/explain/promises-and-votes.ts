@@ -43,8 +43,8 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
     const { value } = accepted;
     const ignored = `The promise reports a vote for ${valueWords(value)}, but ${self} ignores that vote.`;
     const safe =
-      ` This is safe: if a lower ballot had chosen a value, ${self}'s quorum would have reported that value, ` +
-      'because any two quorums overlap.';
+      ` This is safe. Any two quorums overlap, so ${self} has already heard of any value ` +
+      'that was chosen in a lower ballot.';
     return [`${late} ${ignored}${statusBefore.isPaxosIntact ? safe : ''}`];
   }
   if (tally.promisedBy.includes(from)) {
@@ -68,10 +68,9 @@ function explainPromiseCount(
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   if (promisedBy.length >= statusBefore.quorumSize) {
-    const proof =
-      `If a ballot below ${step.ballotText(ballot)} had chosen a value, every quorum would include a voter. ` +
-      'But no promise reports a vote, so no lower ballot has chosen a value';
-    const why = ` ${self} only wants to find out whether a value is chosen. ${proof}.`;
+    const why =
+      ` ${self} started ballot ${step.ballotText(ballot)} only to find out whether a value is chosen. ` +
+      'Nobody in this quorum reports a vote, and any two quorums overlap. So no lower ballot has chosen a value.';
     return [`${self} has a quorum of promises, but no value to propose.${statusBefore.isPaxosIntact ? why : ''}`];
   }
   const promises = formatQuantity(promisedBy.length, 'promise');
@@ -180,11 +179,12 @@ function explainUnlearnedChoice(
   const self = label(record.node);
   if (statusBefore.isChosen(proposal.value))
     return ` In fact, ${valueWords(proposal.value)} is already chosen, but ${self} does not know that yet.`;
-  const never = statusBefore.isPaxosIntact
-    ? ` in a higher ballot. Too many acceptors now reject ballot ${ballotText(proposal.ballot)}, ` +
-      'so it will never get a quorum of votes'
-    : '';
-  return ` ${self} does not know that ${chosenValuesText(statusBefore)} already chosen${never}.`;
+  const chosen = `${chosenValuesText(statusBefore)} already chosen`;
+  if (!statusBefore.isPaxosIntact) return ` ${self} does not know that ${chosen}.`;
+  return (
+    ` But ${chosen} in a higher ballot, so ballot ${ballotText(proposal.ballot)} will never get enough votes. ` +
+    `${self} does not know that yet.`
+  );
 }
 
 export function explainRejected(
@@ -270,7 +270,7 @@ function explainProposalInPromise(step: StepToExplain, accepted: Proposal | null
   if (told.value === accepted.value && isSameBallot(told.ballot, accepted.ballot))
     return `${truth}, and reports that vote in the promise.`;
   const vote = `a vote for ${valueWords(told.value)} in ballot ${step.ballotText(told.ballot)}`;
-  return `${truth}, but falsely reports ${vote}.`;
+  return `The promise falsely reports ${vote}. In fact, ${truth}.`;
 }
 
 export function explainAccept(
@@ -316,7 +316,8 @@ export function explainAccept(
     const lost = `${self} forgot the promise for ballot ${step.ballotText(forgotten)} in a restart`;
     const vote = `${valueWords(proposal.value)} in ballot ${ballot}`;
     const text = isSameBallot(forgotten, proposal.ballot)
-      ? `${lost}. A vote needs no earlier promise, so ${self} still accepts ${vote}.`
+      ? `${self} accepts ${vote}. This vote is allowed, because a vote needs no earlier promise. ` +
+        `So it does no harm here that ${lost}.`
       : `${lost}. So ${self} accepts ${vote}, although that promise forbids votes in lower ballots.`;
     return [text, ...explainVoteCount(step, proposal)];
   }
@@ -353,11 +354,16 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
     if (other === undefined || chosen !== null)
       return [`${votes} in ballot ${ballot}. A value needs ${quorumSize} votes to be chosen.`];
     const already = `${valueWords(other.value)} was already chosen in ballot ${step.ballotText(other.ballot)}`;
-    const outlook = isPaxosIntact
-      ? 'But too many acceptors have promised a higher ballot, so this ballot will never get enough votes. ' +
-        `In fact, ${already}`
-      : `But ${already}. If ballot ${ballot} also gets a quorum of votes, a second value will be chosen`;
-    return [`${votes} in ballot ${ballot}. A quorum needs ${quorumSize} votes. ${outlook}.`];
+    if (isPaxosIntact) {
+      return [
+        `${votes} in ballot ${ballot}, which will never get the ${quorumSize} votes that it needs: ` +
+          `${already}, and the acceptors that chose it reject lower ballots.`,
+      ];
+    }
+    return [
+      `${votes} in ballot ${ballot}. This is dangerous, because ${already}. ` +
+        `With ${quorumSize} votes, ${valueWords(value)} would be chosen too, which Paxos forbids.`,
+    ];
   }
   const who = nodeNames(step, voters);
   if (chosen !== null) {

@@ -41,7 +41,7 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
   const voters = [...new Set([...statusBefore.votesReceivedBy(record.node, ballot), ...(isVote ? [from] : [])])];
   if (voters.length >= statusBefore.quorumSize) return null;
   const self = step.label(record.node);
-  const what = `${self} believes that ${valueWords(value)} is chosen in ballot ${step.ballotText(ballot)}`;
+  const what = `${self} concludes too early that ${valueWords(value)} is chosen in ballot ${step.ballotText(ballot)}`;
   const needed = `"accepted" messages from a quorum (${formatQuantity(statusBefore.quorumSize, 'acceptor')})`;
   const heard = voters.length === 0 ? 'has not received any' : `has heard only from ${nodeNames(step, voters)}`;
   if (message?.type === 'promise') {
@@ -51,7 +51,7 @@ function explainUnprovenDecision(step: StepToExplain, from: NodeId, message: Mes
         `But a reported vote is no proof: ${self} would need ${needed}.`,
     ];
   }
-  return [`${what}. The proof would be ${needed}, but ${self} ${heard}.`];
+  return [`${what}. For that, ${self} needs ${needed}, but ${heard}.`];
 }
 
 /** Explains a wrong proposal: the node lacks a quorum of promises, or ignores the value that the promises require. */
@@ -67,16 +67,18 @@ function explainWrongProposal(step: StepToExplain, from: NodeId, message: Messag
   const promise = message?.type === 'promise' && isSameBallot(message.ballot, proposal.ballot) ? message : null;
   const promises = [...new Set([...(tally?.promisedBy ?? []), ...(promise === null ? [] : [from])])];
   if (promises.length < statusBefore.quorumSize) {
+    const cause = explainWrongPromise(step, from, message, proposal.ballot);
+    const noun = cause.length === 0 ? 'promise' : 'valid promise';
     const held =
       promises.length === 0
-        ? 'without having received any promise'
+        ? `without having received any ${noun}`
         : promises.every((node) => node === record.node)
           ? `with only ${self}'s own promise`
-          : `with ${promises.length === 1 ? 'a promise' : 'promises'} only from ${nodeNames(step, promises)}`;
+          : `with only ${formatQuantity(promises.length, noun)} (from ${nodeNames(step, promises)})`;
     return [
-      `${self} proposes ${valueWords(proposal.value)} in ballot ${ballot} ${held}. Paxos requires ` +
-        `${formatQuantity(statusBefore.quorumSize, 'promise')} first.`,
-      ...explainWrongPromise(step, from, message, proposal.ballot),
+      ...cause,
+      `${cause.length === 0 ? '' : 'So '}${self} proposes ${valueWords(proposal.value)} in ballot ${ballot} ${held}. ` +
+        `Paxos requires ${formatQuantity(statusBefore.quorumSize, 'promise')} first.`,
       `Without a quorum of promises, ${self} cannot know whether another value is already chosen.`,
     ];
   }
@@ -89,9 +91,7 @@ function explainWrongPromise(step: StepToExplain, from: NodeId, message: Message
   const sender = step.label(from);
   if (message?.type === 'rejected') return [`${self} wrongly counts ${sender}'s rejection as a promise.`];
   if (message?.type !== 'promise' || isSameBallot(message.ballot, ballot)) return [];
-  return [
-    `${self} wrongly counts ${sender}'s promise, which is for ballot ${step.ballotText(message.ballot)} instead.`,
-  ];
+  return [`${self} wrongly counts ${sender}'s promise for a different ballot (${step.ballotText(message.ballot)}).`];
 }
 
 function explainIgnoredPromise(

@@ -92,7 +92,7 @@ function bootSentence(
   }
   if (input.incarnation === 1 && input.recovered.length === 0) return debug('starts');
   const held = recoveredStateText(readDisk(input.recovered), ballotText);
-  return info(`${restartText(input.incarnation)}, and finds ${held === '' ? 'nothing' : held} on its disk`);
+  return info(`${restartText(input.incarnation)}. Its disk holds ${held === '' ? 'nothing' : held}`);
 }
 
 /**
@@ -115,7 +115,7 @@ function recoveredStateText(recovered: readonly DiskEvent[], ballotText: BallotF
 function roleSentence(message: Extract<Message, { type: 'role' }>, label: NodeLabel): Sentence {
   return debug(
     `receives the list of proposers, acceptors and learners from ${label(message.leader)}, ` +
-      'the winner of the startup election',
+      'which was elected to assign these roles',
   );
 }
 
@@ -267,10 +267,10 @@ function unansweredMessageSentence(
   switch (message.type) {
     case 'token':
       return debug(
-        `does not forward ${tokenWords(message.candidate, label)}, ` +
-          (message.candidate < self
-            ? `because ${label(self)} has a higher id, and the highest id wins`
-            : `because ${label(self)} has seen this token before`),
+        message.candidate < self
+          ? `does not forward ${tokenWords(message.candidate, label)}: the highest id wins the election, ` +
+              `and ${label(self)} has a higher id than ${label(message.candidate)}`
+          : `has seen ${tokenWords(message.candidate, label)} before, and does not forward this copy`,
       );
     case 'promise':
     case 'accepted':
@@ -306,7 +306,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
         : repeatedMessageSentence(to, message, context);
     case 'start':
       return hasEffect(record, 'started')
-        ? info(`tells ${manyNodes(to, label)} to start Paxos`)
+        ? info(`has assigned the roles, and tells ${manyNodes(to, label)} to start Paxos`)
         : repeatedMessageSentence(to, message, context);
     case 'request':
       return hasEffect(record, 'submit') ? null : repeatedMessageSentence(to, message, context);
@@ -330,9 +330,7 @@ function sendSentence({ to, message }: SendEffect, record: StepRecord, context: 
     case 'decision-ack':
       return debug(`sends ${messageWords(message, ballotText)} to ${formatNodes(to, label)}`);
     case 'start-query':
-      return debug(
-        `has not received the result of the startup election, so it asks ${formatNodes(to, label)} for the result`,
-      );
+      return debug(`is still waiting for the signal to start Paxos, and asks ${formatNodes(to, label)} for it`);
     case 'json':
       return null; // hosted-sentences.ts describes these messages.
     case 'query':
@@ -351,7 +349,7 @@ function tokenText(self: NodeId, candidate: NodeId, isRepeat: boolean, next: str
     return `forwards ${token} back to ${next}`;
   }
   return candidate === self
-    ? `enters the startup election, and sends its election token to ${next}`
+    ? `sends its id (an "election token") to ${next}. The nodes are electing one node to assign the Paxos roles`
     : `forwards ${token} to ${next}`;
 }
 

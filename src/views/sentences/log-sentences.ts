@@ -174,7 +174,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       return once(
         'forwards',
         sender,
-        `forwards ${sender}'s requests to ${leader}, since ${sender} seems unable to reach ${leader}`,
+        `gets requests from ${sender}, and forwards them to ${leader} in case ${sender} cannot reach ${leader}`,
       );
     }
     case 'catch-up':
@@ -205,7 +205,7 @@ export function sendSentence({ to, group, message }: SendEffect, context: LogSen
       const { configuration, isActive } = message;
       // A proposer's probe also asks whether the acceptors have a leader. A learner needs no leader, so its probe does
       // not ask.
-      const leader = label(node).startsWith('p') ? ', and whether they are in contact with a leader' : '';
+      const leader = label(node).startsWith('p') ? ', and whether there is already a leader' : '';
       if (configuration === null) return once('probes', '', `asks which acceptors are running${leader}`);
       const names = formatNodes(
         configuration.members.map((member) => member.node),
@@ -260,7 +260,7 @@ export function proposalSentences(context: LogSentenceContext): readonly Sentenc
     sentences.push(info(`${fills}, so that later slots can be executed${whySafe}`));
   }
   if (fillers.length > 0) {
-    const why = logTracker.lacksRule ? '' : ', so that the membership change takes effect sooner';
+    const why = logTracker.lacksRule ? '' : ', to reach the slot where the membership change takes effect';
     sentences.push(info(`fills ${slots(fillers)} with ${noOps(fillers)}${why}`));
   }
   for (const { decree, proposal } of own) {
@@ -371,7 +371,7 @@ export function blockedSentence(
     const operation = context.operationText(change);
     return info(
       labels.length === 0
-        ? `stops delaying "${operation}", because enough nodes answer now`
+        ? `stops delaying "${operation}", because a quorum of the future members is now reachable`
         : memberChangeBlockedText(operation, labels),
     );
   }
@@ -379,7 +379,7 @@ export function blockedSentence(
     const done = 'completes the membership change: a quorum of the new members has the whole log';
     return info(labels.length === 0 ? done : memberChangeIncompleteText(leaving.map(label), labels));
   }
-  if (labels.length === 0) return debug('stops waiting for answers from the other replicas');
+  if (labels.length === 0) return debug('needs no more answers from other replicas to start the cluster');
   const names = formatNodes(nodes, label);
   const isSeed = logTracker.settings.members[0] === record.node;
   const text = `cannot ${isSeed ? 'start' : 'join'} the cluster until it hears from ${names}`;

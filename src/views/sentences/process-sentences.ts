@@ -127,13 +127,12 @@ function ruleText(rule: FaultRule, label: (node: NodeId) => string, pace: PaceNa
 }
 
 function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: string): string {
-  const affected =
-    leaveRatio === 0 ? 'all later messages' : `about ${formatQuantity(Math.round(1 / leaveRatio), 'message')} in a row`;
-  const effect =
-    lossRatio === 1 ? `drops ${affected}` : `affects ${affected} and drops ${formatRatio(lossRatio)} of them`;
+  const length =
+    leaveRatio === 0 ? 'never ends' : `lasts for about ${formatQuantity(Math.round(1 / leaveRatio), 'message')}`;
+  const lost = lossRatio === 1 ? 'all' : `${formatRatio(lossRatio)} of the`;
   return (
     `loses ${what.replace(/^all /, '')} in bursts. Each message has a ${formatRatio(enterRatio)} chance of starting ` +
-    `a burst. A burst ${effect}`
+    `a burst. A burst ${length}. During a burst, ${lost} messages are lost`
   );
 }
 

@@ -104,7 +104,7 @@ function bootSentence(
   }
   if (incarnation === 1 && recovered.length === 0) return info('starts');
   const held = recoveredLogWords(readDisk(recovered), ballotText) || 'nothing';
-  return info(isStateDump(record) ? `${wasRunning}; it holds ${held}` : `${restarts}, and finds ${held} on its disk`);
+  return info(isStateDump(record) ? `${wasRunning}; it holds ${held}` : `${restarts}. Its disk holds ${held}`);
 }
 
 /**
@@ -121,7 +121,7 @@ function waitingReadSentence(
   const read = `the read "${shortOperation(operation)}" from ${label(from)}`;
   const leads = `that ${label(record.node)} still leads`;
   const text = logTracker.bugs.includes('reads-unconfirmed')
-    ? `handles ${read} without waiting for a quorum to confirm ${leads}`
+    ? `wrongly handles ${read} without waiting for a quorum to confirm ${leads}. The answer may be out of date`
     : `delays ${read} until a quorum confirms ${leads}`;
   return infoOnce(logTracker, text, `${record.node} read waits`);
 }
@@ -216,7 +216,7 @@ function clientReplySentence(
   const { app } = logTracker.settings;
   const isFreeText =
     app === 'custom' ? !operation.startsWith('members ') : app === 'chat' && operation.startsWith('history');
-  if (isFreeText) return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: ${result}`);
+  if (isFreeText) return infoUnlessPoll(operation, `gets an answer to ${quoted} ${after}: "${result}"`);
   const reason = failureReason(result);
   if (reason !== null) return infoUnlessPoll(operation, `learns ${after} that ${quoted} failed: ${reason}`);
   const answer = plainResult(result).replace(
@@ -228,7 +228,7 @@ function clientReplySentence(
 
 /** Describes the answer to a read. For a leader's first read, the sentence also says why answering is safe. */
 function readServedSentence(index: Slot, { record, label, logTracker }: LogSentenceContext): Sentence {
-  const state = index === 0 ? 'from its initial data' : `from its data as of slot ${index - 1}`;
+  const state = index === 0 ? 'before it has executed any command' : `after executing the log up to slot ${index - 1}`;
   if (!logTracker.isFirstMention(`${record.node} read served`)) return debug(`answers a read ${state}`);
   const why = logTracker.lacksRule
     ? ''

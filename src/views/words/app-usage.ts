@@ -28,7 +28,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
   register: [
     { syntax: 'read', description: 'reads the value' },
     { syntax: 'write VALUE', description: 'sets the value' },
-    { syntax: 'cas OLD NEW', description: 'changes the value from OLD to NEW; if unset: cas (none) NEW' },
+    { syntax: 'cas OLD NEW', description: 'changes OLD to NEW; for the first value, type (none) as OLD' },
   ],
   custom: [],
 };

@@ -222,7 +222,9 @@ export const glossary: readonly GlossaryTerm[] = [
   },
   {
     word: 'pre-vote',
-    text: 'Before a replica tries to become leader, it asks the other replicas whether they still hear from a leader.',
+    text:
+      'Before a replica tries to become leader, it asks the other replicas whether they still hear from a leader. ' +
+      'This check avoids replacing a leader that still works.',
     screenLocation: 'To see a pre-vote, kill the leader in a cluster of replicas',
   },
   {

@@ -240,7 +240,7 @@ const datagramRefusalTexts: { readonly [Reason in Exclude<DatagramRefusalReason,
     'as a new node',
   'not the disk of that seat': 'the sender lost its disk and may have forgotten promises, so its votes do not count',
   'other key': "the message is not signed with this cluster's key",
-  'earlier start': 'the message is outdated: its sender did not know that this node had restarted',
+  'earlier start': "the message is addressed to the receiver's old process, from before a restart",
   repeated: 'the message is a copy of an earlier one',
 };
 
@@ -253,7 +253,7 @@ export function datagramRefusalWords({ reason, found }: Pick<RefusedDatagramReco
 /** Like `datagramRefusalWords`, but for the screen. Scenario files store the other wording as expected output. */
 export const shownRefusalWords = (record: Pick<RefusedDatagramRecord, 'reason' | 'found'>): string =>
   record.reason === 'not for this disk'
-    ? "the message went to the wrong node, or its sender did not know that this node's disk was replaced"
+    ? 'the message is addressed to a different node (a node that gets a new disk counts as a different node)'
     : datagramRefusalWords(record);
 
 /** Turns "datagrams 3" into "unknown datagram format 3", and "message 41" into "unknown message type 41". */

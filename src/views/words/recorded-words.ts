@@ -153,13 +153,16 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^this cluster hosts no programs$/,
-    'the message is meant for a program of your own (see "paxos-tui host"), but this cluster runs the built-in Paxos',
+    'only programs started by "paxos-tui host" use this type of message, and this cluster runs the built-in Paxos',
   ],
   [
     /^(\S+): this cluster has no log$/,
     'the message type $1 belongs to a replicated log or an atomic broadcast, but this cluster runs basic Paxos',
   ],
-  [/^(\S+): this cluster replicates a log$/, 'a replicated log does not use messages of the type "$1"'],
+  [
+    /^(\S+): this cluster replicates a log$/,
+    'the message type "$1" belongs to another protocol, not to a replicated log',
+  ],
   [/^(\S+) from a node that is not a replica$/, 'only replicas may send $1 messages'],
   [/^(\S+): clients have no log$/, '$1 messages are not meant for clients'],
   [/^(\S+): not a valid batch of (\w+)$/, 'the list of $2 in this $1 message is not valid'],
@@ -181,15 +184,15 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^a snapshot that cannot be read: saved session (\S+) has not mark and results$/,
-    'the received snapshot cannot be read: its data about a client (session $1) is incomplete',
+    'the received snapshot is damaged. The saved results of one client (session $1) are incomplete',
   ],
   [
     /^a snapshot that cannot be read: a saved state ends after (\d+) pairs' first half$/,
-    'the received snapshot cannot be read: a list in it breaks off in the middle of an entry (at position $1)',
+    'the received snapshot is damaged. One of its lists ends in the middle of an entry (at position $1 of the list)',
   ],
   [
     /^a snapshot that cannot be read: a saved state has no field at character (\d+) of (\d+)$/,
-    'the received snapshot cannot be read: a part of it is damaged (at character $1 of $2)',
+    'the received snapshot is damaged at character $1 of $2',
   ],
   [
     /^a snapshot that cannot be read: this is no membership: .*$/s,
@@ -197,11 +200,11 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^a snapshot that cannot be read: a saved bank holds (\S+) where (\d+) was expected$/,
-    'the received snapshot cannot be read: its bank accounts add up to $1, but must add up to $2',
+    'the received snapshot of the bank app is damaged. The accounts add up to $1 instead of $2',
   ],
   [
     /^a snapshot that cannot be read: a saved register has (\d+) fields where one was expected$/,
-    'the received snapshot cannot be read: it has $1 values, but the register app stores only one',
+    'the received snapshot holds $1 values, but the app of this cluster (register) stores only one value',
   ],
   [/^read (\d+): (".*") is not a read$/, 'request $1 is marked as read-only, but its command $2 is not a read'],
   [/^a snapshot that cannot be read: (.*)$/, 'the received snapshot cannot be read ($1)'],
@@ -222,7 +225,7 @@ const ignoredReasons: readonly Rewording[] = [
   ],
   [
     /^there is no replica (\d+) in this cluster$/,
-    'the command is not sent: it would add replica $1, but this cluster has no such replica',
+    'replica $1 cannot be added, because the cluster settings do not list it. The command was not sent',
   ],
 ];
 
