@@ -94,7 +94,11 @@ export class RunPage {
       ],
       ['X', 'see what happens if the selected node is killed at this event', () => this.#change('kill')],
       ['r', 'see what happens if the selected node restarts at this event', () => this.#change('restart')],
-      ['l', 'see what happens if the selected node is disconnected (or reconnected) here', () => this.#cutOffOrHeal()],
+      [
+        'l',
+        'see what happens if the selected node is disconnected (or reconnected) at this event',
+        () => this.#cutOffOrHeal(),
+      ],
       ['V', 'switch between the recorded run and your branch (the run with your change)', () => this.#switchBranch()],
     ];
   }

@@ -85,8 +85,8 @@ const diagramHelp: readonly HelpLine[] = [
   {
     keys: '● ►',
     text:
-      'in the diagram, the dot marks the node that acts. An arrow is a message that this node sends, and "3►" ' +
-      'stands for three messages',
+      'in the diagram, each row is one event, and the dot shows at which node it happens. An arrow is a message that ' +
+      'the node sends. "3►" means three messages',
     hint: 'arrows',
   },
   {
@@ -115,14 +115,14 @@ const symbolHelp: readonly HelpLine[] = [
     keys: 'E',
     hint: 'ring election',
     text:
-      'marks the node that was elected at startup to assign the roles (proposer, acceptor, learner). This node is ' +
-      'not a Paxos leader',
+      'this mark means "elected". Before Paxos begins, the nodes elect one node to tell the others their roles ' +
+      '(proposer, acceptor, learner). The election is only for setup, and is not part of Paxos',
   },
   {
     keys: 'START',
     text:
-      'the message that tells all nodes to begin Paxos. It is sent at startup, once the nodes know who is a ' +
-      'proposer, an acceptor or a learner',
+      'a setup message, not part of Paxos. The node marked E first gives each node its role, and then sends START to ' +
+      'tell all nodes to begin',
   },
   { keys: 'pid', text: "the process id: the operating system's number for the node's process" },
   {
@@ -166,12 +166,12 @@ const symbolHelp: readonly HelpLine[] = [
     hint: 'retries in, resends in',
     text: 'the node got no answer, and will send its message again within 6 s',
   },
-  { keys: 'wait 6s', text: 'the node waits for a timer that fires within 6 s, for example to start an election' },
+  { keys: 'wait 6s', text: 'the node is waiting for a timeout, such as an election timeout. At most 6 s are left' },
   {
     keys: 'sent token 10',
     text:
-      'at startup, the nodes elect one node to assign the roles. A "token" is a message that names a candidate, ' +
-      'here node 10',
+      'the node passed on a token: a message that names a candidate, here node 10. Tokens elect the node that sets ' +
+      'up the cluster before Paxos begins (see E)',
   },
   { keys: 'asks 55', text: 'the client asks the cluster to choose the value 55' },
   { keys: 'safe', text: 'so far, no safety property (such as "only one value is chosen") was violated' },
@@ -259,13 +259,11 @@ const broadcastWordHelp: readonly HelpLine[] = [
   },
   {
     keys: 'known',
-    text:
-      'how many slots the acceptor knows to be decided, counting from slot 0 up to the first gap. This number can ' +
-      'lag behind',
+    text: 'the acceptor knows that all slots below this number are decided. The cluster may already have decided more',
   },
   {
     keys: 'top',
-    text: "the number of slots in the acceptor's log, including any gaps",
+    text: "where the acceptor's log ends: it has no votes in this slot or any later one",
   },
   {
     keys: 'output OK so far',
@@ -280,8 +278,8 @@ const broadcastWordHelp: readonly HelpLine[] = [
   {
     keys: 'only proposed',
     text:
-      'paxos-tui checks that learners print only values that clients submitted, and no value more often than it was ' +
-      'submitted',
+      'paxos-tui checks that learners print only values that clients submitted. A value that was submitted once must ' +
+      'not be printed twice',
   },
   {
     keys: 'all learned',
@@ -307,18 +305,20 @@ const commandWordHelp: readonly HelpLine[] = [
   {
     keys: 'leave 25%',
     text:
-      'part of the "burst" command: the chance that a burst ends after a message. With 25%, a burst lasts about 4 ' +
-      'messages',
+      'sets how soon a burst of losses ends. With "burst 5% leave 25%", a burst has a 25% chance to end after each ' +
+      'message, so it lasts about 4 messages',
   },
   {
     keys: 'lose 80%',
-    text: 'part of the "burst" command: during a burst, only 80% of the messages are lost, instead of all',
+    text:
+      'sets how many messages a burst loses. With "burst 5% lose 80%", a burst loses 80% of its messages instead of ' +
+      'all',
   },
   {
     keys: 'load 100 64b 20%',
     text:
-      'makes each client send operations nonstop, 100 at a time. Each operation is 64 bytes long, and 20% of the ' +
-      'operations are reads',
+      'makes each client keep 100 operations pending: it sends a new one whenever one is answered. "64b" means 64 ' +
+      'bytes per operation, and "20%" is the share of reads',
   },
   {
     keys: 'mend, heal',

@@ -354,7 +354,8 @@ function parseSlotCommand(text: string, facts: RunFacts): ParsedCommand {
 }
 
 function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedCommand | null {
-  const limit = '"written" is allowed only in scenarios and in the playground. Type the command without it';
+  const limit =
+    'the option "written" (finish all disk writes first) is only for scenarios and the playground. Leave it out';
   const command = parseProcessCommand(words, ['kill', 'stop', 'pause', 'resume', 'restart', 'wipe'], limit);
   if (command === null) return null;
   // A mistyped "crash" may have been meant as a planned crash, such as "crash a2 torn accept". So we leave it to the

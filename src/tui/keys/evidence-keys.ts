@@ -18,7 +18,7 @@ export const guideKeys: readonly KeySection[] = [
       {
         keys: 'enter esc',
         hint: 'go to this event',
-        label: 'leave this view, and show the run at the selected event',
+        label: 'close the violation, and go to the event that is selected in the diagram',
         effect: (state) => transitionTo(leaveEvidence(state)),
       },
       {
@@ -178,7 +178,8 @@ function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFa
   if (isSlotPaneFocused(screen, facts)) return 'Nothing was proposed yet.';
   const node = nodeOf(facts, screen.selected);
   if (node === null) return 'Select a slot first: press 4 to list the slots, select one, and press y.';
-  if (node.replica === null) return `Select a slot instead of ${node.label}: press 4, pick a slot, and press y.`;
+  if (node.replica === null)
+    return `y explains a slot, not ${node.label}. Press 4 to list the slots, select one, and press y.`;
   if (!protocolScreenOf(facts).slotPane.isExecutor(node)) return `No slot is decided ${yetText(facts)}.`;
   return `${node.label} has executed no command ${yetText(facts)}.`;
 }

@@ -270,7 +270,7 @@ export function undoLastChange(state: State, facts: RunFacts): Transition {
   const text =
     deed.type === 'end'
       ? `Nothing to undo: ${nodeLabelIn(facts, deed.node)} is already running again.`
-      : `Cannot undo your last change (${deed.text}): the faults have changed since then.`;
+      : `Cannot undo "${deed.text}". Something else has changed the faults since you did that.`;
   return transitionTo(withFooterNotice(left, text, 'warning'));
 }
 

@@ -97,7 +97,7 @@ export const mayControl: Permission = (state, facts) => {
   if (facts.kind === null) return 'No run is open.';
   if (facts.kind === 'recorded') return 'This is a recording, so nothing in it can be changed.';
   if (facts.viewedEvent?.isPast === true) {
-    const other = facts.clockState === null ? '' : 'Press A to rerun the simulation from here. ';
+    const other = facts.clockState === null ? '' : 'Press A to rerun from here in a copy that you can change. ';
     return (
       `You are viewing the past (event ${facts.viewedEvent.event}), which cannot be changed. ${other}Press E to ` +
       'return to the present.'

@@ -155,7 +155,8 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
   if (!wipe && !isRisky) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const warning = isRisky
-    ? 'This is unsafe. Acceptors with no data would then form a quorum, and could overwrite a decision.'
+    ? 'This is unsafe. Together with any other acceptors that have no data, this node could form a quorum and ' +
+      'overwrite a decision.'
     : protocolScreenOf(facts).wipeWarning(node);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

@@ -76,7 +76,7 @@ const mayPlayNextStep = playPermission(({ playState: { scenarioProgress, title }
 
 const mayPlayFreely = playPermission(({ playState: { scenarioProgress } }) =>
   scenarioProgress === null || scenarioProgress.nextCommand === null
-    ? 'You already choose the moves yourself: there is no scenario step left to follow. Press u to undo a move.'
+    ? 'There are no scenario moves left to follow. Keep playing your own moves, or press u to undo one.'
     : null,
 );
 
@@ -428,7 +428,7 @@ function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Trans
 function withNewKeyNotice(effect: KeyEffect, action: string, newKey: string): KeyEffect {
   return (before, facts) => {
     const { state, commands } = effect(before, facts);
-    const text = `This key is outdated. Next time, press ${newKey} to ${action}.`;
+    const text = `The key that you pressed still works, but the new key to ${action} is ${newKey}.`;
     return transitionTo(withFooterNotice(state, text, 'info'), ...commands);
   };
 }
@@ -494,7 +494,9 @@ function returnToEvent(state: State, { playView, playState }: PlayContext, event
   const commandCount = playedCommands.length - 1 - until;
   const there = followNewestEvent(state, playView);
   return commandCount === 0
-    ? transitionTo(withFooterNotice(there, 'There is nothing to rewind: no move comes after the selected row.', 'info'))
+    ? transitionTo(
+        withFooterNotice(there, 'You are already at the selected row. To rewind, select an earlier move.', 'info'),
+      )
     : transitionTo(
         withFooterNotice(there, 'The moves after the selected row were undone. Press ctrl-r to redo them.', 'info'),
         {

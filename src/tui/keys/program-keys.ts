@@ -25,7 +25,7 @@ const maySimulateChosenEntry: Permission = (state, facts) => {
   if (refusal !== null) return refusal;
   return chosenEntry(state.home)?.target.type === 'preset'
     ? null
-    : 'Only a preset (a ready-made cluster) can be simulated. Press Enter to open this entry.';
+    : 'This entry is not a preset (a ready-made cluster), so it cannot be simulated. Press Enter to open it instead.';
 };
 
 export const homeKeys: KeySection = {

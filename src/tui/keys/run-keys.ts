@@ -66,7 +66,7 @@ const mayKillAll: Permission = (state, facts) => {
 /** Checks whether the run can be started again. That is possible only if the dashboard itself opened the run. */
 export const mayRestartRun: Permission = (state) =>
   state.openedTarget === null
-    ? 'You cannot restart or go to the next or previous run here. First open a run from the home screen (key P).'
+    ? 'You can restart or switch runs only after you open a run from the home screen. Press P to go there.'
     : null;
 
 export const openNextDecree: ScreenCommand = {

@@ -68,7 +68,8 @@ const mayBranch: Permission = (state, facts) => {
 
 const mayCompareBranches: Permission = (_state, facts) =>
   facts.branchComparison === null
-    ? 'There is no rerun to compare with. In a simulation, go back with the Left arrow, then press A to rerun.'
+    ? 'There is no second run to compare with. In a simulation, pick a past event with the Left arrow, and press A ' +
+      'to rerun from there.'
     : null;
 
 const mayReturnToPresent: Permission = (state, facts) => {
@@ -128,7 +129,9 @@ export const timeKeys: KeySection = {
       keys: 'V',
       hint: 'compare',
       currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other branch' : null),
-      label: 'compare a branch (a rerun started with A) with the original run. Press V again to switch between the two',
+      label:
+        'after you rerun a simulation with A, compare the rerun with the original. Press V again to switch to the ' +
+        'other run',
       effect: compareBranches,
       whyUnavailable: mayCompareBranches,
     },
@@ -340,8 +343,8 @@ function parseMoment(text: string, { atEvent }: State, facts: RunFacts): ParsedC
     const event = findMomentOfLongRun(events, text, atEvent ?? 0, searchedEventsMax);
     if (event !== null) return parsedEffect((state, facts) => goToEvent(state, facts, event));
     return requestRejected(
-      `"${text}" was not found, but this run is too long to search completely. Try a time such as "2.0s", a ` +
-        'slot such as "slot 7", or a ballot.',
+      `"${text}" was not found. This run is too long, so only part of it was searched. You can still go to a time ` +
+        '("2.0s"), a slot ("slot 7") or a ballot.',
     );
   }
   const find = (after: number): number | null => findMoment(events.recordsUntil(events.total), text, after);

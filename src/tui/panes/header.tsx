@@ -301,8 +301,11 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   if (endReason !== null && (facts.kind !== 'recorded' || !isReadWhole))
     return { text: `Stopped: ${endReason}`, look: looks.warn, isUrgent: true };
   if (verdict.stuck !== null && cluster.lossRatio < 1 && isElecting(facts)) {
-    const who = protocolScreenOf(facts).decisionUnit === 'decree' ? 'the node that assigns the roles' : 'a leader';
-    return { text: `${viewedEventText(facts)}Electing ${who} ...`, look: looks.dim, isUrgent: false };
+    const activity =
+      protocolScreenOf(facts).decisionUnit === 'decree'
+        ? 'Starting up: assigning the Paxos roles'
+        : 'Electing a leader';
+    return { text: `${viewedEventText(facts)}${activity} ...`, look: looks.dim, isUrgent: false };
   }
   // While a guide is open, the user cannot propose a value. So leave out the advice to propose one.
   const isUselessAdvice = state.guide !== null && isObstacle(verdict.stuck, 'noValue');
@@ -310,7 +313,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
     return { text: `${viewedEventText(facts)}Not decided: ${verdict.stuck}`, look: looks.warn, isUrgent: true };
   }
   if (verdict.isOnlyUnwatched) {
-    const text = 'No violation seen, but this dashboard missed earlier events (i for details)';
+    const text = 'No violation seen, but earlier events are unknown. Press i for details';
     return { text, look: looks.dim, isUrgent: false };
   }
   if (verdict.state === 'unknown' && verdict.unknown[0] !== undefined) {

@@ -74,8 +74,8 @@ function parseLoadOption(word: string): Partial<LoadWorkload> | string {
   const value = Number(digits);
   if (digits === undefined) {
     return (
-      `"${word}" is not a load option. "load 100 64b 20% c3" makes client c3 keep 100 operations pending, of 64 ` +
-      'bytes each, with 20% reads. "load off" stops the load.'
+      `"${word}" is not a load option. Options look like "100" (pending operations), "64b" (bytes per ` +
+      'operation), "20%" (share of reads) or "c3" (a client). "load off" stops the load.'
     );
   }
   if (unit === 'b') {

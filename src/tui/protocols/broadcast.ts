@@ -95,8 +95,10 @@ export const broadcastScreen: ProtocolScreen = {
   nextWordCompletions: () => [],
   unavailableReasons: {
     whyNoSlots: null,
-    whyNoLoad: 'Only clients of a replicated log can generate load. Here, press p to submit one value.',
-    whyNoNextDecree: '"next decree" works only in single-decree Paxos. Here, press p to submit another value.',
+    whyNoLoad:
+      'You cannot make these clients send nonstop: that works only in a replicated log. Press p to submit one value.',
+    whyNoNextDecree:
+      '"next decree" is not needed here: new values go into new slots automatically. Press p to submit a value.',
     whyNoMembershipChange: 'You cannot change the acceptors of this cluster by hand.',
     whyNoPaceChange: null,
     whyNoCertificate: null,
@@ -190,8 +192,8 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
   const parts: { readonly [part in ReplicaView['state']]: string } = {
     idle: 'no, and this node does not know who leads',
     scouting: 'not yet: this node is asking for promises (phase 1)',
-    leading: node.isLeader ? 'yes' : 'no. This node still thinks that it leads, but another node has a higher ballot',
-    following: 'no, it follows another proposer',
+    leading: node.isLeader ? 'yes' : 'no longer: another node has a higher ballot, but this node has not noticed yet',
+    following: 'no (this node follows another proposer)',
   };
   return [
     pageRow('leader', node.processState === 'up' || node.processState === 'paused' ? parts[state] : 'no'),
@@ -202,7 +204,8 @@ function proposerRows(node: NodeView, { state }: ReplicaView, facts: RunFacts): 
 const noSpareAcceptorRows: readonly PageRow[] = [
   pageRow(
     'warning',
-    'if one more acceptor loses its data, the empty acceptors can form a quorum and overwrite a decision.',
+    'if an acceptor loses its data now, the acceptors without data will be enough for a quorum. That quorum could ' +
+      'overwrite a decision.',
   ),
 ];
 
@@ -227,11 +230,13 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
       'promised',
       node.promisedBallot === null
         ? 'nothing'
-        : `to reject ballots below ${formatBallotIn(facts, node.promisedBallot)}`,
+        : `ballot ${formatBallotIn(facts, node.promisedBallot)} (lower ballots are rejected)`,
     ),
     pageRow(
-      'known',
-      replica.decidedBelow === null ? 'not reported yet' : `all slots below ${replica.decidedBelow} are decided`,
+      'decided',
+      replica.decidedBelow === null
+        ? 'not reported yet'
+        : `all slots below ${replica.decidedBelow}, as far as this acceptor knows`,
     ),
     pageRow(
       'empty slots',

@@ -39,7 +39,9 @@ export const courseScreen: ProtocolScreen = {
   nextWordCompletions: () => [],
   unavailableReasons: {
     whyNoSlots: noHostedDecisionsReason,
-    whyNoLoad: 'To change the load, run "paxos-tui host" again with --values or --rate.',
+    whyNoLoad:
+      'The load is fixed during this run. Run "paxos-tui host" again with --values (how many values the clients ' +
+      'submit) or --rate (how fast).',
     whyNoNextDecree: noHostedDecisionsReason,
     whyNoMembershipChange: noHostedDecisionsReason,
     whyNoPaceChange:

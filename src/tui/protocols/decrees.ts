@@ -131,7 +131,9 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   const phase = node.ballotPhase === '' ? '' : ` (${node.ballotPhase})`;
   const ballot = node.ballot === null ? 'none: this node has not proposed' : formatBallotIn(facts, node.ballot) + phase;
   const promised =
-    node.promisedBallot === null ? 'nothing' : `to reject ballots below ${formatBallotIn(facts, node.promisedBallot)}`;
+    node.promisedBallot === null
+      ? 'nothing'
+      : `ballot ${formatBallotIn(facts, node.promisedBallot)} (lower ballots are rejected)`;
   const accepted = decreeCells.accepted[1](node, facts);
   const request = clientRequestCell[1](node, facts);
   return {
@@ -145,8 +147,10 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       pageRow(
         'election',
         node.isLeader
-          ? 'at startup, this node was elected to give each node its role (such as acceptor). It is not a Paxos leader'
-          : 'not elected. The startup election only picks the node that assigns the roles',
+          ? 'won. Before Paxos begins, the winner tells each node its role, such as acceptor. The election is only ' +
+              'for setup, and is not part of Paxos'
+          : 'not elected, which makes no difference in Paxos. The elected node only tells each node its role at ' +
+              'startup',
       ),
       pageRow('disk', disk),
     ],
@@ -172,7 +176,7 @@ function parseProposal(text: string, _state: State, facts: RunFacts): ParsedComm
   const trimmed = text.trim();
   if (trimmed === '') return requestRejected('Type a value, such as 99. To send it to proposer p1, type "99 p1".');
   if (nodesOf(facts).some((node) => node.label === trimmed && node.roles.includes('proposer'))) {
-    return requestRejected(`The value is missing. To make ${trimmed} propose the value 99, type "99 ${trimmed}".`);
+    return requestRejected(`The value is missing. Type the value first, then the proposer, as in "99 ${trimmed}".`);
   }
   const match = /^(.+)\s+p(\d+)$/.exec(trimmed);
   if (match === null) return parsedCommands(proposeValue(facts, trimmed, null));

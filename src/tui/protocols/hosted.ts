@@ -74,7 +74,8 @@ export const hostedScreen: ProtocolScreen = {
   nextWordCompletions: () => [],
   unavailableReasons: {
     whyNoSlots: noHostedDecisionsReason,
-    whyNoLoad: 'The clients send requests automatically. To set how many per second, run "paxos-tui host" with --rate.',
+    whyNoLoad:
+      'The load is fixed during this run. To set the requests per second, run "paxos-tui host" again with --rate.',
     whyNoNextDecree: noHostedDecisionsReason,
     whyNoMembershipChange: noHostedDecisionsReason,
     whyNoPaceChange:
@@ -103,7 +104,9 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   }
   if (hostedNode === null)
     return {
-      roleRows: [pageRow('role', 'a service that paxos-tui provides to all nodes, such as a key-value store')],
+      roleRows: [
+        pageRow('role', 'a helper, such as a key-value store, that paxos-tui runs for the hosted programs to use'),
+      ],
       stateRows: [],
     };
   const { name: program = '' } = facts.cluster.preset ?? {};

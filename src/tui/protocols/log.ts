@@ -128,7 +128,8 @@ export const logScreen: ProtocolScreen = {
   unavailableReasons: {
     whyNoSlots: null,
     whyNoLoad: null,
-    whyNoNextDecree: '"next decree" works only in single-decree Paxos. Here, press p to propose another command.',
+    whyNoNextDecree:
+      '"next decree" is not needed here: new commands go into new slots automatically. Press p to propose a command.',
     whyNoMembershipChange: null,
     whyNoPaceChange: null,
     whyNoCertificate: null,
@@ -190,8 +191,8 @@ function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterVie
     scouting: 'not yet: this node is asking for promises (phase 1)',
     leading: node.isLeader
       ? 'yes'
-      : 'no. This replica still thinks that it leads, but another replica has a higher ballot',
-    following: 'no, it follows another replica',
+      : 'no longer: another replica has a higher ballot, but this replica has not noticed yet',
+    following: 'no (this replica is a follower)',
   };
   return [
     pageRow('role', membershipTexts[membershipStatusOf(node.node, replica.diskId, log)]),
@@ -212,7 +213,7 @@ function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, 
       'promised',
       node.promisedBallot === null
         ? 'nothing'
-        : `to reject ballots below ${formatBallotIn(facts, node.promisedBallot)}`,
+        : `ballot ${formatBallotIn(facts, node.promisedBallot)} (lower ballots are rejected)`,
     ),
     pageRow('accepted', upTo(replica.lastAcceptedSlot)),
     pageRow('decided', upTo(replica.lastDecidedSlot)),
@@ -331,7 +332,7 @@ function operationProblem(operation: string, app: AppName): string | null {
   const form = operationUsage(app).find((each) => each.split(' ')[0] === verb);
   if (form !== undefined)
     return `Write this operation as "${form}". Put double quotes around text that contains spaces.`;
-  const advice = didYouMean(verb, verbs) || `: ${operationUsage(app).join('; ')}.`;
+  const advice = didYouMean(verb, verbs) || `. Valid operations: ${operationUsage(app).join('; ')}.`;
   return `"${verb}" is not an operation of this application (${app})${advice}`;
 }
 

@@ -165,7 +165,7 @@ export const faultKinds: readonly FaultKindRow[] = [
   ...crashKinds,
   faultKindRow(
     'wiped disk',
-    'The node loses its saved promises, so it stops voting.',
+    "The node forgets its promises. For safety, it won't vote.",
     ({ nodeLabel }) => `wipe ${nodeLabel}`,
   ),
   ...otherKinds.flat(),

@@ -111,7 +111,7 @@ function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { pres
     pageRow(
       'checked',
       checked.length === 0
-        ? `nothing, because this run records too few details (trace=${level})`
+        ? `no properties: the setting "trace=${level}" records too few details of this run`
         : `${checked.join(', ')}`,
     ),
     pageRow('not checked', `${names.join(', ')}${why}`),
@@ -150,7 +150,7 @@ function violationPage(facts: RunFacts, index: number): Page {
       pageRow('diagram', 'press Enter to see these events in the diagram'),
       ...(protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null &&
       decreeOfViolation(violation, facts) !== null
-        ? [pageRow('decided', 'press y to see the promises and votes behind each decision')]
+        ? [pageRow('votes', 'press y to see the promises and votes behind each decision')]
         : []),
       ...(violationCount > violations.length
         ? [pageRow('not listed', `${formatThousands(violationCount - violations.length)} more (no details were kept)`)]
@@ -328,7 +328,8 @@ function slotLines(view: SlotView, facts: RunFacts): readonly string[] {
       : [
           slotPageRow(
             'snapshot',
-            `saved at this slot by ${formatList(nodesWithSnapshot.map((node) => nodeLabelIn(facts, node)))}`,
+            'covers the log up to this slot, on ' +
+              formatList(nodesWithSnapshot.map((node) => nodeLabelIn(facts, node))),
           ),
         ]),
     ...(decision === null || standing !== null ? [] : ['', slotPageRow('value', unknownValueText(decision.digest))]),

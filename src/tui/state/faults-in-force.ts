@@ -138,8 +138,8 @@ function linkSentence(fault: LinkFault, names: NamedNodes, pace: PaceName): stri
       const { enterRatio, leaveRatio, lossRatio } = effect.burst;
       const lost = lossRatio === 1 ? what : `${percentText(lossRatio)} of ${what}`;
       return (
-        `${lost} are lost in bursts. Each message has a ${percentText(enterRatio)} chance to start a burst. ` +
-        `During a burst, each message has a ${percentText(leaveRatio)} chance to end it`
+        `${lost} are lost in bursts (chance per message: ${percentText(enterRatio)} that a burst starts, ` +
+        `${percentText(leaveRatio)} that it ends)`
       );
     }
     case 'delay': {

@@ -127,8 +127,8 @@ export const tourSteps: readonly TourStep[] = [
     setup: { type: 'play', commands: unlearnedValueSetup },
     task:
       'We rewind: Amy and Ben have accepted Alien, so it is chosen, but nobody knows that. Cal wants Casablanca. ' +
-      'Press 1, and select Cal with Down. Press p, then Enter, to let him propose. Deliver messages until he has ' +
-      'two promises. Which film must he propose?',
+      'Select Cal in the Friends table (press 1, then Down). Make him propose (p, then Enter). Deliver messages ' +
+      'until he has two promises. Which film must he propose?',
     explanation:
       'Cal must propose Alien. Every majority includes a friend who accepted Alien, and that friend reports the ' +
       'vote to Cal. That is what phase 1 is for: a chosen film stays chosen.',
@@ -139,12 +139,12 @@ export const tourSteps: readonly TourStep[] = [
     name: 'highest',
     setup: { type: 'play', commands: splitVoteSetup },
     task:
-      'A new game: nothing is chosen. Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Press 1, ' +
-      'and select Cal with Down. Press p, then Enter, to let him propose. Deliver messages until he has the ' +
-      'promises of Amy and Ben. Which film must he propose?',
+      'A new game: Amy accepted Alien, and Ben accepted Barbie in a higher ballot. Neither film has a majority. ' +
+      'Select Cal in the Friends table (press 1, then Down). Make him propose (p, then Enter). Deliver messages ' +
+      'until he has the promises of Amy and Ben. Which film must he propose?',
     explanation:
-      'Cal must propose Barbie, the film from the higher ballot. He cannot tell whether Barbie is already chosen. ' +
-      'Alien cannot win in its old ballot, because a majority has promised a higher one.',
+      'Cal must propose Barbie, the film from the higher ballot: for all he knows, it may be chosen. He can ignore ' +
+      'Alien. If Alien had been chosen, the higher ballot would have proposed Alien too.',
     isDone: (seen) =>
       proposedValue(seen, 'Cal') === 'Barbie' &&
       findFriend(seen, 'Cal')?.ballotProgress?.proposalsInPromises.length === 2,
@@ -165,8 +165,8 @@ export const tourSteps: readonly TourStep[] = [
     },
     task:
       'Here the friends break a rule: they skip phase 1, so nobody asks for promises. The film Alien is already ' +
-      'chosen. Press 1, and select Cal with Down. Press p, then Enter, to let him propose. Deliver his accept ' +
-      'messages. Is Alien still the only chosen film?',
+      'chosen. Select Cal in the Friends table (press 1, then Down). Make him propose (p, then Enter). Deliver his ' +
+      'accept messages. Is Alien still the only chosen film?',
     explanation:
       'Now two films are chosen, so the friends may go to different cinemas. Cal skipped phase 1, so nobody told ' +
       'him about Alien. That is why Paxos needs phase 1.',
@@ -340,8 +340,8 @@ const bugsByAnswer: { readonly [answer: string]: { readonly quirk: BugName; read
   3: {
     quirk: 'accepts-below-promise',
     explanation:
-      'The answer is bug 3: a friend promises to reject lower ballots, but accepts them anyway. So one film can be ' +
-      'chosen in an old ballot, and a different film in a newer ballot.',
+      'The answer is bug 3: a friend (an acceptor) promises to reject lower ballots, but accepts them anyway. So one ' +
+      'film can be chosen in an old ballot, and a different film in a newer ballot.',
   },
 };
 
@@ -390,8 +390,8 @@ export const challenges: readonly TourStep[] = [
       `higher ballots until both reach round ${duelRounds}. A rejected proposer retries when its timer expires. ` +
       'To make a timer expire, press Tab to go to the timers, then Enter.',
     explanation:
-      'Everyone followed the rules, but still no film was chosen. Real systems end such a duel with random waits ' +
-      'or a leader. Press ctrl-s to save your moves as a scenario.',
+      'Everyone followed the rules, but Amy and Cal kept interrupting each other, so nothing was chosen. Real ' +
+      'systems avoid this with random waits or a leader. Press ctrl-s to save your moves as a scenario.',
     isDone: ({ playState }) =>
       playState !== null &&
       playState.chosenValues.length === 0 &&
@@ -404,8 +404,8 @@ export const challenges: readonly TourStep[] = [
       if (playState.chosenValues.length > 0)
         return 'A film is chosen, but your goal is a duel in which nothing is chosen. Press u to go back.';
       return hasManualBallot(playState)
-        ? 'You pressed n to force a new ballot, which this challenge does not allow. Press u until that ballot is ' +
-            'undone. Then make a timer expire: press Tab to go to the timers, then Enter.'
+        ? 'In this challenge, only a timer may start a new ballot, but you started one with n. Press u until that ' +
+            'ballot is undone. To make a timer expire, press Tab to go to the timers, then Enter.'
         : null;
     },
     fewestCommands: 40,
@@ -453,8 +453,8 @@ export const logTourSteps: readonly TourStep[] = [
       'and press X to kill it. Press R, then y, to restart it with an empty disk. Then type ":members remove r2 add ' +
       'r2" and press Enter.',
     explanation:
-      'r2 has rejoined as a new member, so its forgotten promises do no harm. Your "members" command was decided in ' +
-      'the log, like any other command. So all replicas agree on when r2 may start to vote.',
+      'r2 has rejoined as a new member. It votes only in new slots, where its forgotten promises no longer count. ' +
+      'All replicas agree on where these slots begin, because your "members" command was decided in the log.',
     isDone: (seen) => replicaNodes(seen).some(({ replica }) => (replica?.configurationNumber ?? 0) > 0),
   },
   {

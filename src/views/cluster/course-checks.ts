@@ -53,7 +53,7 @@ function checkSameOrder(view: ClusterView, learned: LearnedValues): LearnerOutpu
     };
   }
   const learners = liveLearners(view);
-  if (learned.orderedLineCount === 0) return { name, state: 'OK', text: 'no value was learned yet' };
+  if (learned.orderedLineCount === 0) return { name, state: 'OK', text: 'no values to compare yet' };
   const shared = Math.min(...learners.map(({ node }) => learned.linesLearnedBy(node)));
   if (learners.length < 2)
     return { name, state: 'OK', text: `${formatQuantity(learned.orderedLineCount, 'line')} of one learner` };
@@ -118,7 +118,7 @@ function checkAllLearned(view: ClusterView, learned: LearnedValues): LearnerOutp
 export function notLearnedReason(view: ClusterView): string | null {
   const { learnedValues } = view;
   if (learnedValues === null)
-    return 'this check applies only to an atomic broadcast, but this cluster runs another protocol';
+    return 'there is no learner output to check, because this cluster does not run an atomic broadcast';
   const nodes = [...view.nodes.values()];
   // Whether the check must wait for this node to start. A client that was added outside the preset submits only what a
   // user types, so we do not wait for it.
@@ -128,11 +128,11 @@ export function notLearnedReason(view: ClusterView): string | null {
   if (late.length > 0)
     return `${formatList(late.map(({ label }) => label))} ${late.length === 1 ? 'has' : 'have'} not started`;
   const learners = liveLearners(view);
-  if (learners.length === 0) return 'no learner is running';
+  if (learners.length === 0) return 'no learner is running to learn the values';
   if (learnedValues.unsubmittedCount > 0)
     return (
-      `${learnedValues.unsubmittedCount} of ` +
-      `${formatQuantity(totalValues(learnedValues), 'value')} still to be submitted`
+      `the clients still have to submit ${learnedValues.unsubmittedCount} of ` +
+      formatQuantity(totalValues(learnedValues), 'value')
     );
   if (!learnedValues.hasLearnedLines) {
     const { acknowledgedCount, submittedCount } = learnedValues;

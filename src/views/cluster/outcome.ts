@@ -115,7 +115,7 @@ export function broadcastOutcome(run: DecidingRun, isShort: boolean): readonly O
   const learned = `${formatThousands(orderedLineCount)} of ${formatThousands(submittedCount + unsubmittedCount)}`;
   // This warning appears when no further acceptor can safely lose its data. An acceptor without data does not know that
   // the cluster exists. A quorum of such acceptors could form a second cluster and decide other values (split brain).
-  const noSpare = cluster.preset?.storage === 'disk' ? "don't erase acceptor disks" : "don't restart any acceptor";
+  const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'acceptor restart is unsafe';
   return [
     ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
     ...slotOutcome(run, isShort),

@@ -240,7 +240,7 @@ function messageAction(
     }
     case 'slot-rejected':
       return (
-        `rejects ballot ${ballotText(message.ballot)}, having promised the higher ballot ` +
+        `rejects ballot ${ballotText(message.ballot)}: it promised the higher ballot ` +
         `${ballotText(message.promised)}`
       );
     case 'decisions':

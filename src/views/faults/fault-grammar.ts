@@ -126,7 +126,7 @@ export function noSuchNodeText(word: string, names: NamedNodes): string {
   // A word such as "a9" is probably meant as a node label. For such a word, the error lists the existing labels instead
   // of asking "did you mean ...?".
   const hint = /^[a-z]?\d+$/.test(word) ? '' : didYouMean(word, [...plurals, 'all']);
-  return `There is no node ${word}${hint === '' ? `. Choose from ${nodeRangesText(known)}.` : hint}`;
+  return `There is no node ${word}${hint === '' ? `. Valid names: ${nodeRangesText(known)}.` : hint}`;
 }
 
 /** Shortens consecutive labels with the same letter to a range: p0, p1, p2 becomes "p0 to p2". */
@@ -167,7 +167,10 @@ export const messageTypeNamed = (word: string): PaxosMessageType | null =>
 
 export function unknownTypeText(word: string): string {
   const hint = didYouMean(word, messageTypes);
-  return `There is no message type ${word}${hint === '' ? `. Choose from ${messageTypes.join(', ')}.` : hint}`;
+  const main = ['prepare', 'promise', 'accept', 'accepted', 'rejected'];
+  const others = messageTypes.filter((type) => !main.includes(type));
+  const choices = `. The main types are ${main.join(', ')}. Other types: ${others.join(', ')}.`;
+  return `There is no message type "${word}"${hint === '' ? choices : hint}`;
 }
 
 /** Describes the affected links and message types. Returns an empty string if the fault affects all of them. */

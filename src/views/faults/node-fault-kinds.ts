@@ -187,7 +187,7 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
     scenarioText: ({ crash }) =>
       crash === null ? 'will not crash' : `will crash ${crash.point} of ${messageName(crash.on)} ${crash.nth}`,
     planText: ({ crash }, label) =>
-      crash === null ? `cancel the planned crash of ${label}` : `${label} ${plannedCrashText(crash)}`,
+      crash === null ? `${label} is no longer set to crash` : `${label} ${plannedCrashText(crash)}`,
     nodeTableText: 'will crash',
     panelLines: [
       [
@@ -214,10 +214,10 @@ const nodeFaultKinds: { readonly [Name in NodeFaultName]: NodeFaultKind<Name> } 
       fault: { type: 'disk-lies', lies: false },
       verb: 'honest',
       has: 'an honest disk',
-      effect: 'saved data survives a crash',
+      effect: 'it no longer just pretends to save data',
     },
     breaksPaxos: true,
-    panelSentence: 'A crash will erase saved data. This breaks Paxos.',
+    panelSentence: 'The disk only pretends to save. This breaks Paxos.',
     problem({ lies }, { preset: { configuration, storage }, node }) {
       const label = labelOf(configuration, node);
       if (storage === 'memory') return `${label} has no disk: this run keeps its data in memory`;
@@ -328,7 +328,7 @@ const crashPointTexts: { readonly [point in CrashPoint]: (which: string) => stri
 export function crashedText(recorded: string): string {
   const [, word = '', on] = /^(?:planned crash: )?(\S+)(?: of (\S+) (?:number )?\d+)?$/.exec(recorded) ?? [];
   const point = crashPointByWord.get(word);
-  if (point === undefined) return `crashed as planned at ${recorded}`;
+  if (point === undefined) return `crashed as planned, at the crash point "${recorded}"`;
   const type = messageTypeNamed(on ?? '');
   const which = on === undefined ? 'a message' : `the ${type === null ? on : messageName(type)} message`;
   return `crashed as planned, ${crashPointTexts[point](which)}`;
@@ -359,7 +359,7 @@ function parsePlannedCrash(
   if (type === null) {
     return requestRejected(
       on === ''
-        ? `Which type of message should trigger the crash? Example: "crash ${example(node.value)}".`
+        ? `At which message should the node crash? Add its type at the end, as in "crash ${example(node.value)}".`
         : unknownTypeText(on),
     );
   }
@@ -369,6 +369,6 @@ function parsePlannedCrash(
         'For example, "accept 2" crashes the node at the 2nd accept message from now.',
     );
   if (Number(nth) > crashCountMax)
-    return requestRejected(`The number after the message type must be at most ${crashCountMax}, not ${nth}.`);
+    return requestRejected(`A crash can be planned at most ${crashCountMax} messages ahead, not ${nth}.`);
   return parsedValue({ type: 'plan-crash', node: node.value, crash: { point: where, on: type, nth: Number(nth) } });
 }

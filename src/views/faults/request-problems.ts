@@ -181,7 +181,7 @@ const clientRequestRules: { readonly [Name in PaxosProtocol]: ClientRequestRules
   broadcast: {
     findProblem: problemOfOperation,
     toInput: bytesOfText,
-    workloadProblem: 'clients of an atomic broadcast cannot generate load; press p to submit one value',
+    workloadProblem: 'only clients of a replicated log can be made to send nonstop; press p to submit one value',
   },
 };
 

@@ -239,7 +239,7 @@ class MessageFold implements MessagesView {
     const ballot = answeredBallot(message);
     const own = this.ballots.get(receiver);
     if (ballot === null || own === undefined || ballot.node !== receiver || own.decree !== message.decree) return null;
-    return compareBallots(ballot, own.ballot) < 0 ? `ballot ${this.ballotText(ballot)} was given up` : null;
+    return compareBallots(ballot, own.ballot) < 0 ? `reply to old ballot ${this.ballotText(ballot)}` : null;
   }
 
   #foldProcess(record: ProcessRecord): void {
@@ -333,7 +333,7 @@ class LateLogMessages {
     const own = this.own.get(node);
     if (ballot === null || own === undefined || nodeOfMemberId(ballot.node) !== node) return null;
     const order = compareBallots(ballot, own.ballot);
-    if (order < 0) return `ballot ${ballotText(ballot)} was given up`;
+    if (order < 0) return `reply to old ballot ${ballotText(ballot)}`;
     return order === 0 && own.isOver ? `ballot ${ballotText(own.ballot)} was pre-empted` : null;
   }
 }

@@ -196,7 +196,10 @@ export function runCostLines(
 
 /** Describes the cost in one line, with the median and longest times. */
 export function runCostSentence({ messagesPerRequest, answers, shownByAll }: RunCost): string {
-  const time = ({ medianMs, maxMs }: TimeDistribution): string => `${medianMs} ms (median; longest ${maxMs} ms)`;
-  const spread = shownByAll === null ? '' : `. Copying a write to all nodes took another ${time(shownByAll)}`;
-  return `answering took ${time(answers)}${spread}. Nodes exchanged ${messagesPerRequest} messages per request`;
+  const time = ({ medianMs, maxMs }: TimeDistribution): string => `a median of ${medianMs} ms (longest: ${maxMs} ms)`;
+  const spread = shownByAll === null ? '' : `. Copying a write to all nodes then took ${time(shownByAll)}`;
+  return (
+    `answering a request took ${time(answers)}${spread}. ` +
+    `Nodes exchanged ${messagesPerRequest} messages per request`
+  );
 }
