@@ -9,21 +9,20 @@ import type { RunOptions } from './basics/run-options.js';
 import { exitWithUsageError } from './basics/say.js';
 
 const helpText = `
-Without an argument, the dashboard connects to your running cluster. If you have
-several clusters, choose one from the list, or give its address as the argument.
+If paxos-tui started the cluster:
+  Run "paxos-tui attach". If several clusters are running, choose one from the
+  list, or give its address.
 
-If you started the nodes yourself, give their config file with --config. The
-file can have any name. Use the same file that you gave to "paxos-tui replica"
-or "paxos-tui course".
+If you started the nodes yourself:
+  Add --config with the file that you gave to "paxos-tui replica" or
+  "paxos-tui course". The file can have any name.
+  You can start the nodes and the dashboard in any order. The nodes find the
+  dashboard within a second or so, and keep running when you close it.
 
-You can start the nodes and the dashboard in any order. The nodes find the
-dashboard within a second or so, and keep running when you close the dashboard.
-With --key, nodes on other hosts can also reach the dashboard, over TCP.
-
-General options that also apply:
-  --app <app>  which app the replicas run, such as kv (only with --config).
-               You need this option only if no replica runs on this host.
-               Default: chat.
+If you started nodes on other hosts:
+  Add --key as well as --config. The nodes then reach the dashboard over TCP.
+  If no replica runs on this host, also name the replicas' app, as in --app kv
+  (default: chat).
 
 Examples:
   paxos-tui attach

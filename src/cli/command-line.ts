@@ -34,12 +34,11 @@ const helpText = `
 Examples:
   paxos-tui                            open the home screen
   paxos-tui tour                       learn Paxos in ten minutes
-  paxos-tui run2                       run the preset (ready-made cluster) run2
+  paxos-tui run2                       run a preset (a ready-made cluster)
   paxos-tui run2 --set loss=20%        lose a fifth of all messages
   paxos-tui run2 --sim --seed 6        simulate it: pause, step, go back
   paxos-tui ./mine.yaml                run your own preset
-  paxos-tui ./run.sh                   read the list of nodes from this script,
-                                       then run a cluster with those nodes
+  paxos-tui ./run.sh                   run the nodes that this script lists
   paxos-tui run3 --headless            print the log and a verdict
   paxos-tui run3 --json > run3.ndjson  save a recording, one event per line
 
@@ -201,8 +200,8 @@ function createProgram(version: string): Command {
     .addOption(
       new Option(
         '--netem <where>',
-        'make the firewall drop messages, instead of simulating the loss. You must be root, and the preset must ' +
-          'use multicast',
+        'with "--netem kernel", the firewall really drops the lost messages. Normally, the loss is simulated. ' +
+          'Needs root, and a preset that uses multicast',
       ).choices(['kernel']),
     )
     .addOption(

@@ -157,7 +157,7 @@ class PendingRequests {
     if (this.#lostReason !== null) this.#reject(id, this.#lostReason, false);
     const late = (): void => {
       const hint =
-        this.#refusalHint === null ? '' : `. Possible cause: a message was ignored, because ${this.#refusalHint}`;
+        this.#refusalHint === null ? '' : `. Possible cause: a node ignored a message (${this.#refusalHint})`;
       this.#reject(id, `no answer within ${timeoutMs / 1_000} s${hint}`, true);
     };
     const timer = setTimeout(late, Math.min(timeoutMs, timeoutMaxMs));
@@ -181,10 +181,12 @@ class PendingRequests {
 
   #reject(id: string, reason: string, mayHaveHappened: boolean, options?: ErrorOptions): void {
     const request = this.#take(id);
-    const known = mayHaveHappened
-      ? 'the request may have been executed, or may be executed later'
-      : 'the request was not executed';
-    request?.reject(new PaxosError(`${shortened(request.text)}: ${reason}; ${known}`, mayHaveHappened, options));
+    if (request === undefined) return;
+    const name = `"${shortened(request.text)}"`;
+    const message = mayHaveHappened
+      ? `${name}: ${reason}. The request may have been executed, or may be executed later`
+      : `${name} was not executed: ${reason}`;
+    request.reject(new PaxosError(message, mayHaveHappened, options));
   }
 
   #take(id: string): PendingRequest | undefined {

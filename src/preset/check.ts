@@ -295,8 +295,8 @@ function nodeReferenceProblems(shape: PresetShape, configuration: ClusterLayout,
           {
             path: ['faults', index, 'start'],
             text:
-              '"faults" has two "start" entries for this node, but only one is allowed. To bring the node back ' +
-              'after it has stopped, use "restart"',
+              `node ${labelOf(configuration, nodeId(start))} already has a "start" entry in "faults". ` +
+              'To start the node a second time, use "restart"',
           },
         ]
       : [],

@@ -43,7 +43,7 @@ function multicastKindOf(replicas: string | undefined, ofLog: string | undefined
     ok: false,
     problem: {
       path: [ofLog],
-      text: `remove the setting "${ofLog}". It is only for replicas, and a cluster that uses multicast has no replicas`,
+      text: `this setting works only with replicas, but ${wish} instead. Remove the setting`,
     },
   };
 }

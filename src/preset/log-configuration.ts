@@ -130,8 +130,8 @@ function sessionEndMistake({ lanes = [], keys, times = 1 }: ClientShape): string
   }
   const count = ending.length * (keys?.length ?? 1) * times;
   if (count <= 1) return null;
-  const why = count > ending.length ? '. It is repeated because of the setting "times" or "keys"' : '';
-  return `this client would send "${endSessionCommand}" ${count} times, but may send it only once${why}`;
+  const why = count > ending.length ? '. The settings "times" and "keys" repeat the whole list of operations' : '';
+  return `a session can end only once, but this client would send "${endSessionCommand}" ${count} times${why}`;
 }
 
 /** Returns what each client will send, and when. `nodes` holds the clients' node ids. */

@@ -72,7 +72,8 @@ function listGapReason(data: unknown, path: DataPath): string | null {
     const length = Array.isArray(current) ? current.length : 0;
     if (typeof part === 'number' && part > length) {
       const place = formatPath(path.slice(0, index + 1));
-      return `${place}: this index would leave a gap in the list. To add an entry, use index ${length}`;
+      const next = formatPath([...path.slice(0, index), length]);
+      return `${place} does not exist. Entries count from 0, and the next one that you can add is ${next}`;
     }
     current = typeof current === 'object' && current !== null ? Reflect.get(current, part) : undefined;
   }

@@ -113,7 +113,8 @@ export function readDiscoveryFile(file: DiscoveryFile): DiscoveryRecord | string
     const meeting: unknown = JSON.parse(readFileSync(path, 'utf8'));
     return isDiscoveryRecord(meeting)
       ? meeting
-      : `${path} should contain a dashboard's address, but does not. Remove this file and run "paxos-tui attach" again`;
+      : `${path} is invalid. paxos-tui creates this file so that nodes can find the dashboard. ` +
+          'Remove the file and run "paxos-tui attach" again';
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     return code === 'ENOENT' ? null : `${path} cannot be read: ${errorReason(error)}`;

@@ -21,13 +21,14 @@ export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
     broadcast: () => missingBroadcastValues(preset),
   });
 
-const needsTypingReason = (input: string): string => `expects you to type ${input}, but this run has no dashboard`;
+const needsTypingReason = (input: string): string =>
+  `gives its clients nothing to send, and you can type ${input} only in the dashboard`;
 
 function missingProposedValue({ clients, expect }: Preset): MissingWorkload | null {
   if (expect.outcome !== 'decided' || clients.some(({ value }) => value !== null)) return null;
   const suggestedOverride = 'clients.0.value=55';
-  const action = clients.length === 0 ? 'add a client that proposes a value' : 'make a client propose a value';
-  const advice = `${action}, for example with --set ${suggestedOverride}`;
+  const action = clients.length === 0 ? 'add a client that proposes 55' : 'make the first client propose 55';
+  const advice = `to ${action}, use --set ${suggestedOverride}`;
   return clients.length === 0
     ? { reason: 'has no clients', advice, suggestedOverride: null }
     : { reason: needsTypingReason('a value'), advice, suggestedOverride };
@@ -39,7 +40,7 @@ function missingBroadcastValues({ clients, expect }: Preset): MissingWorkload | 
   const reason = needsTypingReason('values');
   return {
     reason,
-    advice: 'have the clients submit generated values, for example with --set values=100',
+    advice: 'to make each client submit 100 random values, use --set values=100',
     suggestedOverride: 'values=100',
   };
 }
@@ -63,8 +64,8 @@ function missingLogWorkload(clients: Preset['clients'], app: AppName): MissingWo
   }
   if (clients.some(({ workload }) => workload !== undefined)) return null;
   const suggestedOverride = `clients.0.lanes=[[${exampleCommands[app]}]]`;
-  const action = clients.length === 0 ? 'add a client that sends a command' : 'make a client send a command';
-  const advice = `${action}, for example with --set '${suggestedOverride}'`;
+  const action = clients.length === 0 ? 'add a client that sends' : 'make the first client send';
+  const advice = `to ${action} "${exampleCommands[app]}", use --set '${suggestedOverride}'`;
   return clients.length === 0
     ? { reason: 'has no clients', advice, suggestedOverride: null }
     : { reason: needsTypingReason('commands'), advice, suggestedOverride };

@@ -29,6 +29,6 @@ export function parseAcceptors(text: string): { readonly running: number; readon
   const acceptors = { running: Number(running ?? Number.NaN), max: Number(max) };
   if (acceptors.running <= acceptors.max && acceptors.max > 0) return acceptors;
   throw new InvalidArgumentError(
-    'expected how many acceptors were running, such as 2/5 for two out of five. A plain 2 means 2/3',
+    'expected running/total, such as 4/5 if four of five acceptors run. You may leave out the total only if it is 3',
   );
 }

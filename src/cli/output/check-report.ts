@@ -146,10 +146,10 @@ function replayFindingLines({ isSame, steps, skipped, difference }: ReplayFindin
   const cause = isSame ? coreMismatchText : 'Perhaps another version of paxos-tui wrote the recording';
   return [
     `replay: paxos-tui ran the recorded steps again, and got different results. ${cause}.`,
-    `  The first difference is in a step of ${node} at ${(atMs / 1000).toFixed(3)} s. This is what ${node} does:`,
+    `  The recording and the replay first differ at ${(atMs / 1000).toFixed(3)} s, in a step of ${node}:`,
     ...recorded.map((line) => `    in the recording: ${withNamedTimer(line)}`),
-    ...(now ?? ['fails with an error']).map((line) => `    in the replay:    ${withNamedTimer(line)}`),
-    `  To find the step, search the recording for a line with "incarnation":${incarnation} and "sequence":${sequence}`,
+    ...(now ?? [`${node} fails with an error`]).map((line) => `    in the replay:    ${withNamedTimer(line)}`),
+    `  In the recording, this step is the line that contains "incarnation":${incarnation} and "sequence":${sequence}`,
   ];
 }
 
@@ -180,7 +180,7 @@ function decidedValuesText({ decided, properties, trace }: CheckReport): string 
 
 function closingText({ state, violationCount, properties, core }: CheckReport): string {
   if (state !== 'violated' && hasReplayMismatch(core)) {
-    return 'the recording cannot be trusted: paxos-tui ran its steps again and got different results';
+    return 'the recording cannot be trusted: a replay gave different results';
   }
   if (properties.every((finding) => finding.state === 'not checked')) return nothingCheckedText;
   const violations = properties.flatMap((finding) => finding.violations);

@@ -70,7 +70,7 @@ export const violatedText = (violations: readonly Violation[], violationCount: n
 
 /** Returns the seed of a run of real processes. Unlike in a simulation, the seed does not fix the whole run. */
 export const liveSeedText = (seed: number): string =>
-  `${seed} (--seed ${seed} repeats the random choices; the timing may still differ)`;
+  `${seed} (--seed ${seed} gives a similar run: same random choices, different timing)`;
 
 export const nothingCheckedText = 'safety was not checked: only statistics were recorded, not the events themselves';
 
@@ -88,7 +88,7 @@ function courseCheckText({ name, state, text }: LearnerOutputCheck): string {
 }
 
 function expectationText({ state, text }: RunResult['expectation']): string {
-  if (state === 'unknown') return `the preset's expected outcome could not be checked: ${text}`;
+  if (state === 'unknown') return `the final outcome is unknown: ${text}`;
   return `the outcome is ${state === 'held' ? 'as expected' : 'not as expected'}: ${text}`;
 }
 

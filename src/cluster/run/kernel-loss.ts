@@ -32,7 +32,9 @@ export function planPacketLoss(preset: Preset): PacketLossPlan {
   if (multicast === undefined) {
     return {
       ok: false,
-      reason: `--netem works only with multicast, but the preset "${preset.name}" does not use multicast`,
+      reason:
+        `the option --netem works only with multicast, which the preset "${preset.name}" does not use. ` +
+        'Leave out --netem to simulate the message loss instead',
     };
   }
   const everywhere = preset.rules.find(isUniformLoss);

@@ -324,7 +324,7 @@ export function startRunFolderGuard(options: {
     onUnexpectedExit: () =>
       journal().note(
         'warning',
-        `the cleanup process of paxos-tui has exited. If paxos-tui is killed now, ${leftoverWarning}`,
+        `a helper process has exited, but the run continues. If paxos-tui is killed now, ${leftoverWarning}`,
       ),
   });
   teardown.add(() => guard.dismiss());

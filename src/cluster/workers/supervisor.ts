@@ -229,7 +229,7 @@ export class Supervisor {
   #crashPointOf({ plannedCrashes }: WorkerProcess, { stderrTail }: WorkerExit): string {
     const [crash, ...others] = plannedCrashes;
     if (crash === undefined || others.length > 0)
-      return stderrTail === '' ? 'one of its planned crash points' : stderrTail;
+      return stderrTail === '' ? 'a step that you or the preset chose' : stderrTail;
     return `${crash.point} of ${crash.on} number ${crash.nth}`;
   }
 

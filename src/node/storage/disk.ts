@@ -196,7 +196,7 @@ function createDiskStorage(disk: {
     try {
       return act();
     } catch (error) {
-      fail(toWorkerFailure(error, `${path}: disk write #${end.batchCount} could not be ${what}`));
+      fail(toWorkerFailure(error, `${path}: the node ${what} (disk write #${end.batchCount})`));
       return null;
     }
   };
@@ -209,7 +209,7 @@ function createDiskStorage(disk: {
       if (isSyncing)
         throw new Error(`${path}: the node tried to write again before write #${end.batchCount} had reached the disk`);
       const startedAtMs = machineClockMs();
-      const batch = attempt('stored', () => {
+      const batch = attempt('could not save its data', () => {
         const placed = place(records);
         writeAll(placed.file, placed.bytes, placed.offset);
         return placed;
@@ -226,7 +226,7 @@ function createDiskStorage(disk: {
         // Writes the number of durable batches to the sync marker file. That file is not synced, so after a power
         // failure the number may be too low, but never too high.
         if (
-          attempt('marked as saved', () =>
+          attempt('saved its data, but could not update the file that counts its writes', () =>
             writeAll(syncMarkerDescriptor, encodeSyncMarker({ ...end, diskId: identity.diskId }), 0),
           ) === null
         )
@@ -245,7 +245,7 @@ function createDiskStorage(disk: {
       fdatasync(batch.file, (error) => {
         if (error !== null || !batch.replaces) done(error);
         else {
-          attempt('moved from its temporary file to this file', () => {
+          attempt('wrote a new version of this file, but could not replace the old version', () => {
             renameSync(temporaryPathOf(path), path);
             closeSync(fileDescriptor);
             fileDescriptor = batch.file;
@@ -255,7 +255,7 @@ function createDiskStorage(disk: {
       });
     },
     writeTornBatch(records) {
-      attempt('stored', () => {
+      attempt('could not save its data', () => {
         const { bytes, file: torn, offset } = place(records);
         writeAll(torn, bytes.subarray(0, bytes.length >> 1), offset);
         fdatasyncSync(torn);

@@ -107,14 +107,14 @@ function unsupportedProgramReason(file: string, text: string): string | null {
   const advice = {
     'condriver.py': 'Give paxos-tui the shell script that starts this program, as in "paxos-tui run.sh"',
     'clidriver.py': 'Give paxos-tui the shell script that starts this program, as in "paxos-tui run.sh"',
-    'driver.py': 'Give paxos-tui the file that lists the replicas, as in "paxos-tui config.txt"',
+    'driver.py': 'Give paxos-tui the config file with the list of replicas instead, as in "paxos-tui config.txt"',
     'manual_replica.py': 'To start a replica, run "paxos-tui replica --id 0 --config config.txt"',
     'manual_client.py': 'To start a client, run "paxos-tui client --config config.txt"',
   }[name];
   const other =
     'If the program reads and prints messages as lines of JSON, ' +
     `test it with "paxos-tui host --bin ${shellQuoted([file])} -w echo"`;
-  return `${file}: this file is a program, not a description of a cluster. ${advice ?? other}`;
+  return `${file}: expected a file that describes a cluster, found a Python program. ${advice ?? other}`;
 }
 
 /**
@@ -132,9 +132,9 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
   }
   if (!/(?:^|[\s/])(?:acceptor|learner)\.sh\s+\S/m.test(text)) return null;
   return [
-    `${file}: paxos-tui cannot run this script itself. You can run it with bash, in two steps`,
-    'step 1: run "paxos-tui course-kit paxos" to create the node programs in the folder "paxos"',
-    `step 2: run "bash ${shellQuoted([file])} paxos 100" to start the nodes, with 100 values for each client`,
+    `${file}: paxos-tui cannot open this script, but you can run the script with bash`,
+    'to prepare, run "paxos-tui course-kit paxos". This creates the node programs in the folder "paxos"',
+    `to start the script, run "bash ${shellQuoted([file])} paxos 100". Each client then submits 100 values`,
     'to start the same nodes without the script, run "paxos-tui multicast"',
   ].join('\n');
 }

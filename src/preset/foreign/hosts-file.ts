@@ -68,7 +68,8 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
     return {
       lineNumber: late.lineNumber,
       reason:
-        'this consensus node ("con") is listed after a client ("cli"). Move all "con" lines above the "cli" lines',
+        'this line lists a proposer, acceptor or learner after a client. ' +
+        'Move the clients (the lines that end in "cli") to the end of the list',
     };
   }
   const nodes = processes.filter(({ isClient }) => !isClient).length;
@@ -79,8 +80,8 @@ function roleCountMistake({ proposers, acceptors, learners, processes }: HostsFi
   return {
     lineNumber,
     reason:
-      `the file declares ${seats} proposers, acceptors and learners in total. ` +
-      `Each needs one line that ends in "con", but the file has ${formatQuantity(nodes, '"con" line')}`,
+      `the counts PROPOSERS, ACCEPTORS and LEARNERS add up to ${seats}, but the file lists ` +
+      `${formatQuantity(nodes, 'node')} for these roles. Write one line for each node, such as "localhost 10000 con"`,
   };
 }
 
@@ -95,10 +96,7 @@ function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: read
   const role = parseRoleName(words) ?? next;
   const [, count = '', ...rest] = words;
   if (counts.has(role))
-    return (
-      `the number of ${role.toLowerCase()} is given twice. Expected the number of ${next.toLowerCase()} here, as ` +
-      `in "${next} 3"`
-    );
+    return `expected the number of ${next.toLowerCase()}, as in "${next} 3", found a second ${role} line`;
   counts.set(role, Number(count));
   if (!/^\d{1,4}$/.test(count) || rest.length > 0) {
     return `expected the number of ${role.toLowerCase()}, as in "${role} 3", found "${words.join(' ')}"`;

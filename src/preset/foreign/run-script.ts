@@ -49,9 +49,13 @@ export function mistakesOfLaunches(launches: readonly ProcessLaunch[], { process
       ];
     }
     if (process.isClient === (client !== null)) return [];
-    const [driver, kind] = process.isClient ? ['clidriver.py', 'cli'] : ['condriver.py', 'con'];
-    const role = `${process.isClient ? 'a client' : 'a node'} (marked "${kind}" in line ${process.lineNumber})`;
-    return [{ lineNumber, reason: `process ${id} is ${role}, so it must be started with ${driver}` }];
+    const [driver, wrongDriver] = process.isClient
+      ? ['clidriver.py', 'condriver.py']
+      : ['condriver.py', 'clidriver.py'];
+    const reason =
+      `this line starts process ${id} with ${wrongDriver}, but line ${process.lineNumber} of the script lists ` +
+      `the process as ${process.isClient ? 'a client' : 'a node'}. Use ${driver} instead`;
+    return [{ lineNumber, reason }];
   });
   if (misfits.length > 0) return misfits;
   return processes.flatMap(({ isClient, lineNumber }, id) =>

@@ -32,7 +32,7 @@ export const titleFieldShapes = {
     'Shown beside the name of the preset.',
   ),
   teaches: describe(
-    singleLineShape('one line of at most 200 characters'),
+    singleLineShape('a summary of what the preset teaches (one line, at most 200 characters)'),
     'What this preset teaches, in one sentence.',
   ),
   lesson: v.optional(
@@ -49,7 +49,7 @@ export const udpTransportFieldShapes = {
     describe(
       sectionShape({
         type: v.optional(
-          describe(oneOfShape(['udp']), 'The nodes send UDP messages, which never leave this computer.'),
+          describe(oneOfShape(['udp']), 'The network protocol. With "udp", messages never leave this computer.'),
           'udp',
         ),
         ports: v.optional(
@@ -125,8 +125,8 @@ export const runSettingFieldShapes = (naming: NodeNaming) => ({
   quirks: v.optional(
     describe(
       v.array(bugNameShape, expectedMessage('a list of names of broken versions of Paxos')),
-      'Makes all nodes run a broken version of Paxos. List one or more names from "paxos-tui gallery". Put each ' +
-        'name in the preset\'s "title" too, so that users are warned.',
+      'Makes all nodes run a broken version of Paxos. Choose names from "paxos-tui gallery". ' +
+        'The title of the preset must also contain each chosen name.',
     ),
     [],
   ),
@@ -140,9 +140,9 @@ export const traceLevelFieldShape = {
   trace: v.optional(
     describe(
       oneOfShape(traceLevels),
-      'How much of the run is recorded. With "steps": everything that each node does. With "decisions": ' +
-        'the decisions and the events that lead to them, such as promises and votes. With "counters": only ' +
-        'statistics, and events such as the start or crash of a node.',
+      'How much of the run is recorded. "steps" records everything, including each message and timer. ' +
+        '"decisions" records only the main events, such as promises, votes and decisions. ' +
+        '"counters" records only statistics, and events such as the start or crash of a node.',
     ),
     'steps',
   ),

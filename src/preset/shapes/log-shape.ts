@@ -33,14 +33,14 @@ export const defaultLogSettings = { window: 32, batchMax: 64, snapshotEvery: 1_0
 const slotMax = 1_000_000_000;
 
 const operationShape = (() => {
-  const message = expectedMessage(`an operation on one line, at most ${operationLengthMax} characters`);
+  const message = expectedMessage('an operation such as "put A 9"');
   return v.pipe(
     v.union([v.string(message), v.number(message)], message),
     v.transform(String),
     v.trim(),
-    v.nonEmpty(expectedMessage('an operation such as "put A 9"')),
-    v.maxLength(operationLengthMax, message),
-    v.regex(/^[^\n\r]*$/, message),
+    v.nonEmpty('this operation is empty. Write an operation such as "put A 9"'),
+    v.maxLength(operationLengthMax, expectedMessage(`an operation of at most ${operationLengthMax} characters`)),
+    v.regex(/^[^\n\r]*$/, expectedMessage('an operation on one line')),
   );
 })();
 
@@ -54,7 +54,7 @@ const appShape = v.lazy((input) =>
 
 const laneShape = v.pipe(
   v.array(operationShape, expectedMessage('a list of operations, such as [put A 9, get A]')),
-  v.minLength(1, expectedMessage('at least one operation')),
+  v.minLength(1, 'this list of operations is empty. Add an operation such as "put A 9"'),
 );
 
 const clientLoadShape = sectionShape({
@@ -83,9 +83,9 @@ const clientShape = v.pipe(
     lanes: v.optional(
       describe(
         v.array(laneShape, expectedMessage('a list of lists of operations, such as [[put A 9, get A], [get B]]')),
-        'The operations that the client sends, such as [[put A 9, get A], [get B]]. Each inner list is a lane. ' +
-          'Lanes run in parallel. Within a lane, the client waits for each answer before it goes on. ' +
-          "In an operation, $client stands for the client's number: 0, 1, and so on.",
+        'The operations that the client sends. With [[put A 9, get A], [get B]], the client sends "put A 9", waits ' +
+          'for the answer, and then sends "get A". It sends the second list, [get B], in parallel. ' +
+          "You can write $client for the client's number (0, 1, and so on).",
       ),
     ),
     keys: v.optional(
@@ -117,12 +117,13 @@ const clientShape = v.pipe(
   }),
   v.check(
     ({ lanes, load }) => lanes === undefined || load === undefined,
-    'a client sends either your own operations ("lanes") or random ones ("load"); remove one of the two settings',
+    'a client cannot have both "lanes" (a list of operations to send) and "load" (random operations). ' +
+      'Remove one of the two settings',
   ),
   v.check(
     (client) => client.lanes !== undefined || laneKeys.every((key) => client[key] === undefined),
-    'the settings "keys", "times" and "pause" work only if you list the operations to send. ' +
-      'Add a line such as "lanes: [[put A 9, get A]]"',
+    'this client has no list of operations for "keys", "times" or "pause" to apply to. ' +
+      'To send "put A 9" and then "get A", add "lanes: [[put A 9, get A]]"',
   ),
 );
 
@@ -156,8 +157,8 @@ const logSettingsShape = sectionShape({
   window: v.optional(
     describe(
       wholeNumberShape(1, 10_000),
-      'How many slots the leader may work on at the same time. Also delays membership changes: with 10, ' +
-        'a change decided in slot 5 takes effect in slot 15.',
+      'How many slots the leader may work on at the same time. A membership change must not affect slots in ' +
+        'progress, so it waits this many slots. With 10, a change decided in slot 5 takes effect in slot 15.',
     ),
     defaultLogSettings.window,
   ),
@@ -210,8 +211,8 @@ export const logShape = sectionShape({
         replicas: v.optional(
           describe(
             wholeNumberShape(1, replicasMax),
-            'Number of replicas that are in the cluster from the start. They get the lowest ids. The next ids go to ' +
-              'replicas that join later, and then to the clients.',
+            'Number of replicas at the start. Node ids count from 0: first these replicas, then the replicas that ' +
+              'join later, then the clients.',
           ),
         ),
         joiners: v.optional(
@@ -230,11 +231,11 @@ export const logShape = sectionShape({
   clients: v.optional(
     describe(
       v.pipe(
-        v.array(clientShape, expectedMessage('a list of clients')),
+        v.array(clientShape, expectedMessage('a list of client settings, such as [{count: 2}]')),
         v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
       ),
-      'The clients, each in its own process. With the setting "lanes", a client sends the operations that you ' +
-        'list there. With "load", it sends random operations. Otherwise it sends what you type.',
+      'The clients, each in its own process. By default, a client sends what you type. To make it send a fixed ' +
+        'list of operations, set "lanes". For random operations, set "load".',
     ),
     [],
   ),

@@ -135,8 +135,8 @@ const broadcastSettingsShape = sectionShape({
   'acceptors-max': v.optional(
     describe(
       wholeNumberShape(1, idInGroupMax),
-      'Maximum number of acceptors. A quorum is a majority of this number. With 5, a quorum is always ' +
-        '3 acceptors, even if fewer than 5 are running.',
+      'Total number of acceptors, including those that are not started. A quorum is a majority of this total, ' +
+        'such as 3 out of 5.',
     ),
   ),
 });
@@ -170,7 +170,7 @@ export const multicastShape = sectionShape({
   clients: v.optional(
     describe(
       v.pipe(
-        v.array(clientShape, expectedMessage('a list of clients')),
+        v.array(clientShape, expectedMessage('a list of client settings, such as [{count: 2}]')),
         v.maxLength(idInGroupMax, expectedMessage(`at most ${idInGroupMax} clients`)),
       ),
       'Each client (c1, c2 and so on) runs in its own process.',

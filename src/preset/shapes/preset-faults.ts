@@ -37,14 +37,15 @@ const parseNodeIdOrLabel = (word: string): string | number => (/^\d+$/.test(word
  */
 function textOrSectionShape<Shape extends v.GenericSchema>(
   shape: Shape,
+  expected: string,
   example: string,
   about: string,
   parse: (text: string) => unknown,
 ) {
   const text = v.pipe(
     v.string(),
-    v.description(`${about} Example: "${example}".`),
-    v.check((typed) => parse(typed) !== null, expectedMessage(`a text such as "${example}"`)),
+    v.description(about.includes(example) ? about : `${about} Example: "${example}".`),
+    v.check((typed) => parse(typed) !== null, expectedMessage(`${expected}, such as "${example}"`)),
     v.transform(parse),
     shape,
   );
@@ -60,6 +61,7 @@ function textOrSectionShape<Shape extends v.GenericSchema>(
 export const partitionShape = (naming: NodeNaming, about: string) =>
   textOrSectionShape(
     partitionListShape(naming, about),
+    'groups of nodes with "|" between them',
     naming.partitionExample,
     `${about} A "|" separates the groups.`,
     (text) => partitionGroupsIn(text)?.map((group) => group.map(parseNodeIdOrLabel)) ?? null,
@@ -68,9 +70,9 @@ export const partitionShape = (naming: NodeNaming, about: string) =>
 function partitionListShape({ nodeShape, partitionExample }: NodeNaming, about: string) {
   const message = expectedMessage(`at least two groups of nodes with "|" between them, such as ${partitionExample}`);
   return v.pipe(
-    v.array(v.array(nodeShape('One of the nodes in this group.'), expectedMessage('a list of nodes')), message),
+    v.array(v.array(nodeShape('A node on one side of the partition.'), expectedMessage('a list of nodes')), message),
     v.description(about),
-    v.minLength(2, message),
+    v.minLength(2, `a partition needs at least two groups of nodes. Put "|" between them, as in "${partitionExample}"`),
     v.check(
       (lists) => new Set(lists.flat()).size === lists.flat().length,
       'a node is listed twice; list each node only once, in one group',
@@ -149,9 +151,10 @@ export const faultRuleShape = ({ nodeShape, protocol }: NodeNaming) =>
 export const crashShape = (naming: NodeNaming) =>
   textOrSectionShape(
     crashSectionShape(naming),
+    'a node, the step at which it crashes, and a message type',
     `${naming.linkExample[1]} before-persist accept`,
-    'Plans a crash. Write the node, the moment of the crash, and a message type. With "before-persist accept", ' +
-      'the node receives an accept message and crashes just before it writes to its disk.',
+    `Crashes a node at an exact step. With "${naming.linkExample[1]} before-persist accept", node ` +
+      `${naming.linkExample[1]} receives an accept message and crashes just before it writes to its disk.`,
     (text) => {
       const [node = '', point = '', on, nth = '1', ...more] = splitFaultWords(text);
       return on === undefined || more.length > 0
@@ -165,10 +168,9 @@ const crashSectionShape = ({ nodeShape, protocol }: NodeNaming) =>
     node: nodeShape('The node that crashes.'),
     point: describe(
       oneOfShape(crashPoints),
-      'The moment of the crash. A node receives a message, writes to its disk (persists), and then replies. It ' +
-        'can crash before the write ("before-persist"), during the write ("torn-persist"), or between the write and ' +
-        'the reply ("after-persist"). With "before-send", it crashes just before it sends a message. Give ' +
-        'the message type in the setting "on".',
+      'The step at which the node crashes. "before-persist": just before a disk write. "torn-persist": in the ' +
+        'middle of the write. "after-persist": after the write, but before the reply. "before-send": just before ' +
+        'the node sends a message.',
     ),
     on: messageTypeShape(
       protocol,
@@ -255,6 +257,7 @@ export const idInGroupMax = idsPerGroup - 1;
 const linkShape = ({ nodeShape, linkExample }: NodeNaming, about: string) =>
   textOrSectionShape(
     sectionShape({ from: nodeShape('The sender.'), to: nodeShape('The receiver.') }),
+    'a sender and a receiver',
     linkExample.join(' -> '),
     about,
     (text) => {
@@ -267,7 +270,7 @@ const linkShape = ({ nodeShape, linkExample }: NodeNaming, about: string) =>
 const trueShape = (text: string) => describe(v.literal(true, expectedMessage('true')), text);
 
 const faultFieldShapes = (naming: NodeNaming) => ({
-  at: durationShape(`How long to wait before the fault, once all nodes are ready. ${slowedDownNote}`),
+  at: durationShape(`When the fault happens, counted from the moment all nodes are ready. ${slowedDownNote}`),
   start: v.optional(naming.nodeShape('Starts this node at the time given by "at". Until then, the node is down.')),
   stop: v.optional(naming.nodeShape('Shuts this node down cleanly. To crash the node instead, use "kill".')),
   kill: v.optional(naming.nodeShape('Kills this node (SIGKILL).')),
@@ -354,8 +357,8 @@ export const plannedFaultShape = (naming: NodeNaming) =>
     ),
     v.check(
       (fault) => fault.node === undefined || fault.loss !== undefined,
-      'the setting "node" works only together with "loss". Other faults name their node directly, as in "kill: ' +
-        `${naming.linkExample[1]}"`,
+      'the setting "node" works only together with "loss". In other faults, write the node after the action. ' +
+        `For example, "kill: ${naming.linkExample[1]}" kills node ${naming.linkExample[1]}`,
     ),
   );
 

@@ -6,6 +6,7 @@
  * JSON Schema generator stops reading at the conversion.
  */
 import * as v from 'valibot';
+import { paces } from '../../faults/pace.js';
 import { quote } from './problem.js';
 import { didYouMean } from '../../views/words/nearest.js';
 
@@ -26,7 +27,9 @@ function parseDuration(text: string): number | null {
 }
 
 /** A sentence to append to the help text of every duration that slow motion stretches. */
-export const slowedDownNote = 'In slow motion, this time is longer.';
+export const slowedDownNote =
+  'If the run is slowed down (see the setting "pace"), this time is ' +
+  `${paces.fast.timeScale} to ${paces.slow.timeScale} times as long.`;
 
 /** The shape of a duration, such as `500ms`, `2s`, `1.5s` or `1m`. The result is in milliseconds. */
 export function durationShape(about: string) {

@@ -55,7 +55,7 @@ export const singleDecreeShape = sectionShape({
   ),
   clients: describe(
     v.pipe(
-      v.array(clientShape, expectedMessage('a list of clients')),
+      v.array(clientShape, expectedMessage('a list with one entry for each client, such as [{value: 55}]')),
       v.maxLength(nodesPerRoleMax, expectedMessage(`at most ${nodesPerRoleMax} clients`)),
     ),
     'The clients. Each runs in its own process. The clients get the highest node ids.',
