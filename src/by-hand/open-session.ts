@@ -137,8 +137,8 @@ async function loadCluster(
   if (hosts === null) return { ok: true, ...found };
   if (read === null) {
     note(
-      `${config} lists several hosts, but the dashboard shows only the nodes on this host; ` +
-        'to see all nodes, add --key with the key file that the replicas use',
+      `the dashboard shows only the nodes on this host. To connect to the other hosts in ${config}, ` +
+        'it needs the key file that the replicas use: add --key FILE',
     );
     return { ok: true, ...found };
   }

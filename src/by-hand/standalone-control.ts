@@ -54,7 +54,7 @@ export class StandaloneControl {
       case 'resume':
         return this.#rejectUnowned(request.node, 'pause it with kill -STOP PID, resume with kill -CONT PID');
       case 'next-decree':
-        return requestRejected('to make this cluster decide another value, send a request from a client');
+        return requestRejected('cannot start a new slot by hand; send a request with "paxos-tui client"');
       default:
         return this.#sharedRequests.handleRequest(request);
     }

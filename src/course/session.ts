@@ -212,7 +212,7 @@ class CourseSession {
     if (this.#relay.commandPrefix.length === 0)
       this.#run.note(
         'info',
-        'cannot isolate the programs in their own network, so they share ports with other software on this machine',
+        'cannot create a private network for your programs, so their ports may clash with other software here',
       );
     try {
       for (const folder of new Set(this.#programs.nodes.map(({ name }) => this.#folderOf(name)))) {
@@ -321,8 +321,8 @@ class CourseSession {
     const more =
       leftoverCommandLines.length === 1 ? '' : ` and ${formatQuantity(leftoverCommandLines.length - 1, 'other')}`;
     const why =
-      "The course's tests stop only processes whose command line contains the config file's path. " +
-      'Pass that path to every process that you start';
+      "Pass the config file's path as an argument to every process that you start. " +
+      "The course's tests use that path to find the processes to stop";
     this.#run.note(
       'warning',
       `${name} was stopped, but left processes running: "${truncateText(first, 80)}"${more}. ${why}`,
@@ -516,8 +516,8 @@ class CourseSession {
     if (event.type === 'deaf') {
       this.#run.note(
         'warning',
-        `paxos-tui cannot forward messages from ${node.name} to other ${node.role}, so these messages are lost. ` +
-          'To fix this, install Perl or upgrade Node.js to 22.12 or later',
+        `messages from ${node.name} to other ${node.role} are lost, because paxos-tui cannot listen on their port. ` +
+          'Sharing a port with your program needs either Perl or Node.js 22.12 or later; install one of them',
       );
     }
     if (event.type === 'overflow') {
@@ -555,8 +555,8 @@ class CourseSession {
   #noteOwnTraffic({ name, role }: CourseNode): void {
     if (this.#rolesWithOwnTraffic.has(role)) return;
     this.#rolesWithOwnTraffic.add(role);
-    const limit = `Network faults do not affect messages from ${name} to itself`;
-    this.#run.note('info', `${name} multicasts to all ${role}, so it also receives its own messages. ${limit}`);
+    const limit = `Network faults do not affect the copies that ${name} receives itself`;
+    this.#run.note('info', `${name} sends messages to its own group, the ${role}. ${limit}`);
   }
 
   #deliver({ key, from, to, text, roleIndex, bytes }: HostedDatagram): void {
@@ -578,9 +578,9 @@ const shellCommand = [...(existsSync('/bin/bash') ? ['/bin/bash', '--norc'] : ['
 const valueBatchMax = 500;
 
 const externalTrafficText =
-  "paxos-tui cannot create an isolated network here, so the programs' messages might reach other computers.\n" +
+  "your programs' multicast messages might reach other computers, because no private network can be created here.\n" +
   'To keep the messages on this machine, run "ip route add 239.0.0.0/8 dev lo src 127.0.0.1". ' +
-  'To let them leave this machine, add --may-leave';
+  'To run anyway, add --may-leave';
 
 /**
  * Returns a multicast address and ports that no other node of this run uses. A unique address alone is not enough: some

@@ -48,16 +48,15 @@ export async function openHostSocket(options: HostSocketOptions): Promise<HostSo
     const idHint = replicaIdHint(own, hosts, places);
     const hint =
       idHint === null
-        ? `You may be on the wrong host: the config file expects replica ${own} on ${hosts[own]}. ` +
-          'Start the replica there. To run it here anyway, free the port'
-        : `Also, ${idHint}`;
+        ? `Free the port, or start replica ${own} on ${hosts[own]}, where the config file expects it`
+        : `You may have the wrong --id. ${idHint}`;
     throw new WorkerFailure(error.code, `${error.message}. ${hint}`, { cause: error });
   });
   if (ownIndex === null) return { socket, remoteDashboards, listenAddress: `port ${socket.port}` };
   if (isStray && (await duplicateIdCheck?.isDuplicateRunning(ownIndex, socket)) === true) {
     socket.close();
-    const hint = replicaIdHint(ownIndex, hosts, places) ?? 'stop that replica first, then run this command again';
-    const sentence = `replica ${ownIndex} is already running on ${hosts[ownIndex]}; ${hint}`;
+    const hint = replicaIdHint(ownIndex, hosts, places) ?? 'Stop that replica first, then run this command again';
+    const sentence = `cannot start replica ${ownIndex} twice: it is already running on ${hosts[ownIndex]}. ${hint}`;
     throw new WorkerFailure(workerExitCodes.noPort, sentence);
   }
   if (isStray)
@@ -78,8 +77,8 @@ function replicaIdHint(own: number, hosts: readonly string[], { addresses }: Hos
   const fitting = addresses.findIndex((address) => address !== null && isLocalAddress(address));
   return fitting < 0
     ? null
-    : `the config file says that this host (${hosts[fitting]}) runs replica ${fitting}. ` +
-        `Use --id ${fitting} instead of --id ${own}`;
+    : `The config file lists this host (${hosts[fitting]}) as replica ${fitting}, ` +
+        `so use --id ${fitting} instead of --id ${own}`;
 }
 
 // Duplicate-id check: detects two processes that run the same replica on different hosts. Each message to the replica

@@ -17,13 +17,15 @@ If you pipe in the input, each line is one operation. The client waits for each
 answer before it sends the next operation, and prints one result per line.
 
 General options that also apply:
-  --app <app>  which app the replicas run, such as kv. You need this option
-               only if no replica runs on this host.
-               Default: chat.
+  --app <app>  which app the replicas run, such as kv (default: chat). If a
+               replica runs on this host, the client detects the app itself.
 
 Examples:
+  # Type requests by hand:
   paxos-tui client --config config.txt
+  # Send one request and print the answer:
   echo 'get A' | paxos-tui client --config config.txt
+  # Use a key-value store whose replicas run on other hosts:
   paxos-tui client --config hosts.txt --key cluster.key --app kv
 
 Exit codes:

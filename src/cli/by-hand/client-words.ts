@@ -38,7 +38,7 @@ export function refusedDatagramText(record: RefusedDatagramRecord): string {
   const { reason, address } = record;
   const hint =
     reason === 'other cluster' || reason === 'other configuration'
-      ? '; start all replicas and clients with the same config file, --f and --app'
+      ? '; start all replicas and clients with the same config file and the same options --f and --app'
       : reason === 'other key'
         ? '; start all replicas and clients with the same --key'
         : '';

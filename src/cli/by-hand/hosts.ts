@@ -65,8 +65,8 @@ const deploymentProblems: { readonly [tool in DeploymentTool]: (hosts: Deploymen
     const index = hosts.findIndex((host, place) => host !== `${name}-${place}.${name}`);
     if (index < 0) return null;
     return (
-      'Kubernetes needs host names of the form POD.SERVICE. ' +
-      `Replace "${hosts[index]}" with "${name}-${index}.${name}"`
+      `Kubernetes will give replica ${index} the host name "${name}-${index}.${name}". ` +
+      `Write that name instead of "${hosts[index]}"`
     );
   },
 };
@@ -100,7 +100,7 @@ for host in ${all}; do
   ssh "$host" 'mkdir -p paxos-tui-cluster && chmod 700 paxos-tui-cluster' < /dev/null
   scp -pq ${shellQuoted([configFile, keyFile])} "$host:paxos-tui-cluster/" < /dev/null
 done
-# "start HOST ID" starts a replica in the background, and waits until it listens or has failed.
+# "start HOST ID" starts a replica in the background. It returns once the replica has opened its port or has failed.
 start() {
   ssh "$1" sh -s "$2" << 'END'
 cd paxos-tui-cluster
@@ -108,7 +108,7 @@ if ! command -v paxos-tui > /dev/null; then
   echo "$(uname -n): paxos-tui is not on the PATH of the ssh session; install it on this host with npm install -g" >&2
   exit 1
 fi
-# Empty the log first, or the loop below could find an old "listens on" line.
+# A replica prints "listens on" when it is ready. Empty its log file, so that grep cannot match an earlier start.
 : > "replica$1.log"
 nohup paxos-tui replica --id "$1" ${own} > "replica$1.log" 2>&1 < /dev/null &
 until grep 'listens on' "replica$1.log"; do
@@ -127,7 +127,7 @@ function clientHint(program: string, config: string, key: string): string {
   const words = shellQuoted(['--config', config, '--key', key]);
   return `# To send requests, run:
 #   ${program} client ${words}
-# For a dashboard, replace "client" with "attach".`;
+# To open a dashboard, run the same command with "attach" instead of "client".`;
 }
 
 /** Returns a Dockerfile that installs this program from the archive that `npm pack` creates. */
@@ -161,7 +161,8 @@ function composeFile({ hosts, configFile, keyFile, app, version }: Deployment): 
     secrets: { key: { file: composePath(keyFile) } },
     volumes: Object.fromEntries(hosts.map((_, id) => [`disk${id}`, {}])),
   };
-  return `# Run "npm pack" in the source folder of paxos-tui, and put paxos-tui-${version}.tgz next to this file.
+  return `# Docker builds the image from paxos-tui-${version}.tgz, which must be next to this file.
+# To create that archive, run "npm pack" in the folder with the source code of paxos-tui.
 ${clientHint(`docker compose exec ${hosts[0]} paxos-tui`, mounted.configFile, mounted.keyFile)}
 ${stringify(file)}`;
 }

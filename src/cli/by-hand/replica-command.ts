@@ -24,8 +24,9 @@ Files that replica 0 writes:
   disks/replica0/    its "disk": a folder with its promises and votes
 
 Choosing other folders:
-  --log-dir out/logs  puts the chat in out/logs/ and the disk in out/disks/
-  --storage my-disk   uses my-disk/ as the disk
+  --log-dir out/logs  saves the chat messages in out/logs/, and the promises
+                      and votes in out/disks/
+  --storage my-disk   saves the promises and votes in my-disk/
 
 Restarting a replica:
   Run the same command again. The replica reads its promises from its disk.

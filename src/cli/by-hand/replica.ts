@@ -171,8 +171,8 @@ function createDelayedPrinter() {
 
 /** Explains how a member with a new disk becomes a voter again. */
 const rejoinAdvice = (id: number): string =>
-  'To let the replica vote again, remove it from the cluster and add it back. ' +
-  `You can do both by typing "members remove ${id} add ${id}" in a client`;
+  `To vote again, replica ${id} must rejoin as a new member. ` +
+  `Start "paxos-tui client" and type "members remove ${id} add ${id}"`;
 
 /** Explains why a replica could not start, and what to do. */
 function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
@@ -194,7 +194,7 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
     case 'other cluster':
       return `${message}. The file was written with a different config file or app; ${elsewhere}`;
     case 'other node':
-      return `${message}, but you are starting replica ${id}; ${elsewhere}`;
+      return `${message}, but you are starting node ${id} (--id ${id}); ${elsewhere}`;
     case 'no disk':
       return `${message}; ${elsewhere}`;
     case null:
@@ -270,7 +270,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
         if (effect.reason === differentLogReason) {
           return [
             `replica ${effect.from} cannot join, ` +
-              'because its data comes from a different cluster with the same config file. ' +
+              'because its data comes from a different run of this cluster. ' +
               `Stop replica ${effect.from}, empty its data folder and start it again`,
           ];
         }
@@ -358,7 +358,7 @@ function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | 
   const last = effects.findLast((effect) => effect.type === 'configured');
   if (last === undefined || disk === null || memberOf(last.configuration, self, disk) !== null) return [];
   const isKnown = last.configuration.members.some(({ node }) => node === self);
-  const advice = isKnown ? rejoinAdvice(self) : `To let the replica vote, type "members add ${self}" in a client`;
+  const advice = isKnown ? rejoinAdvice(self) : `To add it, start "paxos-tui client" and type "members add ${self}"`;
   const why = isKnown
     ? 'it has a new disk and may have forgotten earlier promises'
     : 'it is not a member of the cluster';
@@ -380,8 +380,8 @@ function summarizeRecovery(effects: readonly Effect[], lines: readonly string[])
 const leaderLine = (ballot: Ballot): string =>
   `the leader is replica ${nodeOfMemberId(ballot.node)}, with ballot ${formatLogBallot(ballot)}`;
 const candidateLine = (ballot: Ballot): string =>
-  `replica ${nodeOfMemberId(ballot.node)} tries to become the leader, with ballot ${formatLogBallot(ballot)}; ` +
-  'this replica sends it a promise';
+  `this replica promises ballot ${formatLogBallot(ballot)} to replica ${nodeOfMemberId(ballot.node)}, ` +
+  'which is trying to become the leader';
 
 const noOpLine = (first: number, last: number): string =>
   first === last ? `slot ${first}: no-op` : `slots ${first} to ${last}: no-op`;

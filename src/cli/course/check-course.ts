@@ -108,7 +108,7 @@ function closingText(checks: readonly CourseCheck[]): string {
   if (failed.length > 0)
     return `${formatQuantity(failed.length, 'check')} failed: ${failed.map(({ name }) => name).join(', ')}`;
   const must = checks.some(({ state, mustFail }) => state === 'Failed' && mustFail);
-  return must ? 'every check is OK or was expected to fail' : 'every check is OK';
+  return must ? 'no bug found: values are missing only because the acceptors had no quorum' : 'every check is OK';
 }
 
 /** Creates the JSON report. Values go through `quoteBytes`, which escapes the bytes that JSON cannot hold. */

@@ -16,7 +16,9 @@ You can copy the folder to any machine with Node.js. If you run course-kit again
 on the same folder, it overwrites these files.
 
 Examples:
+  # Write the program to the folder "paxos":
   paxos-tui course-kit paxos
+  # Then start acceptor 1:
   (cd paxos && ./acceptor.sh 1 /path/to/paxos.conf)
 `;
 

@@ -175,10 +175,10 @@ function buildCourseOptions(
     return { ok: false, reason: `expected an id from 1 to ${idMax}, found ${quote(id)}` };
   const acceptorsMax = Number(given.get('acceptors') ?? 3);
   if (role === 'acceptor' && Number(id) > acceptorsMax) {
-    const advice = `To have ${id} acceptors in total, start every process with --acceptors ${id}`;
+    const advice = `To allow more, start every process with --acceptors ${id}`;
     return {
       ok: false,
-      reason: `there is no acceptor ${id}: the highest acceptor id is ${acceptorsMax}. ${advice}`,
+      reason: `there is no acceptor ${id}: acceptor ids go from 1 to ${acceptorsMax}. ${advice}`,
     };
   }
   if (role !== 'learner' && given.has('out')) return { ok: false, reason: '--out works only for learners' };
@@ -220,7 +220,7 @@ const roleDescriptions: { readonly [name in CourseRole | 'all']: string } = {
   client: 'Submits each line of standard input as a value. Runs until you stop it, even after the input ends.',
   proposer: 'Proposes values if it is the leader. Otherwise it waits, ready to take over. Runs until you stop it.',
   acceptor:
-    'Accepts or rejects proposals. This acceptor has no disk, so it forgets its promises when it restarts. ' +
-    'After a restart, the other nodes therefore ignore its votes.',
+    'Accepts or rejects proposals. The acceptor has no disk, so a restart erases its promises. The other ' +
+    'nodes detect the restart and ignore its votes.',
   learner: 'Prints the learned values, one per line. All learners print them in the same order.',
 };

@@ -201,7 +201,7 @@ export async function createCourseLog(options: {
 
 const refusalExplanations: { readonly [reason in DatagramRefusalReason]?: string } = {
   'other cluster': 'the sender was started with a different config file, or a different run name (--run)',
-  'other configuration': 'the sender was started with a different value of --acceptors',
+  'other configuration': 'the sender was started with a different number of acceptors (--acceptors)',
 };
 
 /** A request is reported as unanswered after this time. Even a busy machine answers sooner. */
@@ -264,7 +264,7 @@ function createWarningLog(configuration: ClusterLayout, warn: (sentence: string)
     logRecord(record) {
       if (record.kind === 'refused') {
         const why = refusalExplanations[record.reason] ?? datagramRefusalWords(record);
-        once(`ignoring messages from a process that is not part of this run: ${why}`);
+        once(`ignoring a message from another process: ${why}`);
       }
       if (record.kind !== 'step') return;
       const text = unanswered(record);

@@ -31,9 +31,8 @@ Each submission is one program, which is started once per node (see
 that clients send. List the program files on the command line. If you list
 folders instead, use --bin to say which file to run in each folder.
 
-The test "calm" injects no faults. Each other test injects one kind of fault:
-
-  delay, loss, partition, pause, kill
+The test "calm" injects no faults. The tests "delay", "loss", "partition",
+"pause" and "kill" each inject the fault that they are named after.
 
 Reading the table of results:
 
@@ -45,14 +44,18 @@ Reading the table of results:
             slowing this machine down
 
 Examples:
+  # Grade all submissions, and save the results:
   paxos-tui grade ./submissions/* --csv grades.csv
+  # Run two tests on one submission:
   paxos-tui grade ./MyPaxos --only loss,leader-dies
+  # Grade programs that implement a key-value store:
   paxos-tui grade -w lin-kv ./submissions/*/node
+  # Grade the broadcast program node.py in each folder:
   paxos-tui grade ./submissions/* -w broadcast --bin node.py
 
 Exit codes:
   0  all submissions passed all tests
-  1  a test ended as FAILED or WRONG
+  1  a test failed (FAILED or WRONG in the table)
   2  bad usage or input
   4  no test failed, but some have no verdict because the machine was too busy
 `;
@@ -93,7 +96,10 @@ export function addGradeCommand(
       '--config <file>',
       "config file with the multicast addresses (default: paxos.conf in the submission's folder, or in its parent)",
     )
-    .option('--may-leave', 'run even if multicast messages might leave this machine and reach other computers')
+    .option(
+      '--may-leave',
+      'run even if the network cannot be isolated; multicast messages might then reach other computers',
+    )
     .addHelpText('after', helpText)
     .action(async (submissions: readonly string[], own: GradeCommandOptions) => {
       const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;

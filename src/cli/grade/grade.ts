@@ -44,7 +44,7 @@ export async function gradeSubmissions(
   const unknown = only?.find((name) => kind.tests.every((test) => test.name !== name));
   if (unknown !== undefined) {
     return exitWithUsageError(
-      `--only ${unknown}: expected one or more of ${kind.tests.map(({ name }) => name).join(', ')}`,
+      `--only ${unknown}: there is no such test. The tests are ${kind.tests.map(({ name }) => name).join(', ')}`,
     );
   }
   const problem = outputProblem([csv, junit], recordings);
@@ -272,7 +272,7 @@ export async function runWithRetries({
 function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attempt {
   const reason =
     'no verdict, because other software was slowing this machine down ' +
-    `for ${Math.round((100 * busyMs) / passedMs)}% of the time. Result of the last attempt: ${attempt.reason}`;
+    `during ${Math.round((100 * busyMs) / passedMs)}% of the test. This result does not count: ${attempt.reason}`;
   return { ...attempt, state: 'too busy', reason };
 }
 

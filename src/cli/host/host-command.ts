@@ -22,20 +22,21 @@ const helpText = `
 Writing a program:
   Each node runs one copy of your program. The program reads messages from
   standard input and writes messages to standard output. Each message is one
-  line of JSON:
+  line of JSON. For example, client c1 sends this request to node n1:
 
   {"src": "c1", "dest": "n1", "body": {"type": "echo", "msg_id": 1, "echo": 2}}
 
   - Flush the output after each line.
   - Print debug output on standard error, never on standard output.
-  - The first message that arrives is "init". Answer it with "init_ok".
+  - The first message that your program receives has this body:
       {"type": "init", "node_id": "n1", "node_ids": [...]}
+    Answer it with a message of type "init_ok".
 
 Services that your program can send requests to:
   lin-kv   a linearizable key-value store: reads see the latest write
   seq-kv   a sequentially consistent key-value store: reads may be out of date
   lww-kv   a key-value store in which the last write wins
-  lin-tso  a source of increasing timestamps
+  lin-tso  a timestamp oracle: it hands out increasing timestamps
 
 Workloads:
   -w chooses the workload: the kind of requests that clients send to your nodes.
@@ -52,17 +53,20 @@ Output without a dashboard:
   what they print there.
 
 Testing a course project (--course):
-  Instead of one program, you can test a project from the university course on
-  atomic broadcast. Give --course a folder that contains one of the following:
-  - the four scripts acceptor.sh, proposer.sh, learner.sh and client.sh
-  - src/main.py, for the 2025 edition of the course
-  The programs are started as in the course's own tests. With --course, network
-  faults affect the clients too.
+  --course tests a student project that implements atomic broadcast with Paxos.
+  The project's folder must contain acceptor.sh, proposer.sh, learner.sh and
+  client.sh (or src/main.py, in the 2025 edition of the course). The programs
+  are started as in the course's own tests. Network faults affect the clients
+  too.
 
 Examples:
+  # Test a course project:
   paxos-tui host --course ./MyPaxos
+  # Test an echo server for 5 seconds, without a dashboard:
   paxos-tui host --bin ./echo.py -w echo --headless --time-limit 5
+  # Test a key-value store of 5 nodes under network partitions:
   paxos-tui host --bin ./raft -w lin-kv --node-count 5 --nemesis partition
+  # Run each node as "node my-node.js", with a message delay of 100 ms:
   paxos-tui host --bin node -w broadcast --latency 100 -- my-node.js
 
 Exit codes:
@@ -214,7 +218,7 @@ export function addHostCommand(
     .addOption(
       new Option(
         '--acceptors <n>',
-        'with --course: how many acceptors to start. "2" starts two out of three, and "4/5" starts four out of five',
+        'with --course: how many acceptors run. "4/5" means a cluster of five with one down; "2" is short for "2/3"',
       )
         .argParser(parseAcceptors)
         .default({ running: 3, max: 3 }, '3'),
@@ -227,7 +231,7 @@ export function addHostCommand(
     )
     .option(
       '--may-leave',
-      'with --course: run even if multicast messages might leave this machine and reach other computers',
+      'with --course: run even if the network cannot be isolated; multicast messages might then reach other computers',
     )
     .addHelpText('after', helpText)
     .action(async (programArguments: readonly string[], own: HostCommandOptions, command: Command) => {

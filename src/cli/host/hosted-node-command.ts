@@ -14,8 +14,10 @@ To test this store, run "paxos-tui host" with -w lin-kv.
 With --disk, a node remembers its promises after it is killed. Without --disk, a
 restarted node cannot vote.
 
-Example (write a start script, then test the nodes under three kinds of faults):
+Example:
+  # Write the script ./paxos-node, which starts one node:
   paxos-tui node --script ./paxos-node --disk disks
+  # Test the key-value store while nodes are cut off, killed and paused:
   paxos-tui host --bin ./paxos-node -w lin-kv --nemesis partition,kill,pause
 
 Exit codes:
@@ -27,7 +29,7 @@ Exit codes:
 export function addNodeCommand(program: Command, setExitCode: (code: number) => void): void {
   program
     .command('node')
-    .description('run one built-in replica, to be tested by "paxos-tui host"')
+    .description('run a built-in replica as a sample program for "paxos-tui host"')
     .option('--disk <folder>', "save the replica's state in this folder (default: keep it only in memory)")
     .option('--script <file>', 'do not run the node; write a script that a test tool can use to start it')
     .addHelpText('after', helpText)

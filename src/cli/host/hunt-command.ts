@@ -19,7 +19,9 @@ sequence of steps is called a schedule.
 If a schedule violates a property, the schedule is shortened, printed, and saved
 to a file. Replay that file after each change to your program:
 
+  # Search for a failing schedule in a consensus program:
   paxos-tui hunt --bin ./node -w consensus
+  # Replay the saved schedule:
   paxos-tui hunt --bin ./node --replay hunt-1.txt
 
 Use --time-limit to set how long the search may take. Shortening a failing

@@ -126,9 +126,11 @@ async function search(
   const tried = `tried ${formatQuantity(scheduleCount, 'schedule')} with seed ${seed} (repeat with --seed ${seed})`;
   if (shortest !== null) {
     const code = reportFailure(shortest, own, options, seed, scheduleCount);
-    const when = signal === null ? `after ${shorteningLimitS} s (to search longer, raise --time-limit)` : 'early';
+    const when = signal === null ? `after ${shorteningLimitS} s (raise --time-limit for more time)` : 'early';
     if (shrunk === null)
-      printNotice(`paxos-tui stopped shortening the failing run ${when}. A shorter run might also fail\n${tried}`);
+      printNotice(
+        `the failing run may still contain needless steps: the search for a shorter run stopped ${when}\n${tried}`,
+      );
     return signal === null ? code : reportInterruption(signal);
   }
   if (signal !== null) {
@@ -185,9 +187,9 @@ async function repeat(
   const text = scheduleText([`${own.replay}, repeated with ${own.bin}.`], schedule, result);
   process.stdout.write(options.json === true ? scheduleJson(result, { file: own.replay }) : text);
   if (result.failure !== null) return keepRecording(result, options, exitCodes.propertyViolated);
-  const steps = `${left} of ${formatQuantity(schedule.commands.length, 'step')}`;
+  const steps = `${left} of ${formatQuantity(schedule.commands.length, 'saved step')}`;
   const passedOver =
-    left === 0 ? '' : `; ${steps} could not be replayed, which is normal if your program now sends different messages`;
+    left === 0 ? '' : `. The replay skipped ${steps}; this is normal if your program now sends different messages`;
   printNotice(`no property was violated this time${passedOver}`);
   return keepRecording(result, options, exitCodes.success);
 }

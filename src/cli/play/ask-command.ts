@@ -16,8 +16,8 @@ Examples:
   paxos-tui ask 45                     show question 45 and its example run
   paxos-tui ask 45 --without-rule      show the same run, with one rule of
                                        Paxos broken
-  paxos-tui ask 45 --without-rule 3    if the answer relies on several rules of
-                                       Paxos, break the third one
+  paxos-tui ask 45 --without-rule 3    show what goes wrong without the third
+                                       rule (some questions cover several rules)
 
 With --headless, the answers are printed as plain text.
 `;

@@ -20,7 +20,8 @@ export async function printAnswers(typed: string, options: RunOptions, installat
   if (found.length === 0) {
     const topics = formatList([...new Set(questions.map(({ topic }) => `"${topic}"`))]);
     return exitWithUsageError(
-      `no question matches "${typed}"; run "paxos-tui ask" to list all questions\nthe topics are ${topics}`,
+      `no question matches "${typed}"; run "paxos-tui ask" to list all questions\n` +
+        `try a word from one of these topics: ${topics}`,
     );
   }
   if (!fits) printNotice(`no question matches "${typed}" exactly; the closest questions are:`);

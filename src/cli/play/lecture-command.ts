@@ -31,17 +31,17 @@ A lecture file looks like this:
   until 1.p1
   Another proposer has a higher ballot.
 
-The first line is the title. The "run" line says what to simulate: a preset
-(here "duel"), a scenario or a broken version of Paxos. To change a setting of
-the preset, add a line such as "seed: 3" directly below the "run" line.
+The first line is the title. "run duel" simulates the preset "duel"; you can
+also name a scenario or a broken version of Paxos. "seed: 3" changes a setting
+of the preset. Put such settings directly below the "run" line.
 
-A line that starts with "until" pauses the run. Below that line, write the text
-that your students should read during the pause. You can pause at:
-  a time                     until 2.0s
-  a ballot                   until 1.p1
-  a slot                     until slot 7
-  an event                   until event 92
-  a phrase in the log        until r0 leads
+Each "until" line pauses the run. Below that line, write the text that your
+students should read during the pause. For example:
+  "until 2.0s"      pauses 2 seconds into the run
+  "until 1.p1"      pauses when ballot 1.p1 next appears
+  "until slot 7"    pauses when a value is chosen for slot 7
+  "until event 92"  pauses at event number 92
+  "until r0 leads"  pauses when the event log next says "r0 leads"
 `;
 
 type LectureOptions = { readonly figures?: string; readonly handout?: string };

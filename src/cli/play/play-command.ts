@@ -19,9 +19,9 @@ scenario: a file that you can open again later.
 
 Examples:
   paxos-tui play                 five friends; you choose every step
-  paxos-tui play case-1          a chosen value stays chosen
-  paxos-tui play case-2          a promise reports an accepted value
-  paxos-tui play case-3          no promise reports an accepted value
+  paxos-tui play case-1          see why a chosen value stays chosen
+  paxos-tui play case-2          see a proposer adopt an earlier accepted value
+  paxos-tui play case-3          see a proposer miss an earlier accepted value
   paxos-tui play case-1 --print  print all steps and their explanations
   paxos-tui play case-1 --as html --out case-1.html
   paxos-tui play --acceptors 3 --proposers 2
@@ -49,9 +49,13 @@ export function addPlayCommand(
     .option('--print', 'print all steps of a scenario as text (automatic without a terminal)')
     .addOption(new Option('--as <format>', 'export the game as a web page').choices(['html']))
     .option('--out <file>', 'with --as html: write the web page to this file')
-    .option('--acceptors <n>', 'number of acceptors (default: 5 or one per name; only without a scenario)', parseCount)
-    .option('--proposers <n>', 'number of proposers (default: all nodes; only without a scenario)', parseCount)
-    .option('--names <names>', 'names of the nodes, such as Ann,Bob,Cleo (only without a scenario)', parseNames)
+    .option(
+      '--acceptors <n>',
+      'without a scenario: number of acceptors (default: 5, or all nodes in --names)',
+      parseCount,
+    )
+    .option('--proposers <n>', 'without a scenario: number of proposers (default: every node may propose)', parseCount)
+    .option('--names <names>', 'without a scenario: names of the nodes, such as Ann,Bob,Cleo', parseNames)
     .addHelpText('after', helpText)
     .action(async (scenario: string | undefined, own: PlayOptions) => {
       const { playByHand } = await import('./play.js');

@@ -112,7 +112,10 @@ function playedCommandLines(
 }
 
 function summaryLines({ chosenValues, friends, messages, verdict }: PlayState): readonly string[] {
-  const each = chosenValues.map(({ proposal, learnedBy }) => `${proposal} (${knownByText(learnedBy, friends.length)})`);
+  const each = chosenValues.map(({ proposal, learnedBy }) => {
+    const chosen = proposal.replace(/^(\S+) = (.*)$/, '$2 in ballot $1');
+    return `${chosen} (${knownByText(learnedBy, friends.length)})`;
+  });
   const choice = each.length === 0 ? 'Nothing is chosen' : `Chosen: ${formatList(each)}`;
   const held = messages.filter(({ isHeld }) => isHeld).length;
   const flying = messages.length - held;
@@ -123,7 +126,10 @@ function summaryLines({ chosenValues, friends, messages, verdict }: PlayState): 
   const safety = {
     holds: 'Safety holds: no property was violated',
     violated: `Safety is VIOLATED: ${evidence}`,
-    unknown: `Safety is unknown: ${evidence}`,
+    unknown:
+      verdict.property === ''
+        ? `Safety is unknown: ${verdict.text}`
+        : `Safety is unknown. The "${verdict.property}" check found that ${verdict.text}`,
     withheld: 'One rule of Paxos is broken on purpose in this run',
   }[verdict.state];
   return [...wrapText(`${choice}; ${flight}.`, textColumns), `${safety}.`];

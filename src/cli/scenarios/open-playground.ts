@@ -128,7 +128,7 @@ export async function openQuestion(
       ok: false,
       reason:
         `--without-rule ${withoutRule} is too high: ` +
-        `question ${number} has only ${formatQuantity(rules.length, 'rule')} to break`,
+        `question ${number} covers only ${formatQuantity(rules.length, 'rule')} of Paxos`,
     };
   const galleryText = await readFile(path.join(installation.galleryFolder, `${rule.bug}.txt`), 'utf8');
   const scenario =
@@ -153,8 +153,8 @@ export async function openQuestion(
     },
   };
   const next = !isBroken
-    ? 'When the run ends, press ] to replay it with one Paxos rule broken.'
-    : `Then press ] ${isLast ? 'for the next question' : 'to break another Paxos rule'}.`;
+    ? 'When the run ends, press the ] key to replay it with one Paxos rule broken.'
+    : `Then press the ] key ${isLast ? 'for the next question' : 'to break a different rule instead'}.`;
   const where =
     openingStepCount <= setUpStepCount
       ? 'An example run begins below.'

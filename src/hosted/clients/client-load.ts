@@ -180,8 +180,8 @@ export class ClientLoad {
         const seconds = stableReadsDurationMs / 1_000;
         run.note(
           'info',
-          'the nodes still give different answers at the end of the test. The clients keep reading until the nodes ' +
-            `agree, or until the answers stay unchanged for ${seconds} s`,
+          'the nodes give different answers to the final reads. Waiting for the nodes to agree; ' +
+            `the test ends if no answer changes for ${seconds} s`,
         );
       }
       before = texts;

@@ -269,7 +269,7 @@ export class Hunt {
     isFresh: boolean,
     use: (cluster: HuntedCluster) => Promise<Result>,
   ): Promise<Result | { readonly startProblem: string }> {
-    if (this.#isClosed) return { startProblem: 'the search was stopped' };
+    if (this.#isClosed) return { startProblem: 'the nodes were not started, because the search for bugs has ended' };
     const folder = join(this.#program.folder, String(this.#clusterCount++));
     const reused = this.#isReusable && !isFresh ? this.#idle.pop() : undefined;
     const cluster = reused ?? new HuntedCluster(this.#program, folder);

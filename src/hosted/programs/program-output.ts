@@ -49,7 +49,7 @@ const missingInputPattern = /\bEOFError\b|\bNo line found\b|\bEOF when reading\b
 export function lastErrorText(line: string): string {
   if (line === '') return '';
   const advice = missingInputPattern.test(line)
-    ? '. Your program must not wait for keyboard input when paxos-tui runs it'
+    ? '. This error suggests that your program asks for keyboard input, which it cannot get under paxos-tui'
     : '';
   return `. Its last output was "${line}"${advice}`;
 }

@@ -118,7 +118,7 @@ function handleRequest<Node extends ProgramNode>(
     case 'load':
       return requestRejected(options.loadRefusalReason);
     case 'next-decree':
-      return requestRejected('paxos-tui cannot make your own program start a new instance of Paxos');
+      return requestRejected('cannot start a new decree: that works only with the built-in Paxos');
   }
 }
 

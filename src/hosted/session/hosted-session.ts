@@ -388,7 +388,7 @@ class HostedSession {
       isPaused: each.program?.isPaused === true,
     }));
     if (mayFaultsBlockRequests(this.#network.faultSettings, states)) return;
-    const advice = 'Try fewer nodes or a lower --rate, or change your program to resend messages less often';
+    const advice = 'To reduce the load, resend messages less often, run fewer nodes or lower --rate';
     this.#run.noteProcessorShortage(`. The nodes send ${this.#traffic.trafficText()}. ${advice}`);
   }
 

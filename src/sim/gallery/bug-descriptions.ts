@@ -83,8 +83,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   'wiped-disk-votes': describeBug(
     'promise-monotone',
     'Bug: a node that lost its disk continues to vote, as if it had never promised anything.',
-    'Paxos Made Live (2007), section 5.1, describes this problem and a cure. A replica that lost its disk does ' +
-      'not vote at first. It waits until it has watched the others decide one new slot, from start to finish.',
+    'Paxos Made Live (2007), section 5.1, gives a cure for a lost disk. The replica does not vote until it ' +
+      'has watched the others decide one new slot, from start to finish.',
   ),
   'half-is-a-quorum': describeBug(
     'safe-at',
@@ -127,8 +127,8 @@ export const singleDecreeBugDescriptions: { readonly [name in SingleDecreeBugNam
   ),
   'compares-node-first': describeBug(
     'safe-at',
-    'A proposer must take the accepted value with the highest ballot. Bug: the proposer compares ballots by node ' +
-      'id first, instead of by round number first. So it may take an old value instead of the newest.',
+    'A ballot is a round number plus a node id. Bug: a proposer compares the node ids first, instead of the ' +
+      'rounds. So it may adopt an old accepted value instead of the newest.',
   ),
   'takes-report-for-decision': describeBug(
     'chosen-means-quorum',
@@ -233,8 +233,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'raises-mark-at-restart': describeLogBug(
     'progress',
-    'Bug: a restarted replica wrongly reports that it has deleted a decided slot. So the new leader proposes ' +
-      'nothing for that slot, and waits to receive the decision. If the only replica that knows the decision ' +
+    'A new leader proposes nothing for slots that were decided and then deleted from a log. Bug: a restarted ' +
+      'replica reports a slot as deleted too early, when no other replica knows the decision. If that replica ' +
       'crashes, the leader waits forever.',
   ),
   'adopts-lowest-pvalue': describeLogBug(
@@ -267,19 +267,20 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'claims-above-its-ballot': describeLogBug(
     'agreement',
-    'An old leader proposed x for a slot, but learns that y was chosen. Bug: it keeps leading, and announces ' +
-      '"the slot is decided" without naming the value. So a follower that accepted x executes x instead of y.',
+    'A leader proposed x for a slot, and then learns that a newer leader got y chosen. Bug: the old leader ' +
+      'does not step down. It tells its followers only "the slot is decided", so a follower that accepted x ' +
+      'executes x.',
   ),
   'leads-after-snapshot': describeLogBug(
     'agreement',
-    'An old leader proposed x for a slot, but y was chosen. The old leader then loads a snapshot, which shows ' +
-      'only that the slot is decided. Bug: it keeps leading, and announces "the slot is decided" without naming the ' +
-      'value. So a follower that accepted x executes x instead of y.',
+    'A leader proposed x for a slot, but a newer leader got y chosen. Bug: the old leader loads a snapshot ' +
+      'that covers the slot, and does not step down. It tells its followers only "the slot is decided", so a ' +
+      'follower that accepted x executes x.',
   ),
   'proposes-over-decision': describeLogBug(
     'agreement',
-    'While a replica tries to become leader, it learns that y was chosen for a slot in a higher ballot. Bug: the ' +
-      'replica becomes leader anyway, and proposes x for that slot.',
+    'While a replica tries to become leader, it learns that a ballot higher than its own has decided a slot. ' +
+      'Bug: the replica becomes leader anyway, and proposes a different value for that slot.',
   ),
   'decides-across-ballots': describeLogBug(
     'applied-is-prefix',
@@ -326,8 +327,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'changes-at-once': describeLogBug(
     'membership',
-    'A membership change must take effect a fixed number of slots after it is decided. Bug: the change takes ' +
-      'effect in the very next slot. Voting on that slot may have begun already, so the vote of a removed replica ' +
+    'Replicas vote on several slots at once, so a membership change must wait a fixed number of slots. Bug: ' +
+      'the change applies to the very next slot. A removed replica may already have voted there, and its vote ' +
       'may count.',
   ),
   'founds-twice': describeLogBug(
@@ -336,8 +337,8 @@ export const logBugDescriptions: { readonly [name in LogBugName]: BugDescription
   ),
   'believes-any-run': describeLogBug(
     'agreement',
-    'All members of a cluster lose their disks and start a new log. A replica that is not a member still has the ' +
-      'old log. Bug: a member copies old decisions from that replica into the new log.',
+    'All members of a cluster lose their disks and start a new log. One replica outside the new cluster ' +
+      'still runs with the old log. Bug: a member copies old decisions from that replica into the new log.',
   ),
 };
 
@@ -354,8 +355,8 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'believes-any-table': {
     breaks: 'membership',
     sentence:
-      'A new cluster has replaced an old one. Bug: a learner takes its list of acceptors from a delayed message of ' +
-      'the old cluster. So it ignores the votes of the new acceptors.',
+      'The cluster was set up again from scratch, but an old message is still in the network. It lists the old ' +
+      'acceptors. Bug: a learner believes that list, and ignores the votes of the new acceptors.',
     known: null,
   },
   'unites-runs': {
@@ -369,8 +370,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'forgets-table-in-force': {
     breaks: 'progress',
     sentence:
-      'Bug: after a restart, an acceptor may use a list of members that never took effect. So it rejects every ' +
-      'proposer that has the correct list. If no quorum can form without this acceptor, no leader can be elected.',
+      'Bug: an acceptor restarts and forgets that a proposed membership change never took effect. It then ' +
+      'rejects every proposer that has the correct members. If a quorum needs this acceptor, no leader can be ' +
+      'elected.',
     known: null,
   },
   'heeds-unseated-proposers': {
@@ -383,9 +385,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'tells-unwritten-knowledge': {
     breaks: 'all-learned',
     sentence:
-      'Bug: acceptors tell a new leader that a slot is decided before they save the decision to disk. So the leader ' +
-      'proposes nothing for that slot. If the acceptors then restart, they forget the decision, and the learners ' +
-      'never receive it.',
+      'Bug: acceptors tell a new leader that a slot is decided, but do not save this fact to disk. The leader ' +
+      'skips the slot, and the acceptors restart. Now no node announces the decision or proposes the value ' +
+      'again, so the learners never get it.',
     known: null,
   },
   'counts-twins-promises': {
@@ -398,8 +400,9 @@ export const broadcastBugDescriptions: { readonly [name in BroadcastBugName]: Bu
   'reuses-round-of-unseated': {
     breaks: 'agreement',
     sentence:
-      'After a restart, a proposer asks the acceptors which ballots it has already used. Bug: the proposer ignores ' +
-      'the answer of a recently added acceptor. So it may use an old ballot again, for a different value.',
+      'A restarted proposer has forgotten its ballots, so it asks the acceptors. Bug: it ignores a recently ' +
+      'added acceptor, which may be the only one to report its last ballot. The proposer may then reuse that ' +
+      'ballot for a different value.',
     known: null,
   },
   'counts-votes-without-digest': {

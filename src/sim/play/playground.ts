@@ -123,7 +123,10 @@ class PlaygroundSession implements Playground {
     );
     const opening = this.#script() === null ? '# Played by hand.\n' : '';
     const replay = replayScenario(`${opening}${blocks.join('\n\n')}\n`, this.options.createMachine);
-    if (!replay.ok) throw new Error(`cannot save your steps as a scenario. Replaying them failed: ${replay.reason}`);
+    if (!replay.ok)
+      throw new Error(
+        `cannot save your steps, because the saved scenario would stop with this error: ${replay.reason}`,
+      );
     return replay.text;
   }
 
@@ -331,7 +334,7 @@ function playVerdictOf(judge: Judge, lenient: Judge): PlayState['verdict'] {
   const [consequence] = beside.violations;
   if (consequence === undefined) return { state: beside.state, property: '', text: beside.unknown[0] ?? fine };
   // Even correct Paxos can violate the other properties after a forged message, so the verdict is 'unknown'.
-  const why = 'This does not count as a violation, since your forged message may be the cause';
+  const why = 'Your forged message may be the cause, so this does not prove a bug';
   return { state: 'unknown', property: consequence.property, text: `${consequence.text}. ${why}` };
 }
 

@@ -232,6 +232,6 @@ function worstFailure(played: readonly CommandBlock[], trace: readonly TraceReco
   const text = worst?.text.replace(/;.*$/, '') ?? breaks;
   return {
     commandCount: index < 0 ? played.length : index + 1,
-    text: `Because the rule was broken, the run goes wrong: ${text}.`,
+    text: `Here the bug makes the run go wrong: ${text}.`,
   };
 }

@@ -22,14 +22,13 @@ const roleNames = ['proposers', 'acceptors', 'learners', 'clients'] as const;
 type RoleCounts = { [seat in (typeof roleNames)[number]]?: number };
 
 const clusterUsage =
-  'expected proposers=N, acceptors=N, learners=N or clients=N. For a replicated log, write "cluster replicas=3". ' +
-  'For an atomic broadcast, write "cluster broadcast". The other options (friends, quorum, storage, late, quirk, ' +
-  'crash) are explained in docs/scenarios.md';
+  'expected proposers=N, acceptors=N, learners=N or clients=N. For a replicated log, write "cluster ' +
+  'replicas=3". For an atomic broadcast, write "cluster broadcast". See docs/scenarios.md for more options';
 const broadcastClusterUsage =
   'expected proposers=N, acceptors=N, learners=N, clients=N, acceptors-max=N, window=N or batch=N';
 const crashUsage =
-  'expected crash=NODE:POINT:MESSAGE-TYPE:COUNT. For example, "crash=a2:before-send:promise:1" crashes a2 ' +
-  `just before it sends its first promise. POINT is one of ${crashPoints.join(', ')}`;
+  'expected crash=NODE:WHEN:MESSAGE-TYPE:COUNT. For example, "crash=a2:before-send:promise:1" crashes a2 ' +
+  `just before it sends its first promise. WHEN is one of ${crashPoints.join(', ')} ("persist" is a write to disk)`;
 const invalidSettingReason = (text: string, usage: string): string => `"${text}" is not valid; ${usage}`;
 const namedNodesMax = 20;
 /** The allowed node names. The pattern keeps a name from being confused with other words of a scenario command. */
@@ -184,7 +183,7 @@ function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): Par
   const twice = names.find((name, place) => names.findIndex((other) => isSameName(other, name)) < place);
   if (twice !== undefined) return { ok: false, reason: `the name "${twice}" appears twice in "friends="` };
   if (names.length > namedNodesMax) {
-    return { ok: false, reason: `expected at most ${namedNodesMax} names after "friends=", found ${names.length}` };
+    return { ok: false, reason: `"friends=" lists ${names.length} node names, but the limit is ${namedNodesMax}` };
   }
   for (const seat of roleNames) {
     const count = counts[seat] ?? 0;
@@ -250,8 +249,8 @@ function parseCrash(text: string, configuration: ClusterLayout): CrashPlan | nul
 const isLogCluster = (words: readonly string[]): boolean => words.some((word) => word.startsWith('replicas='));
 
 const logClusterUsage =
-  `expected an option such as replicas=3, clients=2 or app=kv. The apps are ${formatList(appNames)}. ` +
-  'The other options are joiners, window, batch, snapshot-every, skip-slot and quorums (see docs/scenarios.md)';
+  'an option has a wrong name or value. Write options such as replicas=3, clients=2 or app=kv. ' +
+  `The apps are ${formatList(appNames)}. See docs/scenarios.md for more options`;
 
 type LogClusterOptions = {
   replicas: number;
@@ -358,7 +357,10 @@ function parseBroadcastLayout(words: readonly string[]): ParseResult<ClusterLayo
   const isCrowded = groupNames.some((group) => draft[group] >= idsPerGroup) || acceptorsMax >= idsPerGroup;
   if (isCrowded) return invalid(words.join(' '), `each role can have at most ${idsPerGroup - 1} nodes`);
   if (acceptorsMax < draft.acceptors) {
-    return invalid(words.join(' '), `acceptors-max must be at least ${draft.acceptors}, the number of acceptors`);
+    return invalid(
+      words.join(' '),
+      `acceptors-max limits the number of acceptors, so it must be at least ${draft.acceptors}`,
+    );
   }
   const seats = (group: GroupName): NodeId[] =>
     Array.from({ length: draft[group] }, (_, index) => nodeInGroup(group, index + 1));

@@ -92,7 +92,7 @@ const refusalsByProtocol: { readonly [Name in PaxosProtocol]: CommandRefusals } 
     election: 'this cluster has no "election" command; to make a node the leader, use "lead NODE"',
     propose: 'this cluster has no "propose" command; use "submit CLIENT value=VALUE"',
     submit: null,
-    open: 'this cluster has no "open-decree" command; its leader moves on to the next slot automatically',
+    open: '"open-decree" is not needed in this cluster: the leader starts the next slot automatically',
     applied: 'this cluster keeps no log',
   },
 };
@@ -294,7 +294,7 @@ function timerCommand(
       if (timer === undefined) {
         const set = formatList(own.map((pending) => `"${formatTimer(pending.timer, cluster.ballotText)}"`));
         if (own.length === 0) return requestRejected(`${name} has no timer running`);
-        const choice = own.length === 1 ? 'Its only timer is called' : 'Its timers are called';
+        const choice = own.length === 1 ? 'You can fire only the timer named' : 'You can fire the timers named';
         return requestRejected(`${name} has no timer "${words.join(' ')}". ${choice} ${set}`);
       }
       expirePendingTimer(cluster.world, timer);
@@ -446,7 +446,8 @@ function startCommand(
     const node = nodeOfProcess(place);
     if (multicastGroupOf(cluster.preset.configuration, node) !== 'proposers') {
       return requestRejected(
-        `cannot run two copies of ${name}; "start NODE again" works only for a proposer in "cluster broadcast"`,
+        `"again" would start a second process with the same id as ${name}. ` +
+          'That works only for proposers, in a scenario that begins with "cluster broadcast"',
       );
     }
     const twin = startSecondProcess(nodes, node);

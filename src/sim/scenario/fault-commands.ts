@@ -93,7 +93,7 @@ export function nodeFaultCommand(
 ): CommandResult {
   const parsed = parseScenarioFault(cluster, [verb, ...words].join(' '));
   if (!parsed.ok) return parsed;
-  if (!isNodeFault(parsed.value)) return requestRejected(`"${verb}" is not a node fault`);
+  if (!isNodeFault(parsed.value)) return requestRejected(`expected the name of one node after "${verb}"`);
   const { node, ...fault } = parsed.value;
   return injectNodeFault(cluster.world.nodes, node, fault)
     ? describeNewRecords(scenario, cluster)

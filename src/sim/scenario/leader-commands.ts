@@ -90,7 +90,9 @@ function electionCommand(
 ): CommandResult {
   const electionSteps = electionStepsOf(cluster);
   if (electionSteps === null)
-    return requestRejected('this command works only in a replicated log or an atomic broadcast');
+    return requestRejected(
+      'this command needs a scenario that begins with "cluster replicas=N" or "cluster broadcast"',
+    );
   const candidate = cluster.nodesByName.get(name);
   if (candidate === undefined) return requestRejected(unknownNodeReason(cluster, name));
   const named = preposition === 'with' ? (list ?? '').split(',') : null;
@@ -115,7 +117,7 @@ function campaign(election: ScenarioElection): string | null {
   for (const voter of voters) {
     const before = new Set(inFlight);
     if (!expireElectionTimer(cluster, voter, () => hasNoLeader(cluster, voter)))
-      return `${cluster.label(voter)} sees no need for a new leader: it believes that the current leader is alive`;
+      return `cannot start an election, because ${cluster.label(voter)} still believes that the leader is alive`;
     // The voter's election timeout also made it send pre-vote requests of its own. Drop them, so that the voter cannot
     // become a rival candidate.
     dropMessages(cluster, (datagram) => !before.has(datagram));
@@ -132,8 +134,8 @@ function campaign(election: ScenarioElection): string | null {
   deliverElectionMessages(election, ['pre-vote', 'pre-vote-reply']);
   return hasEffect(election, 'scout')
     ? null
-    : `${cluster.label(candidate)} could not start phase 1: in the pre-vote, ` +
-        'too few replicas agreed that a new leader is needed';
+    : `${cluster.label(candidate)} could not start phase 1. It first asked the other replicas ` +
+        'whether a new leader is needed (a pre-vote), and too few said yes';
 }
 
 function becomeLeader(election: ScenarioElection): string | null {
@@ -210,7 +212,7 @@ function bootstrapBroadcast(election: ScenarioElection): string | null {
   dropNewMessages(election, before, discoveryMessageTypes);
   return isFounded()
     ? null
-    : `${cluster.label(candidate)} could not set up the cluster: too few acceptors confirmed the list of members`;
+    : `${cluster.label(candidate)} could not set up the cluster, because too few acceptors agreed to be its members`;
 }
 
 /**
@@ -227,7 +229,7 @@ function campaignInBroadcast(election: ScenarioElection): string | null {
     for (let words = 0; words < acceptorStatusesMax && !hasNoLeader(cluster, voter); words++)
       expireTimerOfType(cluster, voter, 'acceptor-status');
     if (!hasNoLeader(cluster, voter))
-      return `${cluster.label(voter)} sees no need for a new leader: it believes that the current leader is alive`;
+      return `cannot start an election, because ${cluster.label(voter)} still believes that the leader is alive`;
   }
   dropNewMessages(election, inFlight, discoveryMessageTypes);
   for (let rolls = 0; rolls < acceptorProbesMax && !hasEffect(election, 'scout'); rolls++) {

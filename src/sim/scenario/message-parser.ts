@@ -17,14 +17,14 @@ import { withNodeNumbers } from './selection.js';
 
 /** The valid ways to write a single-decree message. The error text for an invalid message lists them. */
 export const messageSyntaxes = [
-  'request VALUE',
-  'prepare BALLOT',
-  'promise BALLOT',
-  'promise BALLOT (accepted BALLOT = VALUE)',
-  'accept BALLOT = VALUE',
-  'accepted BALLOT = VALUE',
-  'rejected BALLOT (promised BALLOT)',
-  'decision BALLOT = VALUE',
+  'request <value>',
+  'prepare <ballot>',
+  'promise <ballot>',
+  'promise <ballot> (accepted <ballot> = <value>)',
+  'accept <ballot> = <value>',
+  'accepted <ballot> = <value>',
+  'rejected <ballot> (promised <ballot>)',
+  'decision <ballot> = <value>',
   'decision-ack',
   'query',
 ] as const;
@@ -91,13 +91,13 @@ function parseBallot(text: string): Ballot {
 // cannot forge those.
 
 export const logMessageSyntaxes = [
-  'prepare BALLOT from slot N',
-  'accept BALLOT slot N: no-op',
-  'accepted BALLOT slot N',
-  'rejected BALLOT promised BALLOT',
-  'heartbeat BALLOT decided below SLOT',
-  'decisions BALLOT slot N: no-op',
-  'catch-up from slot N',
+  'prepare <ballot> from slot <number>',
+  'accept <ballot> slot <number>: no-op',
+  'accepted <ballot> slot <number>',
+  'rejected <ballot> promised <ballot>',
+  'heartbeat <ballot> decided below <slot>',
+  'decisions <ballot> slot <number>: no-op',
+  'catch-up from slot <number>',
   'join',
 ] as const;
 

@@ -72,7 +72,7 @@ export function selectAllMatching(
     const [, side, name = ''] = /^(from|to)=(.*)$/.exec(word) ?? [];
     if (side === undefined) continue;
     const node = names.nodesByName.get(name);
-    if (node === undefined) return { ok: false, reason: `no node is called "${name}"` };
+    if (node === undefined) return { ok: false, reason: `no message matches, because no node is called "${name}"` };
     ends.push((datagram) => (side === 'from' ? datagram.from : datagram.to) === node);
   }
   const datagrams = inFlight.filter(
