@@ -180,7 +180,10 @@ export async function loadAllEntries(
       name: '',
       title: question,
       words,
-      teaches: [answer, 'Press Enter for an example run. Then press ] for a run that breaks a rule.'],
+      teaches: [
+        answer,
+        'Press Enter to see an example run. There, the "]" key shows what goes wrong without a rule of Paxos.',
+      ],
       target: { type: 'question', number, withoutRule: 0 } as const,
     })),
     ...glossary.flatMap((term) => {
@@ -211,7 +214,7 @@ export async function loadAllEntries(
       group: '',
       name: '',
       title: `${path.basename(name)}, ${timeText(savedAt, now)}`,
-      teaches: [`This ${kind} file is in the current folder. ${description}`.trimEnd()],
+      teaches: [description, `This ${kind} file is in the current folder.`].filter((text) => text !== ''),
       target:
         kind === 'scenario'
           ? ({ type: 'play', scenario: name } as const)
@@ -242,7 +245,7 @@ function glossaryEntries(term: GlossaryTerm, shown: Question | undefined): reado
       name: '',
       title: question,
       words,
-      teaches: [answer, `Enter opens a related question: ${shown.question}`],
+      teaches: [answer, `For an example, press Enter to open the question "${shown.question}"`],
       target: { type: 'question', number: shown.number, withoutRule: 0 },
     },
   ];

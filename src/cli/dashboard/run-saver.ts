@@ -114,7 +114,7 @@ async function savePage(
       isSaved: false,
       text:
         `This run is too long for a web page (over ${formatThousands(pageRecordsMax)} events). ` +
-        `Save it with :record. Then export a part of it: use "paxos-tui export" with ${page.fittingPart}.`,
+        `Save it with :record. To export the part that fits, run "paxos-tui export" with ${page.fittingPart}.`,
     };
   }
   const problem = writeWholeLines(target, { lines: [page.text], canOverwrite: false, mode: 0o666 });
@@ -145,7 +145,7 @@ function exportScenario({ preset }: RunStartRecord, records: readonly TraceRecor
   const { configuration, quirks = [] } = preset;
   if (decisionUnitOf(configuration) === 'slot') {
     return {
-      problem: 'Only single-decree Paxos runs can be saved as scenarios. Use :record.',
+      problem: 'Only single-decree runs can become scenarios. Save this run with :record.',
     };
   }
   const commands = commandsFromTrace(records, configuration, wholeTrace);
@@ -213,9 +213,11 @@ async function presetWithManualFaults(
   document.set('pace', pace);
   if (pace !== 'full') document.set('headless', pace);
   document.set('seed', first.preset.seed);
-  const others = userRequests.length - written.length;
-  const left = others === 0 ? '' : ` (omitting ${formatQuantity(others, 'action')} that a preset cannot store)`;
-  return { text: String(document), note: `${formatQuantity(written.length, 'fault')}${left}` };
+  const note =
+    written.length === userRequests.length
+      ? formatQuantity(written.length, 'fault')
+      : `${written.length} of your ${userRequests.length} actions (a preset cannot store the rest)`;
+  return { text: String(document), note };
 }
 
 /** Writes the changed settings into the document. Everything else stays as it is, with its comments. */

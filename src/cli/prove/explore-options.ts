@@ -35,9 +35,10 @@ export type ExploreOptions = {
 const unexplorableBugs: readonly BugName[] = ['answers-before-sync', 'wiped-disk-votes'];
 
 const unexplorableBugText = (bug: BugName, reason: string): string =>
-  `"explore" cannot find the bug "${bug}", because ${reason}. To see the bug, run "paxos-tui gallery ${bug}"`;
+  `"explore" cannot find the bug "${bug}". The search ${reason}. ` +
+  `To see an example of the bug, run "paxos-tui gallery ${bug}"`;
 
-const perfectDisksReason = 'it assumes that disks are never slow and never lose data';
+const perfectDisksReason = 'assumes that disks are never slow and never lose data';
 
 /** Returns what to explore: a single decree or a log, and its bounds. For invalid options, returns an error text. */
 export function explorationSubject(
@@ -46,7 +47,7 @@ export function explorationSubject(
 ): Exploration['subject'] | string {
   const ofBroadcast = quirks.find(isBroadcastBug);
   if (ofBroadcast !== undefined) {
-    return unexplorableBugText(ofBroadcast, 'it does not support atomic broadcast');
+    return unexplorableBugText(ofBroadcast, 'does not cover atomic broadcast, where this bug occurs');
   }
   return options.log === true ? replicatedLogSubject(options, quirks) : singleDecreeSubject(options, quirks);
 }
@@ -62,7 +63,7 @@ function singleDecreeSubject(options: ExploreOptions, quirks: readonly BugName[]
   if (only !== undefined && !decreePropertyNames.some((name) => name === only))
     return `the property "${only}" applies only to a replicated log; add --log to check it`;
   if (loss === true && duplicate === 'any')
-    return '--loss does not work with "--duplicate any". Leave out --loss: the search already includes lost messages';
+    return 'leave out --loss. With "--duplicate any", each message may already arrive any number of times, or never';
   const ofLog = quirks.find(isLogBug);
   if (ofLog !== undefined) return `the bug "${ofLog}" occurs only in a replicated log; add --log to explore it`;
   const outside = quirks.find((name) => unexplorableBugs.includes(name));
@@ -76,7 +77,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
   if (options.learners !== undefined) return 'leave out --learners: in a replicated log, every replica is a learner';
   if (options.duplicate !== undefined || options.loss !== undefined) {
     const name = options.loss === true ? '--loss' : '--duplicate';
-    return `leave out ${name}. With --log, the search already includes lost and duplicated messages`;
+    return `leave out ${name}. For a replicated log (--log), "explore" always tries lost and duplicated messages`;
   }
   // The model of a replicated log has no retransmission timers: it assumes that any message can be resent at any time.
   if (options.timers !== undefined) return 'leave out --timers: this option does not apply to a replicated log (--log)';
@@ -90,12 +91,15 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
     if (value > max) return `${name} ${value}: expected at most ${max} ${where}`;
   }
   if (only !== undefined && !checkedLogProperties.includes(only)) {
-    return `--only ${only}: this property is not checked with --log; choose from ${checkedLogProperties.join(', ')}`;
+    return (
+      `"explore" cannot check the property "${only}" for a replicated log (--log). ` +
+      `Give --only one of these properties: ${checkedLogProperties.join(', ')}`
+    );
   }
   const outside = quirks.find((name) => !explorableLogBugs.includes(name));
   if (outside !== undefined) {
     if (unexplorableBugs.includes(outside)) return unexplorableBugText(outside, perfectDisksReason);
-    if (isLogBug(outside)) return unexplorableBugText(outside, 'it never runs the faulty code');
+    if (isLogBug(outside)) return unexplorableBugText(outside, 'leaves out the part of the protocol that has this bug');
     return `the bug "${outside}" occurs only in single-decree Paxos; leave out --log to explore it`;
   }
   const bounds = { replicas: acceptors, leaders: proposers, slots, rounds, catchUps: catchUp, crashes: crash };

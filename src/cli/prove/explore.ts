@@ -40,7 +40,7 @@ export async function runExploreCommand(options: RunOptions & ExploreOptions): P
   const interruption = watchForInterruption();
   reportBugs({ quirks });
   const idle = subject.type === 'decree' ? quirks.find(isLogBug) : undefined;
-  if (idle !== undefined) printNotice(`the bug "${idle}" only affects replicated logs: add --log to explore it`);
+  if (idle !== undefined) printNotice(`the bug "${idle}" occurs only in a replicated log; add --log to explore one`);
   const coreUrl = new URL('./explore-core.cjs', import.meta.url);
   const progress = createExploreProgress(process.stderr, () => performance.now());
   const startMs = performance.now();

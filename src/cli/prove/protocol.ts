@@ -105,5 +105,5 @@ const ruleWords = (rule: FaultRule): readonly string[] => [
   ...(rule.duplicateRatio > 0 ? [`${formatRatio(rule.duplicateRatio)} of the messages arrive twice`] : []),
   ...(rule.delayMaxMs > 0 ? [`messages are delayed by up to ${rule.delayMaxMs} ms`] : []),
   ...(rule.reorderRatio > 0 ? [`${formatRatio(rule.reorderRatio)} of the messages are overtaken by later ones`] : []),
-  ...(rule.burst === noFault.burst ? [] : ['several messages in a row may be lost']),
+  ...(rule.burst === noFault.burst ? [] : ['messages may be lost in bursts, several in a row']),
 ];

@@ -33,11 +33,12 @@ Examples:
   paxos-tui sim run2 --seeds 1..99 --quirk skips-prepare
                                        find a seed that exposes this bug
   paxos-tui sim run2 --seed 1 --swarm --quirk skips-prepare --shrink
-                                       run with this bug, then shorten the run
-                                       to the steps that cause the failure
+                                       run the bug "skips-prepare" with random
+                                       faults, then print only the steps that
+                                       cause the failure
   paxos-tui sim replicas --set nodes.replicas=5 --seeds 1..1000 --strokes
-                                       test five replicas with random steps;
-                                       often several replicas lead at once
+                                       test five replicas with random steps
+                                       (see "Testing with random steps")
   paxos-tui sim ./my-protocol.js --seeds 1..1000
                                        a protocol of your own, with random
                                        faults: see docs/library.md
@@ -46,7 +47,7 @@ Examples:
 
 Random faults (--seeds, --swarm):
   Both options replace the preset's faults with random ones. Use --seeds for
-  many runs, and --swarm for a single run. Each run begins with these faults:
+  many runs, and --swarm for a single run. The random faults are:
   - Messages are lost (up to 30 %), duplicated (up to 50 %), delayed and
     reordered. Links are cut, and the network is partitioned.
   - Nodes crash, even in the middle of a step, and then restart. Some are
@@ -59,6 +60,7 @@ Testing with random steps (--strokes):
   In this mode there is no clock and no simulated network. Instead, paxos-tui
   picks each step at random, such as "elect r1", "propose" or "restart".
   - An election can happen at any time, even while the old leader still leads.
+    So these runs often test several leaders at once.
   - At the end, all messages are delivered. Every node must then finish its
     pending work.
 
@@ -77,8 +79,7 @@ Exit codes:
 
 const scenarioHelpText = `
 General options that also apply:
-  --json  print the list of scenarios as JSON, one object per line (only if you
-          do not name a scenario)
+  --json  when listing the scenarios, print each one as a line of JSON
 
 A scenario is a text file of commands. Below each command comes a line "----",
 and then the expected output, which says what the cluster did. Lines that begin
@@ -109,21 +110,24 @@ Commands for single-decree Paxos (the nodes agree on one value):
 
 Commands for a replicated log (replicas agree on a sequence of operations):
   cluster replicas=3 joiners=1 clients=1 app=kv
-                           Creates a key-value store with three replicas. A
-                           fourth replica, r3, may join later. The client is c4.
+                           Creates a key-value store. The replicas r0, r1 and r2
+                           are members, and the "joiner" r3 may be added later.
+                           The client gets the next number, so it is c4.
   lead r0 with r1,r2       Makes r0 the leader, with promises from r1 and r2.
   propose c4 value=put a x
-                           Client c4 sends the operation "put a x".
+                           Client c4 sends the operation "put a x", which stores
+                           x under the key a.
   deliver everything       Delivers messages of all types, until none is left.
-  campaign r2 with r1      Makes r1 and r2 give up on the old leader. Then r2
-                           sends prepare messages, which you can deliver.
+  campaign r2 with r1      Makes r2 start an election. Its supporter r1 stops
+                           waiting for the old leader. The prepare messages of
+                           r2 stay in flight until you deliver them.
   applied                  Shows how far each replica has executed the log.
 
 Commands for an atomic broadcast (learners print values in the same order):
   cluster broadcast proposers=2 acceptors=3 learners=1 clients=1 late=l1
                            Creates the nodes p1, p2, a1, a2, a3, l1 and c1.
-                           A "late" node stays down until you start it, here
-                           with the command "start l1".
+                           With late=l1, the learner l1 stays down until the
+                           command "start l1".
   lead p1 with a1,a2       Makes p1 the leader, with promises from a1 and a2.
   submit c1 value=x        Client c1 sends x to all proposers.
   deliver p1->acceptors accept
@@ -140,7 +144,7 @@ Other commands:
   timer                    Fires a timer of a node.
   state                    Shows what a node has saved on its disk.
   hold-disk                Delays a node's writes to its disk.
-  sync                     Completes the delayed writes.
+  sync                     Completes the writes that hold-disk delayed.
   election                 Lets the nodes hold their first election.
   open-decree              Starts the next instance of Paxos.
 
@@ -168,7 +172,7 @@ export function addSimCommand(program: Command, installation: Installation, setE
     .option('--swarm', `replace the preset's faults with random ones (see "Random faults" below)`)
     .option(
       '--strokes',
-      'simulate without a clock, and pick each event at random (see "Testing with random steps" below)',
+      'test with random steps ("strokes"), such as elections and restarts (see "Testing with random steps" below)',
     )
     .option('--small', 'for a replicated log: use a small cluster and a short log, which makes rare cases more likely')
     .option('--shrink', 'if a property is violated, shorten the run and print its steps as a scenario')
@@ -262,7 +266,7 @@ Examples:
 
 Exit codes:
   0  the list was printed, or the run was shown in the dashboard
-  1  the printed run violates a property, as intended
+  1  the run was printed; like every run in the gallery, it violates a property
   2  bad usage
 `;
 
@@ -297,8 +301,8 @@ The size of the search:
   line, "depth" is the length of the runs that are being checked, in steps.
 
 General options that also apply:
-  --json  print one object: how the search ended, its bounds and counts, and the
-          steps that lead to a violation, if there is one
+  --json  print the result as one JSON object. It gives the limits that you set,
+          the number of states visited, why the search ended, and any violation.
 
 What is explored for single-decree Paxos (the nodes agree on one value):
   - The nodes are proposers, acceptors and learners. No leader is elected. Each
@@ -309,25 +313,31 @@ What is explored for single-decree Paxos (the nodes agree on one value):
   - If two states differ only in the names of the acceptors, only one of them is
     explored (symmetry reduction).
 
-What is explored with --log:
-  - The nodes are replicas of a log. Set their number with --acceptors.
-  - Only some replicas try to become leader. Set their number with --proposers.
-    Each of these proposers has one client.
+What is explored for a replicated log (--log):
+  - Every replica is an acceptor, so --acceptors sets the number of replicas.
+  - Some replicas are also proposers: they try to become leader. --proposers
+    sets how many. Each proposer has one client.
   - A proposer's message may arrive late, several times, or never.
-  - To keep the search small, the promises or votes of a quorum arrive together.
+  - A quorum's promises or votes arrive in one step, with no other event between
+    them. This keeps the search small.
   - A rejection is never delayed: it either arrives at once or is lost.
   - A replica that asks for missed decisions (--catch-up) gets them at once.
-  - There are no periodic heartbeats. A leader sends a heartbeat only when it
-    has a decided slot to announce.
+  - A leader's heartbeats also announce which slots are decided. The search
+    includes only the heartbeats that have such a slot to announce.
   - Reads, snapshots, membership changes and cluster startup are not explored.
 
 Examples:
   paxos-tui explore --acceptors 3 --proposers 2 --rounds 1
+                                check two proposers, with one ballot each
   paxos-tui explore --crash 1 --duplicate 1 --proposers 1 --rounds 2
+                                allow one crash and one duplicated message
   paxos-tui explore --quirk forgets-promise --crash 1 --out found.txt
-  paxos-tui scenario found.txt
+                                find a run that exposes this bug, and save it
+  paxos-tui scenario found.txt  replay the saved run
   paxos-tui explore --log --slots 2 --acceptors 3
+                                check a log with two slots and three replicas
   paxos-tui explore --log --quirk claims-above-its-ballot
+                                check a broken version of the replicated log
 
 Exit codes:
   0    every state was visited, and every property holds
@@ -368,7 +378,7 @@ export function addExploreCommand(program: Command, setExitCode: (code: number) 
     )
     .option(
       '--loss',
-      'count each message loss as a step. Rarely needed: without this option, a lost message just never arrives',
+      'add steps that drop a message. Rarely needed: the search already covers loss by leaving messages undelivered',
     )
     .option('--slots <n>', 'with --log: number of slots to fill (default: 1)', wholeNumberParser(1, slots))
     .option(

@@ -162,11 +162,12 @@ const notAReportText = (file: string): string =>
 export function readEarlierReport(file: string, empty: SeedsReportFile): ReadReportResult | null {
   if (!existsSync(file)) return null;
   const read = readReportFile(file);
-  if (!read.ok) return { ok: false, reason: `--report ${read.reason}; choose another file name` };
+  if (!read.ok)
+    return { ok: false, reason: `--report ${read.reason}. To start a new report, choose another file name` };
   const difference = continueProblem(read.report, empty);
   if (difference === null) return read;
   const reason = `--report ${file}: this file already holds a report ${difference}`;
-  return { ok: false, reason: `${reason}; choose another file name` };
+  return { ok: false, reason: `${reason}. This run cannot add to that report; choose another file name` };
 }
 
 /**
@@ -217,7 +218,8 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   const more = unseen.length > missing.length ? [`and ${unseen.length - missing.length} more`] : [];
   return [
     `${name}, seeds ${first} to ${last}: ${runs} finished, ${held}`,
-    `in total there were ${formatThousands(events)} events and ${formatThousands(decrees)} ${slotWord}`,
+    `in total there were ${formatThousands(events)} events and ${formatThousands(decrees)} ${slotWord}` +
+      (slotWord === 'decrees' ? ' (instances of Paxos)' : ''),
     repeatedSeedsText(seeds, repeated),
     `these runs tested ${sights.length - unseen.length} of ${sights.length} rare ` +
       `situations${unseen.length === 0 ? '' : '. These were not tested:'}`,

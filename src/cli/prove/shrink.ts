@@ -32,7 +32,7 @@ export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   if (outcome.type === 'not-by-hand') {
     printNotice(
       `seed ${seed} violates "${outcome.property}", but --shrink cannot shorten this run. ` +
-        'When the steps of the run were replayed as a scenario, the violation did not occur again',
+        'It must first turn the run into a scenario, and that scenario did not reproduce the violation',
     );
     return exitCodes.propertyViolated;
   }
@@ -64,7 +64,7 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   if (verdict.state === 'unknown') {
     process.stdout.write(
       `seed ${seed}: no violation was found, so --shrink has no failing run to shorten.\n` +
-        `But the check was incomplete, and may have missed a violation. Reason: ${verdict.unknown[0]}\n`,
+        `A violation may have been missed. The run could not be fully checked: ${verdict.unknown[0]}\n`,
     );
     return exitCodes.verdictUnknown;
   }
@@ -77,9 +77,8 @@ function printNothingToShrink(seed: number, { outcome, verdict, stuck }: SeedRes
   }
   const why = stuck === null ? '' : `\nwhy: ${printable(stuck)}`;
   process.stdout.write(
-    `seed ${seed}: this run was safe, but did not end as expected. ` +
-      '--shrink shortens only runs that violate safety\n' +
-      `${printable(outcome.text)}${why}\n`,
+    `seed ${seed}: this run was safe, and --shrink shortens only runs that violate safety.\n` +
+      `But the run did not end as expected: ${printable(outcome.text)}${why}\n`,
   );
   return exitCodes.notInTime;
 }
@@ -94,10 +93,10 @@ function shrinkNotes({ keptPart, isMinimal }: ShrunkSeed): readonly string[] {
   const notes: string[] = [];
   if (keptPart === 'decrees')
     notes.push(
-      '--shrink could not reproduce the violation with a single decree (instance of Paxos), so it used all decrees',
+      'the shortened run may span several decrees (instances of Paxos): one alone did not reproduce the violation',
     );
   if (keptPart === 'election')
-    notes.push('the scenario includes the leader election, because the violation depends on it');
+    notes.push('--shrink had to keep the leader election: without those steps, the violation did not occur');
   if (!isMinimal) notes.push('--shrink reached its limit of attempts, so a shorter scenario may exist');
   return notes;
 }

@@ -91,8 +91,8 @@ async function loadSimulatedPreset(
   }
   if (suggestedOverride === null) return loaded;
   printNotice(
-    `the clients in "${nameOrPath}" have nothing to send, so this run uses sample input. ` +
-      `To choose the input yourself, add an option such as --set ${shellQuoted([suggestedOverride])}`,
+    `the preset "${nameOrPath}" gives its clients nothing to send, so this run adds sample input with ` +
+      `--set ${shellQuoted([suggestedOverride])}. To change the input, give that option with your own values`,
   );
   return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
 }
@@ -138,7 +138,7 @@ function protocolProblem(
   if (small === true && !support.hasSmallPresets)
     return `--small (fewer replicas and slots) works only for a replicated log, but ${found}`;
   if (strokes === true && !support.hasRandomWalks)
-    return `--strokes works only for a replicated log or atomic broadcast, but ${found}`;
+    return `--strokes (testing with random steps) works only for a replicated log or atomic broadcast, but ${found}`;
   const misfit = bugs.find((bug) => !support.hasBug(bug));
   if (misfit === undefined) return null;
   const protocol = isBroadcastBug(misfit) ? 'broadcast' : isLogBug(misfit) ? 'log' : 'decrees';

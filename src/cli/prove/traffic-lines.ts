@@ -95,7 +95,7 @@ class TextTrafficFormatter implements TrafficFormatter {
     if (fate === 'lost' || fate === 'held') {
       return [this.#line(record, this.#route(message, node), `${this.#messageText(message)}, ${fate}`)];
     }
-    const note = fate === 'delayed' ? `, late by ${delayMs} ms` : ', the first of two copies';
+    const note = fate === 'delayed' ? `, late by ${delayMs} ms` : ', duplicated by the network';
     this.#notes.set(`${messageKeyText(message)} ${node}`, note);
     return [];
   }

@@ -38,11 +38,11 @@ For a recording, paxos-tui checks the properties of Paxos. It also replays the
 recorded steps, to see whether they give the same results.
 
 Checking the output of your own Paxos (--course):
-  Give the files that your learners wrote. They get the three checks of a
-  university course on atomic broadcast:
-  1. All learners wrote the same file.
-  2. The file contains only proposed values.
-  3. The file contains all proposed values.
+  Give the files that your learners wrote. As in a university course on atomic
+  broadcast, paxos-tui checks three rules:
+  1. All learners must write the same values in the same order.
+  2. A learner must write only values that were proposed.
+  3. Each learner must write every value that was proposed.
   paxos-tui also checks that each value is learned exactly as often as it was
   proposed, and that no file ends in the middle of a line.
 
@@ -55,8 +55,8 @@ Exit codes:
   1  a property is violated, or (with --course) the learners' files are wrong
   2  bad usage or input
   4  the verdict is unknown, because events are missing from the recording
-  5  replaying the recorded steps gave different results (applies only to
-     recordings made by this version of paxos-tui)
+  5  this version of paxos-tui made the recording, but a replay of the steps
+     does not match the recording
 `;
 
 const whyHelpText = `
@@ -79,8 +79,8 @@ Exit codes:
 
 const exportHelpText = `
 General options that also apply:
-  --log-level debug  with --as text: also draw acknowledgements, heartbeats and
-                     resent messages
+  --log-level debug  add acknowledgements, heartbeats and resent messages to a
+                     text diagram (--as text)
 
 Exporting a web page:
 With --as html, you get a web page that steps through the run. If the run was
@@ -125,8 +125,8 @@ export function addRecordingCommands(
     .option('--proposed <file...>', 'with --course: what the clients proposed, one file for each client')
     .option(
       '--acceptors <n>',
-      'with --course: how many acceptors were running (default: all). If the cluster has five acceptors and four ' +
-        'ran, write 4/5',
+      'with --course: how many acceptors were running, such as 4/5 for four out of five. A plain 2 means 2/3 ' +
+        '(default: all were running)',
       parseAcceptors,
     )
     .addHelpText('after', checkHelpText)
@@ -172,7 +172,10 @@ async function runCheck(
 ): Promise<number> {
   if (Object.keys(course).length === 0) {
     if (file === undefined)
-      return exitWithUsageError('nothing to check: give a recording, or use --course and --proposed');
+      return exitWithUsageError(
+        "nothing to check: give a recording file. To check your own Paxos, give the learners' files with --course " +
+          "and the clients' files with --proposed",
+      );
     const { checkRecording } = await import('./check.js');
     return checkRecording(file, { ...options, ...(junit === true ? { junit } : {}) });
   }

@@ -37,7 +37,8 @@ export async function attachToUrl(url: string, options: RunOptions, installation
   if (headless) {
     return followSession(session, options, { isTeardown: () => false, isCutShort: false });
   }
-  if (!session.mayControl) printNotice('this address is read-only: you can watch the cluster, but not change it');
+  if (!session.mayControl)
+    printNotice('you attached with a read-only URL: you can watch the cluster, but not change it');
   const { showSession } = await import('../dashboard/dashboard.js');
   return showSession(session, options, installation);
 }

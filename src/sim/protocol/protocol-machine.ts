@@ -72,11 +72,11 @@ export function createProtocolMachine(
         if (!Array.isArray(returned))
           return [
             brokenRule(
-              `${functionOf(input)} must return an array of effects, such as [{ send: "hello", to: 1 }] to send a ` +
-                'message to node 1',
+              `${functionOf(input)} must return an array of actions. For example, [{ send: "hello", to: 1 }] ` +
+                'sends a message to node 1',
             ),
           ];
-        failure = 'returned an invalid effect';
+        failure = 'returned an invalid action';
         return returned.map((effect: unknown) => toEffect(effect, self, nodes, timerNames));
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
@@ -86,7 +86,7 @@ export function createProtocolMachine(
   };
 }
 
-const functionOf = ({ type }: Input): string => (type === 'boot' ? 'start()' : `${type}()`);
+const functionOf = ({ type }: Input): string => `your ${type === 'boot' ? 'start' : type}() function`;
 
 /** Returns a `print` effect whose line the checker reports as a broken invariant. */
 export const brokenRule = (text: string): Effect => ({
@@ -110,8 +110,7 @@ const savedRecord = (data: unknown): PersistRecord => ({
 });
 
 const expectedEffect =
-  'Use { send, to } to send a message, { timer, afterMs } to set a timer, { save } to write to disk, { decide ' +
-  '} to decide a value, or { log } to print text';
+  'An action needs one of the keys "send", "timer", "save", "decide" or "log" (see "effects" in docs/library.md)';
 
 function toEffect(effect: unknown, self: NodeId, nodes: readonly number[], timerNames: string[]): Effect {
   const given = (typeof effect === 'object' && effect !== null ? effect : {}) as { readonly [name: string]: unknown };
@@ -119,13 +118,13 @@ function toEffect(effect: unknown, self: NodeId, nodes: readonly number[], timer
     const to = [given.to].flat();
     const unknown = to.find((node) => !nodes.includes(node as number));
     if (unknown !== undefined || to.length === 0)
-      throw new Error(`the receiver ("to") must be the id of an existing node, not ${String(unknown ?? given.to)}`);
+      throw new Error(`"to" must be the id of an existing node, not ${String(unknown ?? given.to)}`);
     return { type: 'send', to: to as NodeId[], message: { type: 'json', body: JSON.stringify(given.send) ?? 'null' } };
   }
   if ('timer' in given) {
     const [name, ms] = [String(given.timer), Number(given.afterMs)];
     if (!(ms >= 0))
-      throw new Error(`"afterMs" of the timer "${name}" must be 0 or more milliseconds, not ${String(given.afterMs)}`);
+      throw new Error(`the timer "${name}" needs a delay ("afterMs") of 0 ms or more, not ${String(given.afterMs)}`);
     if (!timerNames.includes(name)) timerNames.push(name);
     return { type: 'set-timer', timer: { type: 'lane-due', lane: timerNames.indexOf(name) }, minMs: ms, maxMs: ms };
   }

@@ -133,11 +133,12 @@ const scheduleRunners: { readonly [Name in PaxosProtocol]: RandomScheduleRunner 
 
 function judgeOutcome(outcome: ScheduleOutcome): ExpectationState {
   const { finishedWork, unfinishedWork, whenText } = outcome;
-  if (hasFailed(outcome)) return { state: 'failed', text: `${unfinishedWork}. The simulation gave up ${whenText}` };
-  if (unfinishedWork === null) return { state: 'held', text: `${finishedWork}. The work was complete ${whenText}` };
+  if (hasFailed(outcome))
+    return { state: 'failed', text: `${unfinishedWork}. The cluster had still not recovered ${whenText}` };
+  if (unfinishedWork === null) return { state: 'held', text: `${finishedWork}. The run ended ${whenText}` };
   const text =
-    'this run did not have to decide anything, because too few nodes were running or no client had a value ' +
-    'to propose';
+    'the cluster did not finish deciding. That is allowed when too few nodes are running, or when no client has a ' +
+    'value to propose';
   return { state: 'held', text };
 }
 
@@ -207,7 +208,7 @@ function walkVerdict({ finding, canRunFullChecker }: WalkOutcome, heard: Verdict
   const { record, text, slot } = finding;
   const { node = null, incarnation = 1, sequence = 0, atMs = 0 } = record ?? {};
   const where = slot === null ? text : `in slot ${slot}, ${text}`;
-  const at = { node, incarnation, sequence, atMs, text: 'the violation is detected in this step' };
+  const at = { node, incarnation, sequence, atMs, text: 'the checker first notices the violation' };
   const begin = { node: null, incarnation: 1, sequence: 0, atMs: 0, text: 'the run begins' };
   const violation: Violation = { property: 'agreement', text: where, evidence: [begin, at] };
   return { ...emptyVerdict, state: 'violated', violations: [violation], violationCount: 1 };

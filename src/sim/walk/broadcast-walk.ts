@@ -65,11 +65,11 @@ export function underreplicateConfigurations(broadcastWalk: BroadcastWalk): void
       walk.deliverAll({ isDelivered: isHeard });
     }
     const cutOff = far.length === 0 ? '' : `${processNamesOf(far)} ${far.length === 1 ? 'is' : 'are'} cut off. `;
-    const receivers = few.length === 0 ? 'nobody' : `only ${processNamesOf(few)}`;
-    const reached = isToFew ? `. If ${node.name} sends a new list of members, ${receivers} can receive the list` : '';
+    const except = few.length === 0 ? '' : `, except those sent to ${processNamesOf(few)}`;
+    const reached = isToFew ? `. The network drops its updates to the list of acceptors${except}` : '';
     const how = isWiped ? 'restarts with an empty disk' : wasDown ? 'starts' : 'restarts';
     const start = isStarted ? `${each.name} ${how}. Then ` : '';
-    walk.stepDescriptions.push(`${cutOff}${start}${node.name} looks for acceptors to add to the cluster${reached}`);
+    walk.stepDescriptions.push(`${cutOff}${start}${node.name} asks which acceptors are running${reached}`);
   }
 }
 
@@ -108,11 +108,11 @@ function runCampaignOf(
   }
   if (turns === 0) return null;
   const outcome = walk.isLeader(node)
-    ? ' and leads'
+    ? ', then becomes the leader'
     : walk.isCandidateOrLeader(node)
-      ? ' and tries to become leader'
+      ? ', then tries to become the leader'
       : '';
-  return `${node.name} looks for acceptors${outcome}`;
+  return `${node.name} asks which acceptors are running${outcome}`;
 }
 
 const continueLeading: BroadcastWalkStep = (broadcastWalk) => {
@@ -133,13 +133,13 @@ function continueLeadingAs(
     turns++;
     walk.deliverAll({ lostTypes });
   }
-  return turns === 0 ? null : `${node.name} continues its work${lostTypesText(lostTypes)}`;
+  return turns === 0 ? null : `${node.name} sends any heartbeats and retries that are due${lostTypesText(lostTypes)}`;
 }
 
 const lostTypesText = (types: readonly MessageType[]): string =>
   types.length === 0
     ? ''
-    : `; all ${formatList([...new Set(types.map((type) => `"${messageName(type)}"`))])} messages are lost`;
+    : `. Meanwhile, all ${formatList([...new Set(types.map((type) => `"${messageName(type)}"`))])} messages are lost`;
 
 const lostTypesDuringCampaign: readonly (readonly MessageType[])[] = [[], [], ['slot-prepare'], ['heartbeat']];
 const lostTypesWhileLeading: readonly (readonly MessageType[])[] = [
@@ -410,8 +410,8 @@ const addAcceptorsUnnoticed: RareSituation = (broadcastWalk) => {
   for (let turn = 0; turn < 6; turn++) if (walk.expireTimer(leader, 'acceptor-probe')) walk.deliverAll();
   cut(gone);
   walk.stepDescriptions.push(
-    `${processNamesOf([leader, ...late])} restart. For a while, ${leader.name} can reach only one acceptor, ` +
-      `${behind.name}. That acceptor still has the old list of acceptors`,
+    `${processNamesOf([leader, ...late])} restart. For a while, ${leader.name} can reach only the acceptor ` +
+      `${behind.name}, which does not know that the cluster has added ${processNamesOf(late)}`,
   );
   for (let turn = 0; turn < 8; turn++) {
     walk.expireTimer(walk.chanceOneIn(4) ? walk.pick(proposers) : leader, 'acceptor-probe');
@@ -439,8 +439,8 @@ const loseDiskOfLateAcceptor: RareSituation = (broadcastWalk) => {
   walk.cluster.restartProcess(late, true);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${leader.name} begins to add ${late.name} as an acceptor, but only ${heard.name} hears of this. Then ` +
-      `${late.name} loses its disk`,
+    `${leader.name} sends out a new list of acceptors that includes ${late.name}. Only ${heard.name} receives the ` +
+      `list. Then ${late.name} loses its disk`,
   );
 };
 
@@ -509,7 +509,7 @@ const deliverOldRunMessages: RareSituation = (broadcastWalk) => {
   hearPast(['slot-accept']);
   hearPast(['broadcast-accepted']);
   walk.stepDescriptions.push(
-    `${learner.name} receives some old messages that were sent before all nodes lost their disks`,
+    `${learner.name} receives delayed messages from before the disk loss. It must not mix them up with new ones`,
   );
   runCampaignOf(broadcastWalk, leader, {}, true);
   if (walk.expireTimer(learner, 'learn')) walk.deliverAll();

@@ -104,8 +104,8 @@ function bootstrapSecondLog(logWalk: LogWalk): boolean {
   for (let turn = 0; turn < 3; turn++) walk.expireTimer(behind, 'election-timeout', true);
   for (let turn = 0; turn < 2 * replicas.length; turn++) if (walk.expireTimer(behind, 'catch-up')) walk.deliverAll();
   walk.stepDescriptions.push(
-    `${behind.name} asks for the decisions that it missed, but can reach only ${processNamesOf(strangers)}. ` +
-      `The decisions there belong to the old log, so ${behind.name} must not copy them`,
+    `${behind.name} asks ${processNamesOf(strangers)} for missed decisions. Any decisions in a reply date from ` +
+      `before the members lost their disks, so ${behind.name} must not copy them into the new log`,
   );
   return true;
 }
@@ -149,8 +149,8 @@ function delayHeartbeatReplies(logWalk: LogWalk): boolean {
   for (const inFlight of late) if (inFlight.to === node) walk.deliverMessage(inFlight);
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${next.name} becomes the leader. The old leader ${node.name} receives a read request from ${reader.name}, ` +
-      `and then delayed replies to an old heartbeat. The data of ${node.name} may be outdated, so it must not ` +
+    `${next.name} replaces ${node.name} as leader. Client ${reader.name} sends a read to ${node.name}. Then old ` +
+      `heartbeat replies reach ${node.name}. They do not prove that ${node.name} still leads, so it must not ` +
       'answer the read',
   );
   return true;
@@ -218,8 +218,8 @@ function removeAndAddMember(logWalk: LogWalk): boolean {
   const seating = tell(walk.pick(clients), `members add ${leaver.node}:${leaver.disk.id} quorums ${phase1}+${phase1}`);
   hear(seating.filter(({ from }) => !others.slice(phase1 - 2).includes(from)));
   walk.stepDescriptions.push(
-    `${reader.name} asks ${node.name} to read a value. While this request waits, ${leaver.name} is removed ` +
-      'from the cluster and added again',
+    `${reader.name} sends a read to ${node.name}, which waits for a quorum to confirm that it still leads. ` +
+      `Meanwhile the quorums change: ${leaver.name} is removed from the cluster and added again`,
   );
   return true;
 }
@@ -294,8 +294,8 @@ function delayCatchUpReply(logWalk: LogWalk): boolean {
   walk.setConnectivity((from, to) => [node, friend].includes(from) !== [node, friend].includes(to));
   walk.deliverAll();
   walk.stepDescriptions.push(
-    `${node.name} restarts and asks for promises. Before the promises arrive, ${next.name} becomes the leader ` +
-      `and tells ${node.name} about new decisions`,
+    `${node.name} restarts and asks for promises, but the promises are delayed. Meanwhile ${next.name} becomes ` +
+      `the leader and sends new decisions to ${node.name}. Then the promises arrive`,
   );
   for (const told of [catchUp(logWalk, node), sendHeartbeat(logWalk, node)])
     if (told !== null) walk.stepDescriptions.push(told);

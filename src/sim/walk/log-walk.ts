@@ -121,7 +121,7 @@ export const catchUp: LogWalkStep = ({ walk }, node) => {
   const isFar = walk.chanceOneIn(2);
   const isOfPast = ({ message }: InFlightMessage): boolean => catchUpTypes.includes(message.type);
   walk.deliverAll({ isDelivered: isOfPast, ignoresConnectivity: (inFlight) => isFar && isOfPast(inFlight) });
-  const note = isFar ? '. The requests and replies get through, even if a link is cut' : '';
+  const note = isFar ? '. As an exception, the test delivers these messages even over cut links' : '';
   return `${node.name} asks for any decisions that it missed${note}`;
 };
 
@@ -238,7 +238,7 @@ function decideOnStoppingReplicas(
   const detail = isTold
     ? `but cannot reach ${names} for a while. Later, ${names} ${gone.length > 1 ? 'ask' : 'asks'} ` +
       'for the missed decisions'
-    : 'but its heartbeats are lost. They would have announced the decisions to the other replicas';
+    : 'but its heartbeats are lost. So the other replicas are not told which commands were decided';
   walk.stepDescriptions.push(`${leader.name} leads and proposes more commands, ${detail}`);
 }
 
@@ -271,7 +271,9 @@ export function prepareNodeLoss(logWalk: LogWalk, gone: readonly ManualProcess[]
       walk.chanceOneIn(3) ? sendHeartbeat(logWalk, leader) : null,
     ];
     const actions = told.filter((words) => words !== null).join('. Then ');
-    walk.stepDescriptions.push(`a partition separates ${processNamesOf(side)} from the others. Then ${actions}`);
+    const rest = replicas.filter((node) => !side.includes(node));
+    const others = rest.length === 0 ? 'the other nodes' : processNamesOf(rest);
+    walk.stepDescriptions.push(`a partition separates ${processNamesOf(side)} from ${others}. Then ${actions}`);
   }
 }
 
@@ -285,7 +287,7 @@ const endSession: LogWalkStep = ({ walk, clients, clientsWithoutSession }, node)
   const client = walk.pick(others);
   if (clientsWithoutSession.delete(client)) {
     walk.cluster.restartProcess(client);
-    return `${client.name} restarts, and now counts as a new client`;
+    return `${client.name} restarts with a new session, so the replicas treat it as a new client`;
   }
   clientsWithoutSession.add(client);
   walk.cluster.handleInput(client, { type: 'propose', decree: firstDecree, value: 'end-session', proposer: node.node });

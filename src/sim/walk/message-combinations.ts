@@ -132,10 +132,10 @@ function combinationNameOf(code: number): string {
 }
 
 const ballotOrderDescriptions: { readonly [text: string]: string } = {
-  [ballotOrders.none]: ', with no ballots to compare',
-  [ballotOrders.older]: ' with a ballot lower than its own',
-  [ballotOrders.same]: ' with a ballot equal to its own',
-  [ballotOrders.newer]: ' with a ballot higher than its own',
+  [ballotOrders.none]: ', when either the message or the receiver had no ballot',
+  [ballotOrders.older]: " with a ballot below the receiver's current ballot",
+  [ballotOrders.same]: " with the receiver's current ballot",
+  [ballotOrders.newer]: " with a ballot above the receiver's current ballot",
 };
 
 /**

@@ -112,8 +112,8 @@ export class QuickChecker {
     if (input.type === 'boot') {
       const applied = appliedBelowAtBoot(input.recovered, effects);
       const text =
-        `a replica reported that it had executed slot ${applied}, but then lost the slot in a restart. Trusting ` +
-        'the report, other replicas may have deleted their copies';
+        `a replica told the others that it had executed slot ${applied}, then forgot that slot in a restart. The ` +
+        'others may already have deleted the slot, so its decision could be lost';
       if (applied < claimed) return { text, slot: null };
     }
     for (const effect of effects) {
@@ -141,7 +141,7 @@ export class QuickChecker {
             this.#histories,
             (effect.decree + 1) as Slot,
             effect.history,
-            'replicas have executed different sequences of commands',
+            'replicas disagree about which commands were executed before this slot',
           )
         );
       case 'snapshot':
@@ -263,8 +263,8 @@ export class QuickChecker {
       if (chosen && chosen.value !== value) {
         return {
           text:
-            `the leader of ballot ${this.#ballotText(ballot)} announces that its own value was chosen. ` +
-            'In fact, a different value was chosen',
+            `the leader of ballot ${this.#ballotText(ballot)} proposed one value, but another value was chosen. ` +
+            'The leader still announces the slot as decided, so its followers may learn the wrong value',
           slot,
         };
       }
@@ -328,7 +328,7 @@ export class QuickChecker {
       const known = this.#configurations.get(number) ?? disks;
       if (known !== disks)
         return {
-          text: `two nodes have different lists of members for configuration ${number}`,
+          text: `two nodes disagree about who is in version ${number} of the cluster's member list`,
           slot: null,
         };
       this.#configurations.set(number, disks);

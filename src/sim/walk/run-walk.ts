@@ -259,10 +259,7 @@ function runBroadcastWalk(options: WalkRunOptions, random: Random): WalkOutcome 
     findProblem: () => {
       const node = seating.findRunningNonMember();
       if (node === null) return null;
-      return (
-        `${labelOf(preset.configuration, node)} is running, but cannot vote: the cluster has not added it to the ` +
-        'list of acceptors'
-      );
+      return `${labelOf(preset.configuration, node)} is running, but no leader has made it a voting acceptor`;
     },
     lostProcesses: processesOfNodes(manualProcesses, gone),
     isCheckable: isFirstRun && duplicateNodes.length === 0,

@@ -81,14 +81,16 @@ export function describeLogBounds({ replicas, leaders, slots, rounds, catchUps, 
   const limits = [
     formatQuantity(slots, 'slot'),
     ...(crashes === 0 ? [] : [crashes === 1 ? '1 crash' : `${crashes} crashes`]),
-    ...(catchUps === 0 ? [] : [`${formatQuantity(catchUps, 'request')} for missed decisions`]),
   ];
+  const times = catchUps === 1 ? 'once' : `${catchUps} times`;
   return [
     `${formatQuantity(replicas, 'replica')}, of which ${leaders} may become leader`,
     `Each run is limited to ${formatList(limits)}`,
     ...(crashes === 0 ? ['No replica crashes'] : []),
-    ...(catchUps === 0 ? ['No replica asks for missed decisions'] : []),
-    `No ballot has a round number above ${rounds}`,
+    catchUps === 0
+      ? 'Replicas may not fetch decisions that they missed'
+      : `Replicas may fetch missed decisions at most ${times} per run`,
+    `Ballots go up to round ${rounds}`,
     'A message may be lost, or arrive any number of times',
   ].join('. ');
 }

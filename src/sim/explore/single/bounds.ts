@@ -67,13 +67,13 @@ export function describeSingleDecreeBounds(bounds: SingleDecreeBounds): string {
   const times = timers === 1 ? 'once' : `${timers} times`;
   return [
     formatList([some(proposers, 'proposer'), some(acceptors, 'acceptor'), some(learners, 'learner')]),
-    `No ballot has a round number above ${rounds}`,
+    `Ballots go up to round ${rounds}`,
     crashes === 0 ? 'No node crashes' : `Each run has at most ${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`,
     timers === 0 ? 'No message is resent' : `Each resend timer fires at most ${times}`,
     duplicates === 'any'
       ? 'The network may duplicate any number of messages'
       : `The network duplicates ${duplicates === 0 ? '' : 'at most '}${some(duplicates, 'message')}`,
-    `Any message may be lost${loss ? ', and the search counts each loss as a step' : ''}`,
+    `Any message may be lost${loss ? ', and the search also tries steps that drop a message' : ''}`,
   ].join('. ');
 }
 

@@ -129,7 +129,9 @@ export function createExpansion(options: ExpansionOptions) {
   };
   return (states: Int32Array, at: number, visit: VisitSuccessor): void => {
     if (envelopes.items.length > envelopesMax)
-      throw new RangeError(`the search cannot handle more than ${envelopesMax} different messages`);
+      throw new RangeError(
+        `the search has room for only ${envelopesMax} different messages; try fewer nodes or rounds`,
+      );
     draft.setCurrentState(states, at, visit);
     seats.forEach(expandSeat);
     expandMiddle();

@@ -73,7 +73,8 @@ export function findingsOfRestart(
     ];
   }
   if (last === undefined || !isLowerBallot(disk.accepted, last.ballot)) return [];
-  return [{ property, text: `restarted and forgot that it had accepted ${proposalText(last, ballotText)}` }];
+  const rule = 'An acceptor must remember its votes as well as its promises';
+  return [{ property, text: `restarted and forgot that it had accepted ${proposalText(last, ballotText)}. ${rule}` }];
 }
 
 /** The highest ballots that a disk holds as promised and as accepted. */
@@ -143,7 +144,7 @@ function historyAfterSend(
     const [report, held] = [message.accepted, last].map((each) =>
       each === null ? 'nothing' : proposalText(each, ballotText),
     );
-    const risk = 'So a proposer could overwrite a chosen value';
+    const risk = 'So a proposer cannot tell which value is safe, and could overwrite a chosen value';
     const text = `falsely claims in its promise that it accepted ${report}. In fact, it last accepted ${held}. ${risk}`;
     findings.push({ property: 'safe-at', text });
   }
@@ -278,7 +279,7 @@ function checkSafeAt({ configuration, ballotText }: PropertyContext, nodes: read
       const promised = acceptors.filter((acceptor) => hasPromised(acceptor, proposal.ballot)).length;
       if (promised >= phase1 && lower.every(isSafe)) continue;
       const what = proposalText(proposal, ballotText);
-      const risk = 'a different value may have been chosen in a lower ballot, or still could be';
+      const risk = 'a lower ballot may have chosen a different value, or may choose one later';
       const text = `${labelOf(configuration, node)} proposes ${what}. That is unsafe, because ${risk}`;
       return { property: 'safe-at', text };
     }

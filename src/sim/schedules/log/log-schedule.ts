@@ -196,7 +196,7 @@ function awaitRecovery(
 }
 
 const describeLeaderlessNode = (leaderless: NodeId | undefined): string | null =>
-  leaderless === undefined ? null : `node ${leaderless} does not follow the newest leader`;
+  leaderless === undefined ? null : `node ${leaderless} does not know who the latest leader is`;
 
 function hasConverged(progress: LogProgress, clients: readonly NodeId[], replicas: readonly NodeId[]): boolean {
   for (const client of clients) if (progress.unansweredOperationCount(client) > 0) return false;
