@@ -72,7 +72,8 @@ export function createExpectation(): ExpectationFold {
 }
 
 /** The explanation of a failed expectation when nothing is known to block the cluster. */
-export const noReasonFoundText = 'paxos-tui found no other cause. If the run timed out, try a longer time limit';
+export const noReasonFoundText =
+  'paxos-tui found nothing that blocks the cluster. If the run timed out, try a longer time limit';
 
 /**
  * Explains why the cluster did not finish its work. Returns null if the cluster did finish, or if there is nothing to
@@ -99,7 +100,7 @@ export function undecidedReason(
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
   // A success is final. So is a failure that has nothing to do with the deadline.
   if (last.state === 'held' || inTime.state === 'failed') return last;
-  return { state: 'unknown', text: `the recording ends too early. At its end, ${inTime.text}` };
+  return { state: 'unknown', text: `the recording ends too early. Last recorded state: ${inTime.text}` };
 }
 
 /**
@@ -138,9 +139,9 @@ function undecidedExpectationState(
   if (elapsedMs < withinMs)
     return {
       state: 'open',
-      text: `nothing is decided so far; the preset expects it to stay that way for ${secondsText(withinMs)}`,
+      text: `nothing is decided yet, but this preset needs a full ${secondsText(withinMs)} without a decision`,
     };
-  return { state: 'held', text: `nothing was decided for ${secondsText(withinMs)}, as expected` };
+  return { state: 'held', text: `nothing was decided for ${secondsText(withinMs)}` };
 }
 
 const hasLiveLearner = (view: ClusterView): boolean =>
@@ -169,7 +170,7 @@ export function learnedExpectationState(view: ClusterView, elapsedMs: number, wi
 function unproposedValueText({ learnedValues }: ClusterView): string | null {
   const count = learnedValues?.unproposedValues.count ?? 0;
   if (count === 0) return null;
-  return `as far as the checker knows, no client submitted ${count} of the learned values`;
+  return `the learners have ${formatQuantity(count, 'value')} that no client is known to have submitted`;
 }
 
 function allLearnedText(view: ClusterView): string {
@@ -179,7 +180,7 @@ function allLearnedText(view: ClusterView): string {
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;
   if (orderedLineCount === submittedCount) return `${labels} learned all ${learned}`;
-  const excuse = 'That is enough, because the clients of the other values exited before getting an answer';
+  const excuse = 'The missing values need not be learned, because their clients exited before getting an answer';
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 

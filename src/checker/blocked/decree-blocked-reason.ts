@@ -81,7 +81,7 @@ export class DecreeBlockedReason {
     const obstacle = this.#obstacle(view, held);
     return obstacle === null
       ? null
-      : `${view.chosenProposal.value} is chosen, but no running node has learned that; ${obstacle}`;
+      : `no running node has learned the chosen value ${view.chosenProposal.value} yet, and ${obstacle}`;
   }
 
   waitingText(view: ClusterView): string | null {
@@ -208,7 +208,7 @@ function noValueSentence(view: ClusterView): string | null {
   if (clients.every((node) => unavailableReason(node, false) !== null)) {
     return clients.length === 0
       ? 'there is no client to submit a value'
-      : `${obstacleWords.noValue}: ${unavailableNodesText(clients, false)}`;
+      : `${obstacleWords.noValue}, because every client is unavailable (${unavailableNodesText(clients, false)})`;
   }
   const plans = view.preset?.clients ?? [];
   const hasValue = (node: NodeView): boolean =>
@@ -221,9 +221,9 @@ function undeliveredDecisionSentence(view: ClusterView, value: string): string |
   const waiting = undecidedNodes(view);
   const unreached = waiting.filter((node) => node.processState === 'paused' || (isLive(node) && node.lossRatio >= 1));
   if (view.lossRatio >= 1 && waiting.some(isLive))
-    return `${value} is chosen, but some nodes cannot learn it: all messages are lost (loss 100 %)`;
+    return `some nodes cannot learn the chosen value ${value}, because all messages are lost (loss 100 %)`;
   if (unreached.length > 0)
-    return `${value} is chosen, but some nodes cannot learn it: ${unavailableNodesText(unreached, false)}`;
+    return `some nodes cannot learn the chosen value ${value}, because ${unavailableNodesText(unreached, false)}`;
   const { faultSettings } = view;
   const learners = noLearnerSentence(view);
   const hasLearned = nodesWithRole(view, 'learner').some(({ decidedProposal }) => decidedProposal !== null);
@@ -237,7 +237,7 @@ function undeliveredDecisionSentence(view: ClusterView, value: string): string |
   );
   if (parted.length === 0) return null;
   const labels = formatList(parted.map(({ label }) => label));
-  return `${value} is chosen, but ${labels} cannot hear from any node that has learned it`;
+  return `${labels} cannot hear from any node that has learned the chosen value ${value}`;
 }
 
 const isLive = (node: NodeView): boolean => node.processState === 'up' || node.processState === 'starting';

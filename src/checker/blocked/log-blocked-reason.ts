@@ -243,14 +243,14 @@ export class LogBlockedReason {
     if (waits === undefined || others.length === 0) return 'no replica knows yet which replicas belong to the cluster';
     const label = (node: NodeId): string => labelInView(view, node);
     const awaited = formatList(others.map(label));
-    const sentence = `the cluster has not started: ${label(waits)} waits to hear from ${awaited}`;
+    const sentence = `the cluster cannot start until ${label(waits)} hears from ${awaited}`;
     const isThere = (node: NodeId): boolean => nodes.get(node)?.processState === 'up';
     const apart = others.filter(
       (node) =>
         isThere(node) && isThere(waits) && faultSettings !== null && !canReachEachOther(faultSettings, waits, node),
     );
     if (apart.length === 0 || faultSettings === null) return sentence;
-    return `${sentence}, and ${partitionCause(faultSettings)} ${label(waits)} from ${formatList(apart.map(label))}`;
+    return `${sentence}, but ${partitionCause(faultSettings)} ${label(waits)} from ${formatList(apart.map(label))}`;
   }
 
   /** Returns a sentence if the current configuration, or a later one, has too few available members for a quorum. */
@@ -313,8 +313,8 @@ export class LogBlockedReason {
       });
       const slot = Math.max(next, from);
       return (
-        `slot ${slot} needs ${needed} of ${members.length} members, but no member can reach that many because of ` +
-        `${barrierText(faultSettings)}: ${each.join('; ')}`
+        `because of ${barrierText(faultSettings)}, no member can gather a quorum for slot ${slot} ` +
+        `(${needed} of ${members.length} members, counting itself): ${each.join('; ')}`
       );
     }
     const leader = this.leader;
@@ -417,7 +417,7 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);
   if (whole.length === silent.length) return '';
-  if (whole.length < missing) return '. Too many disks are lost, so this log cannot continue: start a new cluster';
+  if (whole.length < missing) return '. Too many disks are lost to ever form a quorum again. Start a new cluster';
   const who = whole.length === missing ? formatList(whole) : `${missing} of ${formatList(whole)}`;
   return `. To continue, bring back ${who}`;
 }

@@ -93,12 +93,10 @@ export class ConfigurationChecker {
     if (left.length === 0 && isLater) return;
     const label = this.violations.label(acceptor.node);
     const why =
-      left.length === 0
-        ? 'but a new configuration must have a higher number than the old one'
-        : `which leaves out ${this.#names(left)}`;
+      left.length === 0 ? 'The number must go up with each change' : `The new list leaves out ${this.#names(left)}`;
     const text =
-      `${label} replaces configuration ${before.configuration.number} (its list of acceptors) ` +
-      `with configuration ${configuration.number}, ${why}`;
+      `${label} changes its list of acceptors from configuration ${before.configuration.number} ` +
+      `to configuration ${configuration.number}. ${why}`;
     const first = configurationEvidence(this.violations, before.origin, `${label} had stored`, before.configuration);
     this.violations.addViolation(
       'membership',
@@ -120,10 +118,10 @@ export class ConfigurationChecker {
   ): void {
     const told = evidence(
       origin,
-      `${this.violations.label(node)} has started to use the acceptors listed in configuration ${configuration.number}`,
+      `${this.violations.label(node)} started to use this list of acceptors (configuration ${configuration.number})`,
     );
     const charge = (flaw: string, number = configuration.number): void => {
-      const what = `configuration ${number} (a list of acceptors) is invalid: ${flaw}`;
+      const what = `the list of acceptors (configuration ${number}) is invalid. ${flaw}`;
       this.violations.addViolation(
         'membership',
         what,
@@ -153,32 +151,31 @@ export class ConfigurationChecker {
     if (other === undefined) return;
     const left = membersDroppedLater(other, configuration);
     if (other.number === configuration.number) {
-      charge(`two versions of this list are in use, and only one includes ${this.#names(left)}`);
+      charge(`Two different lists are in use under this number, and only one includes ${this.#names(left)}`);
       return;
     }
     const newer = Math.max(other.number, configuration.number);
     const older = Math.min(other.number, configuration.number);
-    const removal = `it removes ${this.#names(left)} from configuration ${older}`;
-    charge(`${removal}. A new configuration must keep every earlier acceptor, with the same disk`, newer);
+    const removal = `It drops or replaces ${this.#names(left)}, listed in configuration ${older}`;
+    charge(`${removal}. In an atomic broadcast, acceptors may only be added`, newer);
   }
 
   #flawOf(configuration: MemberConfiguration): string | null {
     const { from, members, quorums } = configuration;
     const strangers = members.filter(({ node }) => groupOf(node) !== 'acceptors');
-    if (strangers.length > 0)
-      return `${this.#names(strangers)} ${strangers.length === 1 ? 'is not an acceptor' : 'are not acceptors'}`;
+    if (strangers.length > 0) return `It includes ${this.#names(strangers)}, but only acceptors may be listed`;
     if (new Set(members.map(({ node }) => node)).size < members.length)
-      return 'one acceptor appears twice, so its vote could count twice in a quorum';
+      return 'One acceptor appears twice, so its vote could count twice in a quorum';
     if (members.length > this.#acceptorsMax)
-      return `it has ${members.length} acceptors, but the setting acceptors-max is only ${this.#acceptorsMax}`;
+      return `It has ${members.length} acceptors, but the setting acceptors-max is only ${this.#acceptorsMax}`;
     const least = Math.floor(this.#acceptorsMax / 2) + 1;
     if (quorums.phase1 < least || quorums.phase2 < least) {
-      const sizes = `its quorums are too small (${quorumAnswersText(quorums)})`;
-      const rule = `The cluster may have up to ${this.#acceptorsMax} acceptors. Each quorum needs at least ${least}`;
-      return `${sizes}. ${rule}, so that any two quorums overlap`;
+      const sizes = `It allows a decision with only ${quorumAnswersText(quorums)}`;
+      const rule = `The cluster can grow to ${this.#acceptorsMax} acceptors`;
+      return `${sizes}. ${rule}, so each quorum needs at least ${least} to overlap with every other`;
     }
     if (from !== 0)
-      return `it does not cover the slots below ${from}. In an atomic broadcast, a configuration must cover all slots`;
+      return `Its acceptors vote only from slot ${from} on. In an atomic broadcast, they must vote in every slot`;
     return null;
   }
 
@@ -191,9 +188,9 @@ export class ConfigurationChecker {
     });
     if (members.length - missing.length >= quorums.phase1) return;
     const names = this.#names(missing);
-    const who = `${names} had not saved configuration ${number} to disk`;
-    const rule = 'A quorum must first save this list of acceptors to disk';
-    const text = `configuration ${number} took effect too early. ${rule}, but ${names} had not done so`;
+    const who = `${names} had not saved the list of acceptors (configuration ${number}) to disk`;
+    const rule = `A quorum of them must first save the list to disk, but ${names} had not`;
+    const text = `a new list of acceptors (configuration ${number}) was used too early. ${rule}`;
     this.violations.addMissingEvent(
       'membership',
       text,

@@ -95,7 +95,7 @@ export class SubmittedValues {
       const text = `${found}, which no client submitted`;
       const first = evidence(
         origin,
-        `the value carries a request id (client session ${session}, request ${sequence}) that no client has used`,
+        `no client sent a request with this value's id (session ${session}, request ${sequence})`,
       );
       this.violations.addMissingEvent('validity', text, first, told);
       return;

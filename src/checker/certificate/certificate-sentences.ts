@@ -89,16 +89,17 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   const { decree, proposal, quorum, votes, acceptors } = certificate;
   const { ballot } = proposal;
   const value = certificateNames.value(certificate.proposal.value);
-  const place = `${decreeOrSlotWord(certificate)} ${decree}`;
+  const gloss = certificate.commands === undefined ? ' (one instance of Paxos)' : '';
+  const place = `${decreeOrSlotWord(certificate)} ${decree}${gloss}`;
   const last = votes[quorum.phase2 - 1];
   if (last === undefined) {
     const some =
       votes.length === 0
-        ? 'the recording shows no acceptor that stored a vote for this value'
+        ? 'the recording shows no stored vote for this value'
         : `only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted this value`;
-    const where = `in ballot ${certificateNames.ballotText(ballot)}`;
+    const where = `in ${place}, in ballot ${certificateNames.ballotText(ballot)}`;
     const needed = `A quorum needs ${formatQuantity(quorum.phase2, 'vote')}`;
-    return `A node treated ${value} as decided in ${place}, but ${some} ${where}. ${needed}.`;
+    return `A node treated ${value} as decided ${where}. ${needed} in that ballot, but ${some}.`;
   }
   // `isRecovered` means that we first saw the vote on the acceptor's disk, at a restart. The vote itself is older than
   // `atMs`, so we say "before".
@@ -120,7 +121,7 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
     const late = index >= quorum.phase2 ? ', after the quorum was complete' : '';
     if (vote.isRecovered === true) {
       const who = certificateNames.nodeLabel(vote.acceptor);
-      const proof = `The recording shows only that ${who} found this vote on its disk after a restart`;
+      const proof = `The exact time was not recorded: ${who} found this vote on its disk after a restart`;
       return `${who} accepted ${chosen} at some time before ${secondsText(vote.atMs)}. ${proof}.`;
     }
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${secondsText(vote.atMs)}${late}`;
@@ -138,8 +139,8 @@ function earlierPromiseText(
 ): string {
   if (heardBy !== null)
     return (
-      `${certificateNames.nodeLabel(heardBy)} received this vote, ` +
-      `but the recording does not show what ${certificateNames.nodeLabel(acceptor)} had promised before voting`
+      `This vote is known only because ${certificateNames.nodeLabel(heardBy)} received it. ` +
+      `The recording does not show what ${certificateNames.nodeLabel(acceptor)} had promised`
     );
   const who = certificateNames.nodeLabel(acceptor);
   if (promised === null) return `${who} had made no promise before, and so was free to accept`;
@@ -158,7 +159,7 @@ function adoptionSentences(certificate: Certificate, certificateNames: Certifica
   const links = chain.map((link, index) => proposalSentence(link, value, index > 0, certificate, certificateNames));
   if (commands === undefined) return [...links, submissionSentence(value, submission, request, certificateNames)];
   if (commands.length === 0)
-    return [...links, 'No client asked for this value: the leader used it to fill a gap in the log.'];
+    return [...links, 'This value is a no-op. The leader proposed it only to fill a gap in the log.'];
   return [...links, ...commands.map((command) => callSentence(command, certificateNames))];
 }
 
@@ -247,9 +248,9 @@ function proposalSentence(
     return `${opening} ${who} because ${source}. The recording does not show which acceptor.`;
   }
   const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
-  const because = `because ${reports(forced)}`;
-  const over = lower.length === 0 ? '' : `. ${reports(lower)}, but only the vote with the highest ballot counts`;
-  return `${opening} ${who} ${because}${over}. The promises came from ${heard}.`;
+  const received = `${proposer} received promises from ${heard}. In these, ${reports([...forced, ...lower])}`;
+  const rule = lower.length === 0 ? '' : '. The vote with the highest ballot wins';
+  return `${opening} ${received}${rule}. So ${who}.`;
 }
 
 /**

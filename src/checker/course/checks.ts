@@ -345,7 +345,7 @@ function checkAllLearned({ learned, proposed, fileNames, tooFewAcceptorsText }: 
   const isNothing = learned.every(({ file }) => file.values.length === 0);
   const bad =
     tooFewAcceptorsText !== null && isNothing
-      ? `nothing was learned. That is not a bug: with only ${tooFewAcceptorsText}, there is no quorum`
+      ? `this failure is expected. With only ${tooFewAcceptorsText}, there is no quorum, so nothing was learned`
       : `${formatList(each)} ${of}`;
   // Without a quorum, every value is expected to be missing, so we do not list them.
   const kept = tooFewAcceptorsText !== null && isNothing ? [] : findings.firstFindings;
@@ -358,7 +358,11 @@ function checkAllLearned({ learned, proposed, fileNames, tooFewAcceptorsText }: 
 
 function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAcceptorsText }: CheckedFiles): CourseCheck {
   if (tooFewAcceptorsText !== null)
-    return createSkippedCheck('as-often', null, `no value can be learned with only ${tooFewAcceptorsText}`);
+    return createSkippedCheck(
+      'as-often',
+      null,
+      `counting how often each value was learned needs a quorum, and this run had only ${tooFewAcceptorsText}`,
+    );
   const findings = new Findings();
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
@@ -367,7 +371,7 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   // not list those values here, because `checkOnlyProposed` and `checkAllLearned` already list them.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const rule = 'each value must be learned as often as it was proposed';
-  const others = `${rule}, but some values are extra or missing (see check 2 and check 3)`;
+  const others = 'some values were learned but never proposed, or proposed but never learned';
   const bad = `${rule}, but the count is wrong in ${formatQuantity(findings.count, 'case')}`;
   const found = createCheck('as-often', null, findings, good, findings.count === 0 ? others : bad);
   return hasOthers && findings.count === 0 ? { ...found, state: 'Failed', text: others } : found;
@@ -381,7 +385,7 @@ function checkWholeLines({ learned, fileNames }: CheckedFiles): CourseCheck {
   for (const { file } of learned) {
     if (!file.isTorn) continue;
     const [line, value = ''] = [file.values.length, file.values.at(-1)];
-    const text = `${file.name}, line ${line}: ${quoteBytes(value)} has no line break, so it may be incomplete`;
+    const text = `${file.name}, line ${line}: the last line ${quoteBytes(value)} may be cut off (no line break)`;
     findings.add(() => ({ file: file.name, line, value, text }));
   }
   const good = `every line of ${fileNames} is complete (it ends with a line break)`;

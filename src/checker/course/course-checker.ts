@@ -157,8 +157,8 @@ export class CourseRunChecker {
       this.#isFirstReport('quorum', learner)
     ) {
       const few = `only ${formatQuantity(this.#acceptors.size, 'acceptor')} ran (a quorum needs ${this.#quorum})`;
-      const needs = `A quorum needs ${formatQuantity(this.#quorum, 'acceptor')}`;
-      const never = `${needs}, but fewer were running from the moment the value was submitted`;
+      const needs = formatQuantity(this.#quorum, 'acceptor');
+      const never = `After the value was submitted, the cluster never had ${needs} running at once`;
       const sentence = `${label} learned ${quoteBytes(text)} without a quorum. ${never}`;
       this.violations.addViolation('needs-quorum', sentence, evidence(this.#noQuorumSince, few), submitted, printed);
     }

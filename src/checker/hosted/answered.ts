@@ -85,7 +85,7 @@ export class HostedAnswerTracker {
   #problemOfShare(availability = 0): string | null {
     if (this.#outcomeCounts.fulfilled >= availability * this.#requestCount) return null;
     const wished = availability === 1 ? 'all requests' : `${Number((100 * availability).toFixed(3))} % of the requests`;
-    return `too many requests failed: --availability requires ${wished} to succeed, even during faults`;
+    return `--availability requires ${wished} to succeed, even during faults`;
   }
 
   /**

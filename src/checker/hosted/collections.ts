@@ -49,7 +49,9 @@ abstract class FinalReadChecker implements WorkloadChecker {
   finish(): void {
     if (!this.#hasFinalRead) {
       if (this.#hasAcknowledged)
-        this.violations.addUnknownReason('the run was stopped before any node had returned its final data');
+        this.violations.addUnknownReason(
+          'the run was stopped before clients could read back what each node had stored',
+        );
       return;
     }
     const label = (node: NodeId): string => this.violations.label(node);
@@ -60,7 +62,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
       }
       const last = evidence(
         read.completion?.origin ?? read.callOrigin,
-        `a client tried to read the data of ${label(read.node)} at the end of the run`,
+        `at the end of the run, a client's read of ${label(read.node)} did not return the expected data`,
         {
           nodes: [read.node],
         },
@@ -95,8 +97,8 @@ abstract class FinalReadChecker implements WorkloadChecker {
         {
           read,
           text:
-            `the checker cannot tell whether ${this.violations.label(node)} kept its data, because its final read ` +
-            `failed${why}`,
+            `the checker cannot tell whether ${this.violations.label(node)} kept its data. ` +
+            `A client's attempt to read it at the end of the run failed${why}`,
           acknowledgedOperation: null,
         },
       ];
@@ -239,9 +241,9 @@ export class CounterChecker extends FinalReadChecker {
     const wrong = [...this.finalReads.values()].flatMap((read) => {
       const value = counterValueOf(read);
       if (value === null || sums.has(value)) return [];
-      const open = this.#open.size === 0 ? '' : '. The unconfirmed additions cannot explain the difference';
+      const open = this.#open.size === 0 ? '' : '. Add requests with an unknown outcome cannot explain the difference';
       const who = this.violations.label(read.node);
-      const sum = `the confirmed additions sum to ${this.#acknowledged}`;
+      const sum = `the successful add requests sum to ${this.#acknowledged}`;
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${open}`;
       return [{ read, text, acknowledgedOperation: this.#last }];
     });

@@ -69,7 +69,7 @@ export class KafkaChecker implements WorkloadChecker {
     const unread = logs.flatMap((log) => log.acknowledged.filter(({ offset }) => offset > log.lastPolled));
     const what = `${unread.length} of ${formatQuantity(acknowledged.length, 'confirmed message')}`;
     const occasions = formatQuantity(this.#rewindCount, 'occasion');
-    const rewound = `on ${occasions}, a client's committed offset (how far it has read a log) moved backwards`;
+    const rewound = `on ${occasions}, a client's saved reading position in a Kafka log moved backwards`;
     this.violations.limits = [
       ...(unread.length === 0
         ? []
@@ -77,7 +77,7 @@ export class KafkaChecker implements WorkloadChecker {
             `${what} ${unread.length === 1 ? 'was' : 'were'} never read by a client, ` +
               `so the checker cannot tell whether ${unread.length === 1 ? 'it was' : 'they were'} lost`,
           ]),
-      ...(this.#rewindCount === 0 ? [] : [`${rewound}, so some messages might be read twice`]),
+      ...(this.#rewindCount === 0 ? [] : [`${rewound}. This is allowed, but messages may be read twice`]),
     ];
   }
 
@@ -102,11 +102,9 @@ export class KafkaChecker implements WorkloadChecker {
     if (first === undefined || first.message === seen.message) return;
     const [before, now] = [first, seen].map(({ message }) => shortenedText(message));
     const [one, other] = [first, seen].map(({ operation }) => this.#label(operation.node));
-    const who =
-      one === other
-        ? `${one} first reported the value ${before} there, and later the value ${now}`
-        : `${one} reported the value ${before} at that position, but ${other} reported the value ${now}`;
-    const text = `in log "${key}", two entries share position ${seen.offset}. Node ${who}`;
+    const text =
+      `${other} reported the value ${now} at offset ${seen.offset} of Kafka log "${key}". ` +
+      `But ${one} had already reported the value ${before} at the same offset`;
     this.#report('unique-offsets', text, key, first.operation, seen.operation);
   }
 
@@ -121,9 +119,9 @@ export class KafkaChecker implements WorkloadChecker {
         const who = this.#label(poll.node);
         const what =
           wrong === 1
-            ? `${who} was asked to read log "${key}" starting at position ${from}, but its answer starts at`
-            : `${who} returned log "${key}" in the wrong order: position ${offsets[wrong - 1]} came before`;
-        const text = `${what} position ${offsets[wrong]}`;
+            ? `${who} answered a read of Kafka log "${key}" from offset ${from} on, but started too early, at`
+            : `${who} returned Kafka log "${key}" in the wrong order: offset ${offsets[wrong - 1]} came before`;
+        const text = `${what} offset ${offsets[wrong]}`;
         this.#report('growing-offsets', text, key, poll, poll);
         continue;
       }
@@ -164,9 +162,9 @@ export class KafkaChecker implements WorkloadChecker {
       // After a client commits offset 5, some programs return 5 and others return 6, the next offset to read. We allow
       // both. Before any commit, `highestCommit` is -1, so we allow 0.
       if (offset > highestCommit + 1) {
-        const what = `${this.#label(operation.node)} says that ${committedOffsetText(key, String(offset))}`;
-        const highest = `no client had committed a position above ${highestCommit}`;
-        const known = highestCommit < 0 ? 'no client had committed any position in that log' : highest;
+        const what = `${this.#label(operation.node)} claimed that ${committedOffsetText(key, String(offset))}`;
+        const highest = `no client had marked it beyond offset ${highestCommit}`;
+        const known = highestCommit < 0 ? 'no client had marked any of it as read' : highest;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
       // An offset that is too low only gets a remark in the verdict, since clients may read messages again.
@@ -178,15 +176,15 @@ export class KafkaChecker implements WorkloadChecker {
   #reportLost(key: string, { offset, message, operation }: SeenMessage, { before, poll }: Gap): void {
     const [who, where] = [this.#label(operation.node), this.#label(poll.node)];
     const text =
-      `log "${key}" has lost an entry. ${who} confirmed storing ${shortenedText(message)} ` +
-      `at position ${offset}. But when a client read the log, ${where} skipped ahead to position ${before}`;
+      `${where} answered a read of Kafka log "${key}" and jumped over offset ${offset} to offset ${before}. ` +
+      `But ${who} confirmed that it stored the value ${shortenedText(message)} at the skipped offset`;
     this.#report('nothing-skipped', text, key, operation, poll);
   }
 
   #reportInvented(key: string, { offset, message, operation }: SeenMessage): void {
-    const what = `log "${key}" has the entry ${shortenedText(message)} at position ${offset}`;
-    const unsent = 'no client had added that entry in this run';
-    const text = `${this.#label(operation.node)} says that ${what}. But ${unsent}`;
+    const what = `the value ${shortenedText(message)} at offset ${offset} of Kafka log "${key}"`;
+    const unsent = 'no client had added that value in this run';
+    const text = `${this.#label(operation.node)} reported ${what}. But ${unsent}`;
     this.#report('nothing-invented', text, key, operation, operation);
   }
 
@@ -194,7 +192,7 @@ export class KafkaChecker implements WorkloadChecker {
     const id = `${property} ${other.node}`;
     if (this.#reported.has(id) || other.completion === null) return;
     this.#reported.add(id);
-    const sentence = `${text} (at ${(other.completion.origin.atMs / 1000).toFixed(3)} s)`;
+    const sentence = `at ${(other.completion.origin.atMs / 1000).toFixed(3)} s, ${text}`;
     const asked = evidence(other.callOrigin, `${this.#label(other.client)} asks ${this.#label(other.node)}`);
     const first =
       one === other || one.completion === null ? asked : evidence(one.completion.origin, this.#told(one, key));
@@ -213,14 +211,14 @@ export class KafkaChecker implements WorkloadChecker {
     const [who, where] = [this.#label(client), this.#label(node)];
     switch (request.type) {
       case 'send':
-        return `${where} confirms that it stored the value ${message} from ${who} at position ${answer.offset}`;
+        return `${where} confirms that it stored the value ${message} from ${who} at offset ${answer.offset}`;
       case 'poll':
         return (
-          `${who} reads log "${key}", starting at position ${part(request.offsets)}. ` +
-          `Node ${where} returns these [position, message] pairs: ${part(answer.msgs)}`
+          `${who} reads Kafka log "${key}", starting at offset ${part(request.offsets)}. ` +
+          `Node ${where} returns these [offset, value] pairs: ${part(answer.msgs)}`
         );
       case 'commit_offsets':
-        return `${where} confirms that ${who} has committed position ${part(request.offsets)} in log "${key}"`;
+        return `${where} confirms to ${who} that ${committedOffsetText(key, part(request.offsets))}`;
       default:
         return `${where} tells ${who} that ${committedOffsetText(key, part(answer.offsets))}`;
     }
@@ -232,7 +230,7 @@ export class KafkaChecker implements WorkloadChecker {
 }
 
 const committedOffsetText = (key: string, offset: string): string =>
-  `log "${key}" is committed (marked as read) up to position ${offset}`;
+  `Kafka log "${key}" is marked as read up to offset ${offset}`;
 
 type PolledMessages = { readonly [key: string]: readonly (readonly [offset: number, message: unknown])[] | null };
 

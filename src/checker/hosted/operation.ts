@@ -104,16 +104,16 @@ const expectedAnswerFields: {
   kafka: {
     send: ['offset', 'a whole number'],
     poll: ['msgs', 'a list of [offset, message] pairs for each key'],
-    list_committed_offsets: ['offsets', 'an offset (a position in the log) for each key'],
+    list_committed_offsets: ['offsets', 'an object that maps each key to an offset (a whole number)'],
   },
   'txn-list-append': {
     txn: [
       'txn',
-      'the requested operations with their results. For example, ["r",1,[5,6]] is a read of key 1 that got [5,6]',
+      'each requested operation with its result. If a read of key 1 finds the list [5,6], return ["r",1,[5,6]]',
     ],
   },
   'txn-rw-register': {
-    txn: ['txn', 'the requested operations with their results. For example, ["r",1,5] is a read of key 1 that got 5'],
+    txn: ['txn', 'each requested operation with its result. If a read of key 1 finds the value 5, return ["r",1,5]'],
   },
   consensus: { propose: ['value', 'anything'] },
 };
@@ -135,12 +135,12 @@ const matchesForm = {
         (Array.isArray(list) &&
           list.every((each) => Array.isArray(each) && each.length === 2 && Number.isSafeInteger(each[0]))),
     ),
-  'an offset (a position in the log) for each key': (value) => isObjectOf(value, Number.isSafeInteger),
-  'the requested operations with their results. For example, ["r",1,5] is a read of key 1 that got 5': (
+  'an object that maps each key to an offset (a whole number)': (value) => isObjectOf(value, Number.isSafeInteger),
+  'each requested operation with its result. If a read of key 1 finds the value 5, return ["r",1,5]': (
     value,
     { txn },
   ) => matchesTransaction(value, txn, () => true),
-  'the requested operations with their results. For example, ["r",1,[5,6]] is a read of key 1 that got [5,6]': (
+  'each requested operation with its result. If a read of key 1 finds the list [5,6], return ["r",1,[5,6]]': (
     value,
     { txn },
   ) => matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),

@@ -138,9 +138,10 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   if (rival !== undefined) {
     const old = valueText(culprit.observedValue);
     const [one, other] = [rival, culprit].map(
-      ({ operation, writtenValue }) => `${label(operation.client)} changed ${old} to ${valueText(writtenValue)}`,
+      ({ operation, writtenValue }) => `${label(operation.client)} wrote ${valueText(writtenValue)}`,
     );
-    return `${one} at key ${key}, and ${other}. Only one of these two compare-and-sets may succeed`;
+    const found = `${culprit.observedValue === noValue ? '' : 'the value '}${old} at key ${key}`;
+    return `two compare-and-sets both found ${found}. Only one may succeed, but ${one} and ${other}`;
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
@@ -163,13 +164,15 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   const refused = before.findLast(({ failedCasExpected }) => failedCasExpected !== null && failedCasExpected === seen);
   if (refused !== undefined && seen !== null) {
     const cas = `${label(refused.operation.client)}'s compare-and-set`;
-    const later = `Later ${label(culprit.operation.client)} found ${shortenedText(seen)} at that key`;
-    const noWrite = 'but no write in between explains the change';
-    return `${cas} reported that key ${key} did not hold the value ${shortenedText(seen)}. ${later}, ${noWrite}`;
+    const later = `Later ${label(culprit.operation.client)} did find it`;
+    const noWrite = `key ${key} changed to the value ${shortenedText(seen)}, but no write explains the change`;
+    return `${noWrite}. First ${cas} did not find that value. ${later}`;
   }
-  const noOrder = 'No order of the operations on that key explains all their results';
+  const noOrder = `clients got results for key ${key} that fit no order of their operations`;
   const isWritten = proof.some(({ writtenValue }) => writtenValue === seen);
-  return isWritten || seen === null ? `${what}. ${noOrder}` : `${what}, but nobody had written that value in this run`;
+  return isWritten || seen === null
+    ? `${noOrder}. The conflict appeared when ${what}`
+    : `${what}, but nobody had written the value ${valueText(seen)} in this run`;
 }
 
 /** Describes one operation as a line of the evidence. */
@@ -180,7 +183,7 @@ function describeAccess(access: Access, label: NodeLabel): string {
   if (outcomeOf(operation) === 'open') return `${who} ${describeAttempt(access)}, and never gets an answer ${since}`;
   if (writtenValue !== null) return `${who} ${describeAttempt(access)}, and succeeds ${since}`;
   if (failedCasExpected !== null)
-    return `${who}'s compare-and-set fails: it does not find the value ${valueText(failedCasExpected)} ${since}`;
+    return `${who}'s compare-and-set expects the old value ${valueText(failedCasExpected)}, and fails ${since}`;
   return `${who} reads ${valueText(observedValue)} ${since}`;
 }
 

@@ -183,7 +183,7 @@ export class TransactionChecker implements WorkloadChecker {
         known.add(key);
       }
     }
-    const what = `for ${unordered} of ${formatQuantity(all, 'write')}, the order is not fully known`;
+    const what = `the order of ${unordered} of ${formatQuantity(all, 'write')} could not be fully checked`;
     const why =
       'If a transaction writes a key without reading it first, the checker cannot tell which value was overwritten';
     return unordered === 0 ? [] : [`${what}. ${why}`];
@@ -225,9 +225,9 @@ export class TransactionChecker implements WorkloadChecker {
         ? `the list ${listText(expected)}`
         : `a list ending in ${shortenedText(expected.join(', '))}`;
       const known = this.hasLists ? list : (expected[0] ?? 'nothing');
-      const got = `transaction T1 read key ${key.name} and got ${this.#readResultText(step.value)}`;
-      const flaw = "which contradicts T1's own earlier reads or writes";
-      return { ...step, contradiction: `${got}, ${flaw}. T1 should have got ${known}` };
+      const got = `transaction T1 read ${this.#keyText(key)} and got ${this.#readResultText(step.value)}`;
+      const flaw = `Given its own earlier reads and writes, T1 should have got ${known}`;
+      return { ...step, contradiction: `${got}. ${flaw}` };
     });
   }
 
@@ -307,13 +307,18 @@ export class TransactionChecker implements WorkloadChecker {
     const told = steps.flatMap(({ isWrite, key, value }, place) => {
       const shown = value === null ? 'nothing' : shortenedText(value);
       if (!keys.has(key)) return [];
-      if (isWrite) return `${this.hasLists ? 'appends' : 'writes'} ${shown} to key ${key.name}`;
+      if (isWrite) return `${this.hasLists ? 'appends' : 'writes'} ${shown} to ${this.#keyText(key)}`;
       const isRepeated = steps.slice(0, place).some((earlier) => earlier.key === key && !earlier.isWrite);
-      return `reads key ${key.name}${isRepeated ? ' again' : ''} and gets ${this.#readResultText(value)}`;
+      const found = this.hasLists && value !== null ? `(last item: ${shown})` : `and gets ${shown}`;
+      return `reads ${this.#keyText(key)}${isRepeated ? ' again' : ''} ${found}`;
     });
     const result = { done: 'reported as committed', failed: 'aborted', open: 'never answered' }[outcome];
     const route = `from ${this.violations.label(client)} to ${this.violations.label(node)}`;
-    return `(sent ${route}) ${told.join(', then ')}; the transaction is ${result}`;
+    return `(sent ${route}) ${told.join(', then ')}. The transaction is ${result}`;
+  }
+
+  #keyText({ name }: KeyHistory): string {
+    return `${this.hasLists ? 'the list at ' : ''}key ${name}`;
   }
 
   /** Describes the result of a read. For a list, `value` is only the last element. */
@@ -489,8 +494,8 @@ export class TransactionChecker implements WorkloadChecker {
         if (writer.outcome === 'failed') report('read-committed', key, abortedReadText(shown, key), writer, reader);
         const last = writer.steps.findLast((step) => step.isWrite && step.key === key);
         const what =
-          `transaction T1 wrote ${shown} and then ${last?.value} to key ${key.name}, ` +
-          `but transaction T2 saw only the first of these writes ` +
+          `transaction T1 wrote ${shown} and then ${last?.value} to key ${key.name}. ` +
+          `Transaction T2 saw only the first write, so it saw T1 half finished ` +
           anomalyReference('an intermediate read', 'G1b');
         if (last !== undefined && last.value !== value) report('read-committed', key, what, writer, reader);
       }
@@ -498,7 +503,8 @@ export class TransactionChecker implements WorkloadChecker {
     for (const { key, value, writers } of this.#replacements().values()) {
       const [one, other] = writers;
       const what =
-        `transactions T1 and T2 both read ${value ?? 'nothing'} from key ${key.name} and then wrote to that key. ` +
+        `transactions T1 and T2 both read ${value === null ? 'nothing' : `the value ${value}`} ` +
+        `from key ${key.name}, and then both wrote to that key. ` +
         "Neither saw the other's write (a lost update)";
       if (one !== undefined && other !== undefined) report('snapshot-isolation', key, what, one, other);
     }
@@ -516,7 +522,9 @@ export class TransactionChecker implements WorkloadChecker {
       last.set(key, value);
       if (before === undefined || (key.places.get(before) ?? 0) < place) continue;
       const reader = key.order[place]?.reader ?? transaction;
-      const what = `T1 appended ${before} and then ${value} to key ${key.name}, but T2 read them in the opposite order`;
+      const what =
+        `transaction T1 appended ${before} and then ${value} to the list at key ${key.name}. ` +
+        `But transaction T2 read that list and found ${value} before ${before}`;
       const model = transaction.outcome === 'done' ? 'read-uncommitted' : 'read-committed';
       report(model, key, what, transaction, reader);
     }
@@ -534,8 +542,8 @@ export class TransactionChecker implements WorkloadChecker {
     const place = key.order.findIndex(({ element }, index) => element !== elements[index]);
     const first = key.order[place];
     const what =
-      `transactions T1 and T2 read conflicting lists from key ${key.name}. ` +
-      `At position ${place + 1}, T1's list has the value ${first?.element}, but T2's has the value ${elements[place]}`;
+      `transactions T1 and T2 read the list at key ${key.name}, and disagree on the order of its items. ` +
+      `At position ${place + 1}, T1 found the value ${first?.element}, but T2 found the value ${elements[place]}`;
     // If the two reads disagree on the order of committed appends, even `read-uncommitted` is violated. Otherwise they
     // disagree about an uncommitted append. Reading such an append is forbidden from `read-committed` upward.
     report(isCommitted ? 'read-uncommitted' : 'read-committed', key, what, first?.reader ?? reader, reader);
@@ -559,7 +567,7 @@ export class TransactionChecker implements WorkloadChecker {
       const written = `${this.hasLists ? 'appended' : 'wrote'} to ${where}`;
       if (kind === read) return ordered(`${other} saw what ${one} ${written}`, one, other);
       if (kind === overwrite || kind === staleRead)
-        return ordered(`${one} missed what ${other} ${written}`, one, other);
+        return ordered(`${one} did not see what ${other} ${written}`, one, other);
       return ordered(`${one} ${written} first`, one, other);
     });
     if (isBackInTime) {
@@ -583,9 +591,9 @@ type ReportAnomaly = (
 type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Dependency['kind'], key: KeyHistory) => void;
 
 /** Names an anomaly, also by its code in Adya's classification, which Jepsen prints. */
-const anomalyReference = (name: string, code: string): string => `(this error is called ${name}, or ${code})`;
+const anomalyReference = (name: string, code: string): string => `(${name}; Jepsen calls this ${code})`;
 
-/** Names the cycle's anomaly in parentheses, such as "(this error is called write skew, or G2)". */
+/** Names the cycle's anomaly in parentheses, such as "(write skew; Jepsen calls this G2)". */
 function anomalyName(cycle: readonly Dependency[]): string {
   const overwrites = cycle.filter(({ kind }) => kind >= overwrite).length;
   if (overwrites > 1) return anomalyReference('write skew', 'G2');

@@ -115,7 +115,7 @@ export class AppliedSlots {
       );
       const second = evidence(
         origin,
-        `the snapshot was made from a different log, whose checksum is ${hexDigest(history)}`,
+        `the snapshot was made from a log with the checksum ${hexDigest(history)}, not ${hexDigest(known)}`,
       );
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);
     } else if (known === null && slot > 0) {
@@ -150,8 +150,8 @@ export class AppliedSlots {
     if (told.origin.node !== null && own !== null && digestOfText(own) !== digest) {
       const who = this.violations.label(told.origin.node);
       const text =
-        `${who} has a snapshot of the slots below ${slot}, ` +
-        `but the snapshot's content does not match the checksum that ${who} reported`;
+        `${who} has a corrupt snapshot of the slots below ${slot}. ` +
+        `Its content does not match the checksum that ${who} reported`;
       const first = evidence(told.origin, `the snapshot's content has the checksum ${hexDigest(digestOfText(own))}`);
       const second = evidence(told.origin, `${who} reported the checksum ${hexDigest(digest)}`);
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);
@@ -273,7 +273,7 @@ export class AppliedSlots {
     origin: EvidenceRecord,
   ): void {
     const label = this.violations.label(node);
-    const text = `the log of ${label} differs from another copy of the log, in slot ${slot} or an earlier slot`;
+    const text = `${label} applied a value that conflicts with one applied earlier, in slot ${slot} or a lower slot`;
     const who =
       expectedOrigin === null || expectedOrigin.node === null
         ? 'other nodes'

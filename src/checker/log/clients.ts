@@ -44,7 +44,7 @@ const answersWithoutSlotMax = 100_000;
 const unknownPositionText = (client: string): string =>
   `${client} got an answer that cannot be checked, because the recording does not show which slot holds the request`;
 
-const requestText = (session: number, sequence: number): string => `request ${sequence} of client session ${session}`;
+const requestText = (session: number, sequence: number): string => `session ${session}, request ${sequence}`;
 
 export class ClientChecker {
   readonly #realTime: RealTimeOrder;
@@ -166,7 +166,7 @@ export class ClientChecker {
   /** Reports a slot whose text is not a batch of commands. No client can have sent such a value. */
   reportMalformedSlot(slot: number, origin: EvidenceRecord): void {
     const text = `the value in slot ${slot} is not a valid list of commands`;
-    const first = evidence(origin, 'every slot must hold a list of commands, but this value has a different format');
+    const first = evidence(origin, `the checker could not read the value in slot ${slot} as a list of commands`);
     this.violations.addViolation(
       'validity',
       text,
@@ -187,15 +187,15 @@ export class ClientChecker {
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
     const text =
-      `two different commands in the log have the same request id: ` +
-      `first "${then}", and then "${now}" in slot ${slot}`;
+      `the command "${now}" in slot ${slot} reuses the request id of the earlier command "${then}". ` +
+      'A client never sends two commands with the same id';
     const request = requestText(session, sequence);
-    const first = evidence(origin, `${request} was "${then}"`);
+    const first = evidence(origin, `the command "${then}" had a request id (${request})`);
     this.violations.addViolation(
       'validity',
       text,
       first,
-      evidence(origin, `${request} appears again in slot ${slot}, this time as "${now}"`, { slot }),
+      evidence(origin, `the command "${now}" in slot ${slot} has the same request id as "${then}"`, { slot }),
     );
   }
 
@@ -250,7 +250,7 @@ export class ClientChecker {
       const label = this.violations.label(asked.client);
       const wrong =
         `${label} got the answer "${answer.result}" to ${what}, ` +
-        `but executing that command in slot ${slot} gives "${result}"`;
+        `but executing that command once, in slot ${slot}, gives "${result}"`;
       const text = `${wrong}${determinismHint(this.app)}`;
       const first = evidence(executed.origin, `the command was executed in slot ${slot} with the result "${result}"`, {
         slot,
@@ -291,11 +291,11 @@ export class ClientChecker {
     }
     const what = `the answer "${answer.result}" to "${asked.operation}"`;
     const label = this.violations.label(asked.client);
-    const applied = `the replica had applied all slots below ${first.slot}`;
+    const applied = `the replica used the data from the slots below ${first.slot}`;
     const text =
       `${label} got ${what}, but the correct answer was "${results[0]}". ` +
-      `The replica that answered had applied all slots below ${first.slot}`;
-    const before = evidence(first.origin, `${applied} when it answered "${asked.operation}"`, { slot: first.slot });
+      `The replica had applied the slots below ${first.slot}, and those give "${results[0]}"`;
+    const before = evidence(first.origin, `${applied} to answer "${asked.operation}"`, { slot: first.slot });
     this.violations.addViolation('linearizability', text, before, this.#answeredEvidence(asked, answer));
   }
 
@@ -360,7 +360,10 @@ export class ClientChecker {
     }
     const text = `slot ${slot} contains "${command.operation}", which no client sent`;
     const request = requestText(command.session, command.sequence);
-    const first = evidence(executed.origin, `the command carries a request id (${request}) that no client has used`);
+    const first = evidence(
+      executed.origin,
+      `no client sent a request with the id of "${command.operation}" (${request})`,
+    );
     this.violations.addMissingEvent('validity', text, first, this.#appliedEvidence(executed));
   }
 
@@ -530,7 +533,7 @@ export class ReadsOfKilledReplicas {
       'but that answer was not correct at any moment while the client was waiting';
     const first = evidence(
       origin,
-      `${label} sent the read "${operation}". By then, all commands before slot ${from} had taken effect`,
+      `${label} sent the read "${operation}". Its answer must reflect the slots below ${from}, which had taken effect`,
     );
     const second = evidence(answer.origin, `${label} got "${answer.result}"`);
     this.violations.addViolation('linearizability', text, first, second);

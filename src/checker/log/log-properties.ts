@@ -93,13 +93,13 @@ export class LogProperties {
     const before = this.acceptors.findAcceptor(node, disk);
     if (before !== null && !before.mayHaveLostReports && held.snapshotBelow > before.snapshotBelow) {
       const label = this.violations.label(node);
-      const known = `Before the restart, ${label}'s snapshot covered only the slots below ${before.snapshotBelow}`;
+      const known = `The last snapshot that it took or received covers only the slots below ${before.snapshotBelow}`;
       const text =
-        `${label} restarts with a snapshot of the slots below ${held.snapshotBelow}, ` +
-        `but never took or received that snapshot. ${known}`;
+        `${label} skips slots when it restarts: it claims to have a snapshot of the slots below ` +
+        `${held.snapshotBelow}. ${known}`;
       const first = evidence(
         origin,
-        `the recording never shows ${label} taking or receiving a snapshot of the slots below ${held.snapshotBelow}`,
+        `before the restart, ${label}'s snapshot covered only the slots below ${before.snapshotBelow}`,
       );
       this.violations.addMissingEvent(
         'total-order',
@@ -284,7 +284,7 @@ export class LogProperties {
     const text =
       `${label} accepts ${words}, but is not a member of the cluster. ` +
       `Only members may vote, and a node that loses its disk is no longer a member`;
-    const first = evidence(origin, `${label} had never joined the cluster, or had lost its disk and not joined again`, {
+    const first = evidence(origin, `no member list includes ${label} with its current disk`, {
       slot,
       nodes: [acceptor.node],
     });

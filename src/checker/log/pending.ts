@@ -215,7 +215,7 @@ export class PendingQuorums {
     if (this.#pending.has(history.slot)) return;
     if (this.#pending.size >= pendingQuorumsMax) {
       this.violations.addUnknownReason(
-        'the checker skipped some slots, because it was already waiting for votes in too many other slots',
+        'too many slots were applied before their votes were recorded, so the checker skipped some of them',
       );
       return;
     }
@@ -271,7 +271,7 @@ export class PendingQuorums {
     );
     if (Math.max(...withLost) >= configuration.quorums.phase2) {
       const who = formatList(lost.map(({ node }) => this.violations.label(node)));
-      this.#doubt(claim, `${who} may have voted in steps that are missing from the recording`);
+      this.#doubt(claim, `the recording may be missing votes from ${who}`);
     } else {
       this.#close(slot);
       this.#charge(claim, configuration, best);
@@ -283,7 +283,7 @@ export class PendingQuorums {
     if (this.#unproven.has(slot)) return;
     this.#unproven.set(
       slot,
-      `a node applied the value of slot ${slot}, but the checker cannot tell whether a quorum accepted it: ${why}`,
+      `the checker cannot tell whether a quorum accepted the value applied in slot ${slot}, because ${why}`,
     );
     this.changeCount++;
   }
@@ -315,11 +315,11 @@ export class PendingQuorums {
     }
     const strangers = outside.voters.filter((voter) => !isMemberOf(configuration, voter));
     const who = formatList(strangers.map((voter) => this.violations.label(voter.node)));
-    const notMembers = strangers.length === 1 ? 'is not' : 'are not';
-    const seats = `${who} voted, but ${notMembers} on that slot's member list (configuration ${configuration.number})`;
+    const votes = strangers.length === 1 ? `The vote of ${who} does` : `The votes of ${who} do`;
+    const seats = `${votes} not count, because only members may vote (those of configuration ${configuration.number})`;
     this.violations.addNeverReportedEvent(
       'membership',
-      `slot ${slot} was applied, although too few members of the cluster had voted for its value. ${seats}`,
+      `slot ${slot} was applied without a quorum. ${seats}`,
       first,
       second,
     );

@@ -224,7 +224,7 @@ function judgeVotesOnDisk(
     const first = evidence(vote.origin, `${label} had accepted ${what}`, { slot, nodes: [acceptor.node] });
     const holds = isOther
       ? `${label}'s disk has a different value for slot ${slot}: ${batchOrDigestText(0, kept?.value ?? '')}`
-      : `${label}'s disk has lost the vote for slot ${slot}, and no snapshot covers that slot`;
+      : `${label}'s disk has lost the vote for slot ${slot}, although no snapshot holds that slot's result yet`;
     logProperties.violations.addViolation('votes-kept', text, first, evidence(origin, holds));
     return; // One report is enough, even if several slots are affected.
   }

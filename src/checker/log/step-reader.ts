@@ -214,8 +214,8 @@ function judgePromiseReport(
   }
   if (compactedBelow > acceptor.snapshotBelow) {
     const text =
-      `${label}'s promise for ballot ${violations.ballotText(ballot)} leaves out the votes for the slots below ` +
-      `${compactedBelow}. But ${label} has no snapshot that covers all those slots`;
+      `${label} omits the votes for the slots below ${compactedBelow} from its promise for ballot ` +
+      `${violations.ballotText(ballot)}. That is safe only with a snapshot of all those slots, which ${label} lacks`;
     const first = evidence(record, `${label}'s snapshot covers only the slots below ${acceptor.snapshotBelow}`);
     violations.addMissingEvent('safe-at', text, first, sent);
   }
@@ -263,7 +263,7 @@ function judgeHiddenVotes(
       const what = slotProposalText(batchOrDigestText(candidate.digest, history.valueText), slot, acceptedBallot);
       const promisedBallot = logProperties.violations.ballotText(ballot);
       const promise = `its promise for ballot ${promisedBallot}`;
-      const text = `${label} accepted ${what}, but does not report this vote in ${promise}`;
+      const text = `${label} omits an earlier vote from ${promise}. It had accepted ${what}`;
       const first = evidence(candidate.origin, `${label} had accepted ${what}`, { slot, nodes: [acceptor.node] });
       logProperties.violations.addViolation('safe-at', text, first, sent);
       return;

@@ -371,7 +371,7 @@ const newPromiseEvidence = (violations: Violations, ballot: Ballot, origin: Evid
   evidence(origin, `${labelOfOrigin(violations, origin)} promised ballot ${violations.ballotText(ballot)}`);
 
 const noPromiseEvidence = (violations: Violations, origin: EvidenceRecord): Evidence =>
-  evidence(origin, `the recording shows no promise on ${labelOfOrigin(violations, origin)}'s disk up to this moment`);
+  evidence(origin, `the recording does not show that ${labelOfOrigin(violations, origin)} stored any promise`);
 
 const labelOfOrigin = (violations: Violations, { node }: EvidenceRecord): string =>
   node === null ? 'it' : violations.label(node);

@@ -174,7 +174,7 @@ function judgeHigherBallot(
   const what = violations.proposalText(other.proposal);
   const lowerBallot = violations.ballotText(chosen.proposal.ballot);
   const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
-  const text = `in decree ${decree}, a proposer proposes ${what}, although ${lower}`;
+  const text = `in decree ${decree}, a proposer proposes ${what}. This is unsafe, because ${lower}`;
   const second = evidence(other.origin, `ballot ${violations.ballotText(ballot)} was used for the value ${value}`);
   violations.addViolation('safe-at', text, quorumEvidence(violations, decree, chosen), second);
 }
@@ -368,7 +368,7 @@ export class ValidityChecker {
       this.changeCount++;
       this.#unproven.set(
         `${decree} ${value}`,
-        `the recording does not show whether any client submitted ${value} in decree ${decree}`,
+        `a client must have submitted ${value} in decree ${decree}, but the recording does not show whether one did`,
       );
       return;
     }

@@ -183,7 +183,7 @@ export class DecreeStepReader {
       if (decided !== null) judgeRetiredDecree(this.violations, { decree, decided }, node, proposal.value, record);
       else
         this.violations.addUnknownReason(
-          `a decision in Paxos instance ${decree} cannot be checked: the checker had already discarded the votes`,
+          `a decision in decree ${decree} came too late to be checked. The checker keeps only recent votes`,
         );
       return;
     }

@@ -39,7 +39,7 @@ const properties = {
     sentence: 'each replica applied all slots in order, without a gap',
     paperLabel: 'R2, R4',
     needsOnlyDecisions: true,
-    broadcastSentence: 'each learner learned the slots in order, without a gap; a restarted learner starts over',
+    broadcastSentence: 'each learner learned the slots in order, without a gap (after a restart, it may start over)',
   },
   'applied-is-prefix': {
     sentence: 'all replicas applied the same log, although some may be behind',
@@ -59,7 +59,7 @@ const properties = {
     needsOnlyDecisions: true,
   },
   'accept-respects-promise': {
-    sentence: 'no acceptor broke a promise by accepting a value in a lower ballot',
+    sentence: 'no acceptor broke a promise by accepting a value in a lower ballot, or sent a vote before storing it',
     paperLabel: 'A2',
     needsOnlyDecisions: true,
   },
@@ -76,7 +76,8 @@ const properties = {
   },
   'safe-at': {
     sentence:
-      'each proposer waited for a quorum of promises, and reused the reported value with the highest ballot, if any',
+      'each proposal was safe: the proposer had a quorum of promises. ' +
+      'If they reported votes, it reused the value with the highest ballot',
     paperLabel: 'C2, A5',
     needsOnlyDecisions: true,
   },
@@ -99,11 +100,11 @@ const properties = {
     broadcastSentence: 'each decided value really came from a client',
   },
   'executed-once': {
-    sentence: 'each command was executed once, and its client got the result',
+    sentence: 'each command was executed once, and its client got the correct result',
     paperLabel: null,
     needsOnlyDecisions: false,
     needsAppCode: true,
-    broadcastSentence: 'each learner learned each value exactly as often as it was submitted',
+    broadcastSentence: 'each learner learned each value exactly once per submission',
   },
   'acknowledged-not-lost': {
     sentence: 'if a client was told that its command is done, the command is in the log',
@@ -177,7 +178,9 @@ export const broadcastPropertySentences = createPropertySentences(
 /** Returns a sentence to append, which cites the property's `paperLabel`. Empty if there is no label. */
 export function paperLabelText(name: string): string {
   const { paperLabel = null } = (properties as { readonly [name: string]: PropertyDescription })[name] ?? {};
-  return paperLabel === null ? '' : `. The paper below calls this ${paperLabel.replace(', ', ' and ')}`;
+  if (paperLabel === null) return '';
+  const rules = paperLabel.includes(', ') ? `rules ${paperLabel.replace(', ', ' and ')}` : `rule ${paperLabel}`;
+  return ` (${rules} in "Paxos Made Moderately Complex")`;
 }
 
 export function isChecked(name: LogPropertyName, level: TraceLevel, app: AppName): boolean {

@@ -108,10 +108,12 @@ const decreePropertySentences = {
   validity: 'every proposed or decided value was submitted by a client',
   integrity: 'no node changed its decision, even after a restart',
   'promise-monotone': 'no acceptor lowered or forgot its promised ballot, even after a restart',
-  'accept-respects-promise': 'no acceptor broke a promise by accepting a value in a lower ballot',
+  'accept-respects-promise':
+    'no acceptor broke a promise by accepting a value in a lower ballot, or sent a vote before storing it',
   'one-value-per-ballot': 'no ballot was used for two different values',
   'safe-at':
-    'each proposer waited for a quorum of promises, and reused the reported value with the highest ballot, if any',
+    'each proposal was safe: the proposer had a quorum of promises. ' +
+    'If they reported votes, it reused the value with the highest ballot',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
   progress: 'given enough time without faults, the nodes learned a decision',
@@ -146,7 +148,7 @@ export const propertyHelp = [
   })),
   {
     keys: 'the paper',
-    text: '"Paxos Made Moderately Complex" by van Renesse and Altinbuken. Its rules are about a replicated log',
+    text: '"Paxos Made Moderately Complex" (van Renesse and Altinbuken) states the rules above for a replicated log',
   },
 ];
 
@@ -177,11 +179,11 @@ const hostedPropertySentences = {
   'nothing-lost': 'at the end of the run, every node had every value that a client had successfully stored',
   'right-sum': 'at the end of the run, the counter at each node was the sum of the amounts that clients had added',
   linearizability: 'each operation seemed to take effect at a single moment, between its request and its answer',
-  'unique-offsets': 'no two entries of a log got the same position (offset)',
-  'nothing-skipped': 'no read of a log skipped over a successfully appended entry',
-  'growing-offsets': 'each read of a log returned entries in ascending order, from the requested position on',
-  'committed-offsets': 'no node claimed that clients had committed (marked as read) more of a log than they had',
-  'read-uncommitted': 'the writes took effect as if the transactions ran one at a time',
+  'unique-offsets': 'no two entries of a Kafka log got the same offset (position)',
+  'nothing-skipped': 'no read of a Kafka log skipped over a successfully appended entry',
+  'growing-offsets': 'each read of a Kafka log returned ascending offsets, none below the requested one',
+  'committed-offsets': 'no node overstated how far clients had marked a Kafka log as read',
+  'read-uncommitted': 'all writes took effect in one consistent order (reads may see uncommitted data)',
   'read-committed': 'no transaction saw the writes of an aborted or half-finished transaction',
   'snapshot-isolation': 'each transaction saw all data as of a single moment, and no write was lost',
   serializable: 'the transactions behaved as if they ran one at a time',

@@ -106,7 +106,7 @@ export class Violations {
     if (lost === null) this.addNeverReportedEvent(property, text, first, second);
     else if (this.#unknownCount === 0 && this.#unexplained.size < unknownReasonsMax) {
       const steps = `some steps of ${this.label(lost)} are missing from the recording`;
-      this.#unexplained.add(`${text}. This may be a false alarm, since ${steps}`);
+      this.#unexplained.add(`${steps}, so the following may be a false alarm: ${text}`);
     }
   }
 
@@ -174,7 +174,8 @@ export function missingReportsText(
   to: number,
 ): string {
   const what = from === to ? `step ${from}` : `steps ${from} to ${to}`;
-  if (node === null) return `the recording is missing ${what} of the supervisor, the process that starts the nodes`;
+  if (node === null)
+    return `the recording is missing ${what} of the supervisor, which reports when nodes start and stop`;
   const label = violations.label(node);
   return `the recording is missing ${what} of ${label}${earlierRestartsText(label, incarnation)}`;
 }
@@ -182,13 +183,13 @@ export function missingReportsText(
 /** Returns an added sentence that says how often the node had restarted. It is empty for the first incarnation. */
 export function earlierRestartsText(label: string, incarnation: number): string {
   if (incarnation <= 1) return '';
-  return `. By then, ${label} had restarted ${incarnation === 2 ? 'once' : `${incarnation - 1} times`}`;
+  return `. This gap came after ${label} had restarted ${incarnation === 2 ? 'once' : `${incarnation - 1} times`}`;
 }
 
 /** Returns a sentence telling the user that the node's first steps were not recorded and had to be inferred. */
 export const unreportedNodeText = (violations: Violations, node: NodeId): string =>
-  `the first steps of ${violations.label(node)} were not recorded, ` +
-  'so the checker infers them from the messages that other nodes received';
+  `the first steps of ${violations.label(node)} were not recorded. ` +
+  'The checker can infer only part of them, from messages that other nodes received';
 
 /**
  * Returns a sentence saying that the causes of some events are missing from the recording. `waiting` is the number of
@@ -218,7 +219,7 @@ export const forbiddenProposalText = (who: string, what: string, hasQuorum: bool
   hasQuorum
     ? `${who} proposes ${what}, but a promise reported a vote for a different value. ${who} must reuse the ` +
       'reported value with the highest ballot'
-    : `${who} proposes ${what}, but does not have the required quorum of promises`;
+    : `${who} proposes ${what}. This is unsafe, because ${who} does not have a quorum of promises`;
 
 /** Example: "2 promises and 3 votes". */
 export const quorumAnswersText = ({ phase1, phase2 }: QuorumSizes): string =>
@@ -228,12 +229,11 @@ export const quorumAnswersText = ({ phase1, phase2 }: QuorumSizes): string =>
 function configurationWords(violations: Violations, configuration: MemberConfiguration): string {
   const { number, from, members, quorums } = configuration;
   const labels = members.map(
-    ({ node, seat }) => `${violations.label(node)}${seat === node ? '' : ` (member id ${seat})`}`,
+    ({ node, seat, disk }) => `${violations.label(node)} (${seat === node ? '' : `member id ${seat}, `}disk ${disk})`,
   );
   return (
-    `configuration ${number}, with the members ${formatList(labels)}. ` +
-    `From slot ${from} on, a decision needs ${quorumAnswersText(quorums)}. ` +
-    `The members' disk ids are ${formatList(members.map(({ disk }) => disk))}`
+    `the member list ${formatList(labels)}, called configuration ${number}. ` +
+    `From slot ${from} on, a decision needs ${quorumAnswersText(quorums)}`
   );
 }
 
@@ -258,6 +258,6 @@ export const shortenedText = (text: string): string =>
  */
 export const determinismHint = (app: AppName): string =>
   app === 'custom'
-    ? '. Your state machine is not deterministic. Its apply function must use only the state and the command, ' +
-      'not the clock, random numbers or files'
+    ? '. The state machine that you supplied is not deterministic. Its apply function must use only ' +
+      'the state and the command, not the clock, random numbers or files'
     : '';
