@@ -31,9 +31,8 @@ export type ClusterLayout = {
    */
   readonly log?: LogSettings;
   /**
-   * Settings of an atomic broadcast over IP multicast. Absent if nodes send to one another directly. If present,
-   * `proposers`, `acceptors`, `learners` and `clients` are all filled, and `log.members` lists the acceptors. Node ids
-   * are assigned as in groups.ts.
+   * Settings of an atomic broadcast over IP multicast; absent in other clusters. A broadcast cluster fills all four
+   * lists of roles above, and repeats its acceptors in `log.members`. Node ids are assigned as in groups.ts.
    */
   readonly multicast?: MulticastSettings;
   /**
@@ -49,8 +48,8 @@ export type ClusterLayout = {
 };
 
 /**
- * The nodes of a cluster of other people's programs, and how they are judged. The core does not interpret the names of
- * workloads and models: src/schema/hosted-settings.ts lists them.
+ * Describes a cluster that runs user-written programs: its nodes, and how its results are checked. Names of workloads
+ * and consistency models are plain strings here; src/schema/hosted-settings.ts lists the valid ones.
  */
 export type HostedLayout = {
   readonly nodes: readonly NodeId[];
@@ -79,16 +78,12 @@ export type MulticastCourseSettings = {
 /** The three protocols that paxos-tui implements: single decrees, a replicated log, and an atomic broadcast. */
 export type PaxosProtocol = 'decrees' | 'log' | 'broadcast';
 
-/**
- * All protocols. 'guests' and 'course' stand for user-written programs that paxos-tui runs, and that implement their
- * own protocols.
- */
+/** All protocols. In a 'guests' or 'course' cluster, the nodes are user-written programs with their own protocol. */
 export type Protocol = PaxosProtocol | 'guests' | 'course';
 
 /**
- * Holds one function for each protocol. Each function receives the settings of its protocol. All code that differs by
- * protocol uses this type or a `Record<Protocol, ...>`. So when a protocol is added, the compiler points to every place
- * that needs a new entry.
+ * A switch over the protocols: one function for each, which receives that protocol's settings. Code that depends on the
+ * protocol uses this type or a `Record<Protocol, ...>`, so the compiler reports any missing case.
  */
 type ByPaxosProtocol<Result> = {
   decrees(): Result;

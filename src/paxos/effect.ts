@@ -16,8 +16,8 @@ import type { MemberConfiguration } from './members.js';
 export type Timer =
   | { readonly type: 'token-resend'; readonly election: number; readonly candidate: NodeId; readonly attempt: number }
   /**
-   * Restarts the ring election (single-decree Paxos) if no election message has arrived since the timer was set.
-   * `heard` is the node's count of received election messages when it set the timer.
+   * Restarts the ring election (single-decree Paxos) if no election message has arrived since the timer was set. To
+   * detect that, `heard` holds the number of election messages received before the timer was set.
    */
   | { readonly type: 'election-silence'; readonly election: number; readonly heard: number }
   /** The winner of the ring election resends the `role` or `start` messages that have not been acknowledged. */
@@ -81,9 +81,9 @@ export type Input =
       /** Id of this node's disk. Absent for single decrees. */
       readonly disk?: string;
       /**
-       * Set if users start the nodes by hand. Each replica must then check that its peers have the same log as it does.
-       * Without a supervisor, nobody remembers that the cluster has run before. So if all initial members lose their
-       * disks, they bootstrap a second log under the same cluster id.
+       * Set if users start the nodes by hand, without a supervisor process that remembers earlier runs. If all initial
+       * members then lose their disks, they create a second log with the same cluster id. So each replica must check
+       * that its peers have the same log as it does.
        */
       readonly byHand?: true;
     }
@@ -109,8 +109,8 @@ export type Input =
   /** Sets the workload that a client of a replicated log generates. Null stops the workload. */
   | { readonly type: 'load'; readonly workload: Workload | null }
   /**
-   * A placeholder input for a step that has no known message or timer as its cause. Used for user-written (hosted)
-   * programs and their clients.
+   * A dummy input for user-written programs and their clients. It is used when we cannot tell which message or timer
+   * caused a step.
    */
   | { readonly type: 'act' };
 
@@ -178,8 +178,8 @@ export function unreachable(value: never): never {
   throw new Error(`no case for ${JSON.stringify(value)}`);
 }
 
-// Timers, records and effects of the replicated log. The log also uses the general effects `send`, `persist`,
-// `set-timer`, `ignored` and `failover`. It uses `preempted`, `propose` and `decide` too, with a slot as `decree`.
+// Timers, records and effects of the replicated log. The log also uses these effects from above: `send`, `persist`,
+// `set-timer`, `ignored`, `failover`, `preempted`, `propose` and `decide`. In the last three, `decree` holds a slot.
 
 export type LogTimer =
   /**
@@ -191,8 +191,8 @@ export type LogTimer =
   | { readonly type: 'commander-resend'; readonly ballot: Ballot; readonly attempt: number }
   | { readonly type: 'heartbeat'; readonly ballot: Ballot }
   /**
-   * The election timeout, as in Raft. Each reset starts a new timer, and the replica numbers these timers 1, 2, 3...
-   * `heard` is this timer's number. The replica ignores all timers but the latest.
+   * The election timeout, as in Raft. Each reset starts a new timer with the next serial number, stored in `heard`. The
+   * replica ignores all timers but the latest.
    */
   | { readonly type: 'election-timeout'; readonly heard: number }
   | { readonly type: 'pre-vote-timeout'; readonly nonce: number }
@@ -213,8 +213,8 @@ export type NonCheckpointRecord =
   /** Written before a node campaigns in this round, so that it cannot reuse the round after a crash. */
   | { readonly type: 'log-round'; readonly round: number }
   /**
-   * The acceptor promised `ballot`. In an atomic broadcast, `to` is the disk id of the proposer that got the promise.
-   * It tells apart two processes that use the same proposer id.
+   * The acceptor promised `ballot`. In an atomic broadcast, two processes may use the same proposer id. So `to` records
+   * the disk id of the process that got the promise.
    */
   | { readonly type: 'log-promised'; readonly ballot: Ballot; readonly to?: string }
   /** Values accepted in consecutive slots from `first` on. This record also raises the promise to `ballot`. */
@@ -232,17 +232,16 @@ export type NonCheckpointRecord =
    */
   | { readonly type: 'log-known'; readonly decided: Slot }
   /**
-   * Membership configurations. The content depends on the protocol.
+   * The cluster's members, as a list of configurations.
    *
-   * Replicated log: an initial member stores the first configuration. A node that joined later stores the
+   * In a replicated log, an initial member stores the first configuration. A node that joined later stores the
    * configurations that it received.
    *
-   * Atomic broadcast: an acceptor stores `[active, latest]` or just `[latest]`.
-   * - `active` is the newest configuration that is on the disks of a quorum, as far as this acceptor knows.
-   * - `latest` is the newest configuration on this acceptor's own disk.
+   * In an atomic broadcast, an acceptor stores `[active, latest]` or just `[latest]`:
+   * - `active` is the newest configuration that the acceptor knows to be persisted by a quorum.
+   * - `latest` is the newest configuration that the acceptor has persisted itself.
    *
-   * If a record has no `active`, a restarting acceptor keeps the one from an earlier record. Version 0.1.0 never stored
-   * `active`.
+   * On recovery, a record `[latest]` leaves `active` unchanged. Version 0.1.0 wrote only this short form.
    */
   | { readonly type: 'log-members'; readonly configurations: readonly MemberConfiguration[] }
   /**
@@ -292,12 +291,11 @@ export type LogEffect =
   /** This node learned a configuration. */
   | { readonly type: 'configured'; readonly configuration: MemberConfiguration }
   /**
-   * Reports that this node is waiting for `nodes`. An empty list means that the wait is over. There are three cases:
-   *
-   * - Neither `change` nor `leaving` is set: a replica is waiting for `nodes` to tell it who the members are.
-   * - `change` is set: the leader delays this membership change, because the members in `nodes` do not respond.
-   * - `leaving` is set: it lists the replicas that a membership change has removed. The removed replicas must keep
-   *   running until the members in `nodes` have caught up. The leader delays its reply to the client until then.
+   * Reports that this node is waiting for `nodes`. An empty list ends the wait. The other fields give the reason:
+   * - Neither is set: the replica needs `nodes` to tell it who the members are.
+   * - `change` is set: the leader cannot propose this membership change, because `nodes` do not respond.
+   * - `leaving` is set: the leader cannot confirm a membership change to the client until `nodes` have caught up.
+   *   Meanwhile, the removed replicas (`leaving`) must keep running.
    */
   | {
       readonly type: 'blocked';

@@ -12,17 +12,17 @@ import type { Effect } from './effect.js';
 import type { LogMessage } from './message.js';
 
 type SendEffect = Effect & { readonly type: 'send' };
-/** Where to find an outgoing message that may still be merged with a later one. `bytes` is the size of its payload. */
+/** The position of a `send` effect, `effects[index]`, and the size of its payload. A later send may merge with it. */
 type SendPosition = { readonly effects: Effect[]; readonly index: number; readonly bytes: number };
 
 /**
- * Merges messages that have the same type and receivers. Modifies `steps`.
+ * Merges messages that have the same type and receivers. `steps` holds the effects of each step, and is modified.
  *
- * If steps 1 and 3 each send a message, step 3 sends the merged one. If step 1 sent it, the checker would see data
- * leave the node before step 3 has produced that data.
+ * A merged message is sent by the last step that contributed to it. If an earlier step sent it, the checker would see
+ * data leave the node before that data was produced.
  *
- * Merged messages stay within `wholeBytesMax`, the largest datagram that IP does not split into fragments. We avoid
- * fragments because losing one of them loses the whole datagram.
+ * Merged messages stay within `wholeBytesMax`, so that IP does not fragment them. Losing one fragment would lose the
+ * whole datagram.
  */
 export function joinSends(steps: readonly Effect[][], wholeBytesMax = Number.POSITIVE_INFINITY): void {
   const open: SendPosition[] = [];
@@ -100,8 +100,8 @@ function payloadBytes(message: LogMessage): number {
 }
 
 /**
- * Returns the largest payload of a merged message that is sure to fit in one datagram. Despite the names, this function
- * and `payloadBytes` count bytes only for `slot-accept`. For client requests and replies, both count characters.
+ * Returns the largest payload that is sure to fit in one datagram. The unit is bytes for `slot-accept`, but characters
+ * for client requests and replies. `payloadBytes` uses the same units.
  */
 const payloadBytesMax = ({ type }: LogMessage): number =>
   type === 'slot-accept' ? acceptPayloadBytesMax : batchLengthMax;

@@ -1,6 +1,6 @@
 /**
- * Creates a node's machine (its step function) for the protocol that the cluster runs. Among the files that the
- * protocols share, only this one imports the implementations of the protocols.
+ * Creates a node's machine (its step function) for the protocol that the cluster runs. This is the only shared file
+ * that imports code of the individual protocols.
  */
 import { createSingleDecreeMachine } from './single/machine.js';
 import { createBroadcastMachine } from './broadcast/machine.js';

@@ -32,13 +32,13 @@ export type LogMessage =
       readonly configuration?: MemberConfiguration;
     }
   /**
-   * Phase 1b: lists the proposals that the acceptor has accepted, starting at the slot `from`. Slots below
-   * `compactedBelow` are not covered, because the acceptor has compacted them.
+   * Phase 1b: lists the acceptor's accepted proposals from slot `from` on. Slots below `compactedBelow` are missing,
+   * because the acceptor has compacted them.
    *
-   * A long promise is split into parts. All parts must come from the same acceptor state (`stateVersion`).
+   * A long promise is split into parts. Only parts with the same `stateVersion` belong together.
    *
-   * In an atomic broadcast, every proposer receives the promise, although it is meant for only one of them. The field
-   * `to` says which one: it holds the disk id of the proposer that sent the prepare.
+   * In an atomic broadcast, all proposers receive each promise. `to` is the disk id of the proposer that it is meant
+   * for.
    */
   | {
       readonly type: 'slot-promise';
@@ -118,8 +118,8 @@ export type LogMessage =
       readonly endSlot: Slot;
     }
   /**
-   * Asks for one part of a snapshot. `slot` and `digest` identify the snapshot. A null digest asks for any snapshot
-   * beyond `slot`.
+   * Asks for one part of the snapshot with this `slot` and `digest`. If `digest` is null, asks for any snapshot that
+   * was taken after `slot`.
    */
   | { readonly type: 'snapshot-request'; readonly slot: Slot; readonly digest: number | null; readonly part: number }
   /** A part of a snapshot of all slots below `slot`. Parts of different snapshots are never combined. */
@@ -138,9 +138,9 @@ export type LogMessage =
    */
   | { readonly type: 'join' }
   /**
-   * Asks an initial member whether it already knows a configuration. The node that creates the cluster asks all other
-   * initial members at least twice, to prove that all disks were empty at the same moment (see bootstrap.ts).
-   * - `round` is 1 for the first pass, 2 for the second, and so on. It has nothing to do with ballots.
+   * Asks an initial member whether it already knows a configuration. Before a node creates the cluster, it sends at
+   * least two rounds of these probes, to check that all disks are empty (see bootstrap.ts).
+   * - `round` counts these rounds from 1. It has nothing to do with ballots.
    * - `start` is a random number drawn at boot. It lets the sender ignore replies from before a restart.
    */
   | { readonly type: 'bootstrap-probe'; readonly start: number; readonly round: number }
@@ -153,9 +153,9 @@ export type LogMessage =
   | { readonly type: 'join-reply'; readonly configurations: readonly MemberConfiguration[]; readonly applied: Slot };
 
 /**
- * A long promise is sent in parts, and all parts must describe the same acceptor state. So the proposer combines only
- * parts with the same `stateVersion`. At each restart, the acceptor moves `stateVersion` to a new multiple of this
- * constant, so that it does not reuse a version from before the restart. Versions repeat only after 2,048 restarts.
+ * An acceptor's `stateVersion` starts at a new multiple of this constant after each restart. A proposer combines the
+ * parts of a long promise only if their `stateVersion` is equal, so it never mixes parts from before and after a
+ * restart. The starting values repeat after 2,048 restarts.
  */
 export const stateVersionsPerStart = 1 << 20;
 
@@ -178,9 +178,8 @@ export type BroadcastMessage =
       readonly commands: string;
     }
   /**
-   * Leader to clients, and to proposers that forward for a client: lists the sequence numbers of the session's decided
-   * values. These are all numbers up to `acknowledgedUpTo`, plus the ranges in `above`. The ranges are ascending pairs:
-   * [5, 7, 9, 9] means 5 to 7, and 9.
+   * Tells a client which of its values are decided. The leader also sends it to proposers that forward for the client.
+   * Example: `acknowledgedUpTo` 3 and `above` [5, 7, 9, 9] acknowledge the sequence numbers 1 to 3, 5 to 7, and 9.
    */
   | {
       readonly type: 'submit-ack';
@@ -191,8 +190,9 @@ export type BroadcastMessage =
   /**
    * Proposer or learner to acceptors: asks each acceptor for its status.
    *
-   * A proposer may include a configuration for the acceptors to persist. `isActive` says that a quorum has already
-   * persisted that configuration. An acceptor votes only in an active configuration that lists the acceptor's disk.
+   * A proposer may include a `configuration` for the acceptors to persist. Once a quorum has persisted it, the
+   * configuration is active, and the proposer sets `isActive`. An acceptor votes only if an active configuration lists
+   * its disk.
    */
   | {
       readonly type: 'acceptor-probe';
@@ -214,11 +214,10 @@ export type BroadcastMessage =
       /** One above the highest slot that the acceptor accepted or learned. */
       readonly endSlot: Slot;
       /**
-       * Normally the active configuration, which a quorum has persisted. In two cases, the acceptor instead sends the
-       * last configuration that it has persisted itself:
-       * - The acceptor knows no active configuration.
-       * - The probe asked the acceptor to persist a configuration. This field then shows the proposer whether that
-       *   worked.
+       * Normally the active configuration, which a quorum has persisted. The acceptor sends its own latest
+       * configuration instead in two cases:
+       * - It knows no active configuration.
+       * - The probe asked it to persist a configuration, and the proposer needs to see whether it did.
        */
       readonly configuration: MemberConfiguration | null;
       readonly isActive: boolean;
@@ -311,9 +310,9 @@ export type Message = PaxosMessage | HostedMessage;
 export type MessageType = Message['type'];
 export type PaxosMessageType = PaxosMessage['type'];
 
-// The next two constants list the types of election messages and of log messages. The table of messages in src/schema
-// has the same information, but src/paxos and src/faults may not import src/schema (see ARCHITECTURE.md). The compiler
-// checks that each list is complete.
+// The next two constants list the types of election messages and of log messages. They duplicate a table in src/schema,
+// because src/paxos and src/faults may not import from there (see ARCHITECTURE.md). The compiler checks that each list
+// is complete.
 
 const electionMessageTypes: { readonly [Type in ElectionMessage['type']]: true } = {
   token: true,

@@ -64,12 +64,11 @@ import {
 export function startCampaign(proposer: Proposer, statuses: readonly AcceptorStatus[], effects: Effect[]): void {
   const { self, acceptorsMax, quorum, bugs } = proposer;
   const known = statuses.map((status) => status.decidedBelow).sort((a, b) => b - a);
-  // Phase 1 can skip the decisions that every quorum knows, because those can always be fetched. For example, if 3 of 5
-  // acceptors know all decisions below slot 100, every quorum includes one of them. Phase 1 then starts at slot 100.
+  // Phase 1 skips the slots whose decisions can be fetched from any quorum. Example: 3 of 5 acceptors know all
+  // decisions below slot 100. Every quorum includes one of these three, so phase 1 starts at slot 100.
   const firstSlot = known[acceptorsMax - quorum] ?? (0 as Slot);
-  // The new leader must propose all slots from `firstSlot` on again. That is a lot of work if some acceptors lag far
-  // behind. So we postpone the campaign while they catch up, which raises `firstSlot`. If `firstSlot` has not risen
-  // since we last postponed, we stop waiting.
+  // A new leader must propose every slot from `firstSlot` on again. Lagging acceptors keep `firstSlot` low, which makes
+  // this slow. So we postpone the campaign to let them catch up, but only as long as `firstSlot` keeps rising.
   if ((known[0] ?? firstSlot) - firstSlot > reportedSlotsMax && firstSlot > proposer.postponedCampaignSlot) {
     proposer.postponedCampaignSlot = firstSlot;
     proposer.backOffUntilProbe = proposer.probeCount + 1;

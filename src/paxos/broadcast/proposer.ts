@@ -38,15 +38,15 @@ export type Proposer = {
    * round, even with a new set of acceptors.
    */
   highestRoundUsed: number;
-  /** Like `highestRound`, but ignores ballots from non-members. Only a deliberately broken version uses it. */
+  /** The highest round that we used or a member reported. Only for the deliberate bug 'reuses-round-of-unseated'. */
   highestMemberRound: number;
   /** The active configuration. Prepares go to its members, and only their promises and votes count. */
   configuration: Configuration | null;
   /**
    * The configuration that this proposer is asking the acceptors to persist.
    * - `proposedAtProbe`: the value of `probeCount` when the proposer first asked.
-   * - `isActive`: true once a quorum has persisted the configuration. From then on, the proposer asks the acceptors to
-   *   mark it as active on disk.
+   * - `isActive`: true once a quorum has persisted the configuration. The proposer then asks the acceptors to persist
+   *   this flag, too.
    */
   proposedConfiguration: {
     readonly configuration: Configuration;
@@ -64,9 +64,8 @@ export type Proposer = {
   /** This proposer does not campaign until `probeCount` reaches this number. */
   backOffUntilProbe: number;
   /**
-   * Lets a proposer see whether lagging acceptors are catching up while it postpones its campaign. At each
-   * postponement, `startCampaign` stores here the slot at which phase 1 would have begun; initially -1. If the next
-   * attempt finds no higher slot, the acceptors are making no progress, and the proposer stops waiting.
+   * The slot at which phase 1 would have begun when this proposer last postponed a campaign; initially -1. A proposer
+   * postpones to let lagging acceptors catch up. It stops postponing once this slot no longer rises.
    */
   postponedCampaignSlot: number;
   /** The ballot of the current leader, according to the acceptors' statuses. */
@@ -78,8 +77,8 @@ export type Proposer = {
    */
   isCampaignNeeded: boolean;
   /**
-   * Counts how often each client has resent its values. If a client keeps resending, this proposer forwards the values
-   * to the leader. The key is the client's session. The client that has been silent longest comes first.
+   * Resend counts by client session, least recently seen client first. If a client keeps resending its values, this
+   * proposer forwards them to the leader.
    */
   readonly forwardedClients: Map<number, ForwardedClient>;
 };
@@ -136,10 +135,7 @@ export type AcceptorReport = {
 export type Campaign = {
   readonly type: 'candidacy';
   readonly ballot: Ballot;
-  /**
-   * The first slot that phase 1 covers. All lower slots are decided, and every quorum includes an acceptor that knows
-   * their values.
-   */
+  /** The first slot that phase 1 covers. All lower slots are decided, and can be fetched from any quorum. */
   readonly firstSlot: Slot;
   readonly promisingAcceptors: Set<NodeId>;
   readonly partialPromises: Map<NodeId, PartialPromise>;
@@ -160,7 +156,7 @@ type PartialPromise = {
   missingPartCount: number;
 };
 
-/** Phase 2 of a ballot. */
+/** The state of a proposer that has won phase 1 and now runs phase 2. */
 export type Leader = {
   readonly type: 'leader';
   readonly ballot: Ballot;
@@ -187,7 +183,7 @@ export type Leader = {
   tick: number;
   /** Number of ticks between two quorum checks. */
   readonly checkQuorumInterval: number;
-  /** Acceptors that answered since the last check, as bits. */
+  /** A bit mask of the acceptors that have answered this leader since the last `checkQuorum`. */
   activeAcceptorMask: number;
 };
 
@@ -203,16 +199,16 @@ type InFlightSlot = {
 
 /** Which values of one client session the leader has received and decided, as ranges of sequence numbers. */
 export type ClientSubmissions = {
-  /** Values that are queued, in flight or decided. */
+  /** Sequence numbers of the values that are queued, in flight or decided. */
   readonly receivedRanges: number[];
   readonly decidedRanges: number[];
-  /** Whether another proposer forwarded values of this client. That proposer needs the acknowledgements, too. */
+  /** Whether this client's values came through another proposer. If so, the leader also sends acks to the proposers. */
   isForwarded: boolean;
 };
 
 export type ValueQueue = {
   readonly texts: QueuedText[];
-  /** Index of the first text that is still waiting. */
+  /** Index of the first entry of `texts` that has not been proposed yet. */
   textsHead: number;
   valueCount: number;
   /** Total length of the waiting texts. */
@@ -244,7 +240,7 @@ type ForwardedClient = {
   lastProbe: number;
   /** We forward this client's values to the leader until `probeCount` reaches this number. */
   forwardUntilProbe: number;
-  /** Number of campaigns against the leader that this client's resends have triggered. */
+  /** How often this proposer has tried to replace the leader because this client kept resending. */
   campaignCount: number;
 };
 
@@ -253,11 +249,11 @@ export const isFromMember = ({ configuration, bugs }: Proposer, node: NodeId, di
   configuration !== null && mayVote(configuration, node, disk, bugs);
 
 /**
- * Raises `highestRound` to the round of a ballot that `node` reported. We do so even if our configuration does not list
- * `node` as a member, for two reasons:
- * - If this proposer restarted with an empty disk, it has forgotten its own ballots, but must not reuse them. `node`
- *   may be the only acceptor that still reports the highest of those ballots.
- * - `node` may become a member later, and would then reject any lower ballot of ours.
+ * Raises `highestRound` to the round of `heard`, a ballot that the acceptor `node` reported. Reports from non-members
+ * count too, for two reasons:
+ * - A proposer that restarts with an empty disk has forgotten its own ballots, but must not reuse them. A non-member
+ *   may be the only acceptor that still reports the highest one.
+ * - A non-member may become a member later, and would then reject our ballot if it is lower than `heard`.
  */
 export function raiseHighestRound(proposer: Proposer, node: NodeId, disk: string, heard: Ballot | null): void {
   if (heard === null) return;
@@ -344,8 +340,8 @@ export function sendPrepare(
 }
 
 /**
- * Returns the nonce for a probe. In rare cases the result is 0, which acceptors also use for a status that they send
- * unasked. The answer to that probe is then taken for an unasked status, which is harmless.
+ * Returns the nonce for a probe. The result is 0 in rare cases, although nonce 0 means "not a reply to any probe". That
+ * is harmless: we treat the reply like one of the statuses that acceptors send periodically.
  */
 const probeNonce = ({ session }: Proposer, probe: number): number => (session + probe) >>> 0;
 

@@ -37,8 +37,8 @@ export function handleSubmit(
     return null;
   }
   if (count > 0 && containsRange(its.receivedRanges, firstSequence, lastSequence)) return null;
-  // Ignore a batch that is invalid or longer than `batchLength`. The limit leaves room for the extra fields of a
-  // promise, because a later promise may have to carry this batch in one datagram.
+  // Ignores a batch that is invalid or too long. An acceptor may later have to report this batch in a promise, and
+  // `batchLength` ensures that the promise fits in one datagram.
   if (
     count < 1 ||
     commands.length > sizeLimits.batchLength ||
@@ -120,11 +120,10 @@ const resendsBeforeForwarding = 5;
 /** If a client is silent for this many probe intervals, we assume that it got its answer or gave up. */
 const silentClientProbes = 10;
 /**
- * How long a proposer keeps forwarding a client's values to the leader after the client's last resend, in probe
- * intervals.
+ * A proposer stops forwarding a client's values to the leader this many probe intervals after the client's last resend.
  *
- * While we forward, the client gets its answers, so we cannot tell whether it still needs our help. We find out by
- * stopping. If the client is still cut off from the leader, it resends its values again, and we resume forwarding.
+ * Stopping is the only way to find out whether the client can reach the leader again. If it cannot, the client resends
+ * its values, and forwarding resumes.
  */
 const forwardingProbesMax = 100;
 /**

@@ -28,33 +28,31 @@ export function probeWait(self: NodeId): TimerWait {
 /** An acceptor considers its leader gone after this many status intervals without a message from the leader. */
 export const reportsWithoutLeaderMax = 3;
 /**
- * How long a proposer waits for the last acceptors to answer, in probe intervals. After that, a quorum is enough.
- * The proposer waits like this at two points:
- * - When a quorum has answered its probes, it waits before forming the first configuration.
- * - When it has proposed a configuration, it waits before activating that configuration.
+ * A proposer that has answers from a quorum waits up to this many probe intervals for the remaining acceptors. It waits
+ * before it forms the first configuration, and before it activates a configuration that it has proposed.
  */
 export const configurationWaitProbes = 3;
 /** A preempted proposer waits this many probe intervals (`probeWait`) before it may campaign again. */
 export const backOffProbes = 3;
 /**
- * The most that one slow answer can add to a proposer's estimate of the round-trip time, in probe intervals.
+ * One slow answer raises a proposer's estimate of the round-trip time by at most this many probe intervals.
  *
- * A proposer treats an answer to its probe as stale if the answer took longer than the estimate. Suppose that the
- * estimate is 2, and one answer takes 100 intervals. Without this limit, the estimate would jump to 100, and stale
- * answers would look recent. With the limit, the estimate rises only to 22. If the network really is that slow, more
- * slow answers follow, and raise the estimate to 42, 62 and so on.
+ * A proposer treats answers that take longer than the estimate as stale. So an inflated estimate would make stale
+ * answers look recent. Example: the estimate is 2, and one answer takes 100 intervals. The estimate rises to 22, not to
+ * 100. Further slow answers raise it to 42, 62 and so on.
  */
 export const probeLagIncreaseMax = 20;
 /** Maximum number of promise parts sent at once. The rest follows when the proposer asks again. */
 export const promisePartsMax = 32;
 /**
- * If too few acceptors know a slot's decision, the next leader must propose that slot again, which takes time. If a
- * proposer would have to repeat more than this many slots, it postpones its campaign and lets the acceptors catch up.
+ * A new leader must propose a decided slot again if too few acceptors know the decision. If there are more than this
+ * many such slots, a proposer postpones its campaign and lets the acceptors catch up.
  */
 export const reportedSlotsMax = 256;
 /**
- * A candidate gives up after `campaignTicksMax` ticks of the `lead` timer without an answer. A leader steps down if no
- * quorum has answered for `checkQuorumTicks` ticks. On a slow network, both timeouts are extended.
+ * Two timeouts, in ticks of the `lead` timer. Both are extended on a slow network.
+ * - `campaignTicksMax`: a candidate gives up after this long without an answer.
+ * - `checkQuorumTicks`: a leader steps down after this long without answers from a quorum.
  */
 export const campaignTicksMax = 20;
 export const checkQuorumTicks = 12;
@@ -65,10 +63,8 @@ export const ticksForProbes = (self: NodeId, lag: number): number =>
 export const ticksPerProbe = 8;
 /**
  * A learner's timeout, in ticks of its `learn` timer. It has two uses:
- * - If no proposal or vote arrives for this long, the leader is presumably gone. The learner discards the proposals and
- *   votes that it has collected for undecided slots.
- * - If a learner has no decision yet and its acceptors are silent for this long, it may have picked a dead cluster. The
- *   learner then looks for other acceptors.
+ * - No proposal or vote arrives for this long: the learner assumes that the leader is gone, and drops undecided slots.
+ * - No acceptor is heard for this long: the learner looks for another cluster, unless it already has a decision.
  */
 export const silentTicksMax = 20;
 
@@ -85,7 +81,7 @@ export const catchUpRequestsMax = 4;
 export const decisionMessagesMax = 2;
 export const decisionsPerMessageMax = 500;
 
-/** Bounds for a client's `inFlightMax`, the adaptive limit on its messages in flight. */
+/** A client adapts how many messages it keeps in flight (`inFlightMax`). That limit stays between these two values. */
 export const inFlightMessagesMin = 4;
 export const inFlightMessagesMax = 64;
 /**
@@ -98,10 +94,7 @@ export const inFlightSlotsMin = 8;
  * values and relies on clients to resend them.
  */
 export const queuedCharactersMax = 4_000_000;
-/**
- * Maximum length of the array of ranges in an acknowledgement to a client. Each range takes two entries: its start and
- * its end.
- */
+/** Maximum length of the array `above` in a `submit-ack`. A range takes two entries, so this allows 200 ranges. */
 export const acknowledgedRangesMax = 400;
 
 /** Limits for the length of texts in a message, in UTF-16 units. */

@@ -38,9 +38,8 @@ export function textOfBytes(bytes: string): string {
 }
 
 /**
- * The valid first bytes of a UTF-8 sequence. `follows` is the number of continuation bytes. `least` is the lowest code
- * point that needs this length; a lower one would be an overlong encoding. Overlong encodings and surrogates are
- * invalid.
+ * A UTF-8 character starts with a byte from `from` to `to`, followed by `follows` continuation bytes. Its code point
+ * must be at least `least`, or the encoding is overlong and so invalid. Surrogates are invalid, too.
  */
 const leadingBytes = [
   { from: 0x00, to: 0x7f, follows: 0, least: 0 },

@@ -34,12 +34,12 @@ export const noOp = '';
 export const batchLengthMax = 16_000;
 
 /**
- * Limits the total `batchLengthOnWire` of the batches in one message (`slot-accept`, `slot-promise` or `decisions`).
- * Within this limit the message fits in one datagram, whatever characters it contains.
+ * Size limit for the batches in one `slot-accept`, `slot-promise` or `decisions` message. If their `batchLengthOnWire`
+ * adds up to at most this, the message fits in one datagram, whatever characters it contains.
  */
 export const messageLengthMax = 21_800;
 
-/** Returns how much of `messageLengthMax` a batch uses: its length, plus room for its slot, ballot and length field. */
+/** Returns a batch's length, plus 5 for the slot, ballot and length field that accompany the batch in a message. */
 export const batchLengthOnWire = (batch: string): number => batch.length + 5;
 
 /** Maximum length of an operation, in UTF-16 units, so that any command fits in a batch. */
@@ -56,8 +56,8 @@ export function createCommandFormatter(
   const first = `${session.toString(36)}.`;
   const second = `.${acknowledgedUpTo.toString(36)}:`;
   /**
-   * An encoded command is `<session>.<sequence>.<acknowledgedUpTo>:<length>:<operation>`. The variable `third` caches
-   * the text between <sequence> and <operation>. We rebuild that text only when the length changes.
+   * `third` is the text between the sequence number and the operation: `.<acknowledgedUpTo>:<length>:`. We rebuild it
+   * only when the operation's length changes.
    */
   let [length, third] = [0, `${second}0:`];
   return (sequence, operation) => {
@@ -248,9 +248,7 @@ export type Answer = { readonly sequence: number; readonly result: string };
 export const formatAnswer = (sequence: number, result: string): string =>
   formatBase36(sequence) + formatLengthAndResult(result);
 
-/**
- * The last result and its encoding, `:length:result`. Cached, since consecutive commands usually have the same result.
- */
+/** Caches the last formatted result: "ok" has the `tail` ":2:ok". Consecutive commands usually have the same result. */
 const latestFormattedResult = { result: '', tail: ':0:' };
 
 function formatLengthAndResult(result: string): string {

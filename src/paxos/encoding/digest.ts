@@ -41,11 +41,10 @@ type TextProperties = {
   readonly digest: number;
   readonly isAscii: boolean;
   /**
-   * The bitwise AND of `code | (code << 1)` over all character codes. It tells whether an ASCII text is free of control
-   * characters (codes below 32).
+   * Detects control characters (codes below 32) in an ASCII text: bit 0x40 of this field is set if there are none.
    *
-   * For a code from 32 to 127, `code | (code << 1)` has bit 0x40 set. For a code below 32, it does not. So a single
-   * control character clears bit 0x40 of this field.
+   * The field is the bitwise AND of `code | (code << 1)` over all characters. That expression has bit 0x40 set for
+   * codes 32 to 127, but not for codes below 32.
    */
   readonly andedCharacterBits: number;
 };
@@ -64,8 +63,8 @@ function propertiesOf(text: string): TextProperties {
 }
 
 /**
- * Computes and caches the `TextProperties` of an ASCII text from its bytes. Returns null if the text is not ASCII, or
- * if the bytes hold only a part of it.
+ * Computes and caches the `TextProperties` of an ASCII text from its UTF-8 bytes. Returns null unless there is exactly
+ * one byte per character. The counts differ if the text is not ASCII, or if the bytes were cut off.
  */
 function cacheAsciiProperties(text: string, bytes: Uint8Array, start: number, end: number): CachedProperties | null {
   if (text.length !== end - start) return null;

@@ -47,16 +47,16 @@ import { update } from '../update.js';
 
 /** Handles a heartbeat, which restarts the election timeout. */
 export function handleHeartbeat(replica: Replica, ballot: Ballot, effects: Effect[]): void {
-  // The backoff lengthens the election timeout when round trips are slow. A follower needs no backoff, because it waits
-  // for no round trip: even on a slow network, heartbeats arrive at their usual interval.
+  // Resets the election timeout to its normal length. Slow round trips may have lengthened it, but a follower waits
+  // only for heartbeats. Those arrive at their usual interval even on a slow network.
   replica.leadership.electionBackoff = 0;
   followLeader(replica, ballot, effects);
   resetElectionTimer(replica, effects);
 }
 
 /**
- * Records that the leader of `ballot` is alive. A replica also calls this when it promises the ballot of a candidate,
- * who is not the leader yet. The replica then waits one election timeout, which gives the candidate time to win.
+ * Treats the owner of `ballot` as a live leader. The owner may still be a candidate, whose ballot we have just
+ * promised. We then wait one election timeout, which gives the candidate time to win.
  */
 export function followLeader(replica: Replica, ballot: Ballot, effects: Effect[]): void {
   const { leadership } = replica;
@@ -113,10 +113,8 @@ export function startPreVote(replica: Replica, effects: Effect[]): void {
   const configuration = currentConfiguration(replica);
   const own = configuration === null ? null : memberOf(configuration, self, replica.ownDiskId);
   resetElectionTimer(replica, effects);
-  // A pre-vote asks whether another leader exists. Two kinds of replicas need to know:
-  // - A member, before it campaigns.
-  // - A leader that stepped down for lack of replies, before it resumes with its old ballot (`resumeIfUnopposed`).
-  //   Resuming needs no election, so it works even if a membership change has removed this replica.
+  // Only members and suspended leaders run a pre-vote. A suspended leader is one that stepped down for lack of replies.
+  // It may resume without an election (`resumeIfUnopposed`), even if it is no longer a member.
   if (configuration === null || (own === null && leadership.suspendedLeader === null)) return;
   leadership.preVoteNonce = (leadership.preVoteNonce + 1) >>> 0;
   const { preVoteNonce } = leadership;
@@ -170,8 +168,8 @@ export function handlePreVoteReply(
 }
 
 /**
- * A late reply to one of our recent pre-votes shows that the network is slow, and lengthens the election timeout. A
- * pre-vote counts as recent if its nonce is less than this far behind the current nonce.
+ * A late reply to an earlier pre-vote lengthens the election timeout, because it shows that the network is slow. The
+ * reply is ignored if we have started this many pre-votes, or more, since the one that it answers.
  */
 const preVoteReplyAgeMax = 100;
 
@@ -248,10 +246,10 @@ export function sendPrepare(replica: Replica, scout: Scout, attempt: number, eff
 type PromiseMessage = LogMessage & { type: 'slot-promise' };
 
 /**
- * Records one message (part) of a promise that may span several messages. Returns:
- * - false if parts are still missing, or if this part is ignored;
- * - the ballot that preempts us, if the complete promise reports a proposal with a ballot above ours;
- * - true for any other complete promise.
+ * Records one part of a promise. A long promise is split into several messages (parts). Returns:
+ * - false if the promise is still incomplete, or if this part is ignored;
+ * - a ballot if the promise is complete and reports a proposal with that ballot, which is higher than ours;
+ * - true if the promise is complete and counts towards our quorum.
  */
 export function recordPromisePart(
   replica: Replica,
@@ -325,12 +323,10 @@ export function tryBecomeLeader(replica: Replica, scout: Scout, effects: Effect[
   return true;
 }
 
-/**
- * Whether a phase-1 quorum has promised, no matter for which slots. A promise covers all slots from its start slot on,
- * so every promise covers a very high slot. We therefore ask `hasPromisesFor` about such a slot.
- */
+/** Whether a phase-1 quorum has promised, no matter for which slots. */
 const hasPhase1Quorum = (scout: Scout, configuration: MemberConfiguration): boolean =>
-  // Minus 1, because `hasPromisesFor` returns true for `MAX_SAFE_INTEGER` even without a quorum.
+  // Promises have no upper end, so they all cover a very high slot. We avoid `MAX_SAFE_INTEGER` itself, because
+  // `hasPromisesFor` always returns true for it.
   hasPromisesFor(scout, configuration, (Number.MAX_SAFE_INTEGER - 1) as Slot);
 
 function becomeLeader(replica: Replica, leader: Leader, effects: Effect[]): void {
@@ -372,11 +368,9 @@ export function recordHeartbeatReply(
 }
 
 /**
- * Check-quorum: the leader steps down if no phase-2 quorum has replied since the last check. Its heartbeats then stop,
- * so better connected replicas can elect another leader.
- *
- * The leader also steps down if it cannot propose, for one of these reasons:
- * - After a membership change, two checks in a row find that no phase-1 quorum of the new members has promised.
+ * Check-quorum. The leader steps down in three cases, so that better connected replicas can elect another leader:
+ * - No phase-2 quorum has replied since the last check.
+ * - The members have changed, and the leader lacks promises from a phase-1 quorum of them at two checks in a row.
  * - The leader needs slots that other replicas have compacted, and nobody is sending it a snapshot.
  */
 function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void {
@@ -409,9 +403,9 @@ function checkQuorum(replica: Replica, leader: Leader, effects: Effect[]): void 
 /**
  * Whether this leader needs a snapshot and is not getting one.
  *
- * The leader needs a snapshot if it lacks slots that an acceptor has already compacted, according to that acceptor's
- * promise. If the acceptor has since gone down, the leader could wait forever. So `checkQuorum` makes a stuck leader
- * step down. In the next election, the promises come from running replicas.
+ * Example: the leader has applied 50 slots, and an acceptor's promise says "I have compacted all slots below 100". If
+ * that acceptor goes down, the leader could wait forever for its snapshot. So `checkQuorum` makes the leader step down.
+ * In the next election, the promises come from running replicas.
  */
 function isStuckWithoutSnapshot({ learner, scout, snapshots, bugs }: Replica, leader: Leader): boolean {
   const { appliedAtLastCheck } = leader;
@@ -463,9 +457,9 @@ export function stepDownIfDecisionsPreempt(
  * Steps down if this leader has a proposal in flight below `slot`. Called before installing a snapshot that covers all
  * slots below `slot`.
  *
- * Safety depends on this. A snapshot contains no ballots, so the leader cannot tell whether its proposal was chosen. If
- * the leader went on, its next heartbeat would announce the proposal's slot as decided. Followers that accepted the
- * proposal would then apply it, even if a different value was chosen.
+ * Safety depends on this. Suppose that we proposed X in slot 7, and the snapshot covers slot 7. The snapshot does not
+ * tell us whether X was chosen. If we kept leading, our next heartbeat would announce slot 7 as decided. Followers that
+ * had accepted X would apply X, even if another value was chosen.
  */
 export function stepDownIfSnapshotOverlaps(replica: Replica, slot: Slot, effects: Effect[]): void {
   const { leader, bugs } = replica;
@@ -512,11 +506,11 @@ export function handlePreVoteTimeout(replica: Replica, nonce: number, effects: E
 }
 
 /**
- * Lets a suspended leader (see `suspendLeadership`) resume with its old ballot, without a new phase 1.
+ * Lets a leader that stepped down for lack of replies resume with its old ballot, without a new phase 1.
  *
- * The suspended leader first runs a pre-vote. A phase-2 quorum must reply "I hear no leader, and I have promised no
- * higher ballot". Any newer leader would have needed a promise from one of these members, because phase-1 and phase-2
- * quorums overlap. So there was no newer leader when the pre-vote began.
+ * It may resume once a phase-2 quorum answers its pre-vote with "I hear no leader, and I have promised no higher
+ * ballot". This proves that no newer leader existed when the pre-vote began. A newer leader needs promises from a
+ * phase-1 quorum, which would include one of the members that answered.
  *
  * Another replica may still be elected afterwards. That is harmless, because acceptors then reject the old ballot.
  */

@@ -126,7 +126,7 @@ function valueForSlot(
   const isEager = leader.commanders.size < smallBatchesInFlightMax;
   const batch = nextBatch(leader.queue, replica.logSettings.batchMax, isEager);
   if (batch !== null) return { value: batch, adoptedFrom: null };
-  // No batch is ready. If a membership change takes effect at a later slot, no-ops fill the log up to that slot.
+  // No batch is ready. If a membership change has yet to take effect, we propose no-ops until we reach its first slot.
   const last = replica.membership?.configurations.at(-1)?.from ?? 0;
   return slot < last ? { value: noOp, adoptedFrom: null } : null;
 }
@@ -141,10 +141,11 @@ function isSkippedOnPurpose({ logSettings }: Replica, leader: Leader, scout: Sco
 }
 
 /**
- * Fills a hole in the log, so that later slots can be applied. A hole is a slot that this leader has passed over (see
- * `isSkippedOnPurpose`). Any value is safe there: no promise reported a value, and this leader has proposed none. If
- * the first unapplied slot is a hole at two heartbeats in a row, the leader proposes the next batch in that slot, or a
- * no-op if no command is queued.
+ * Fills a hole in the log, so that later slots can be applied. A hole is a slot that this leader has skipped (see
+ * `isSkippedOnPurpose`). Any value is safe there: no promise reported a value, and this leader has proposed none.
+ *
+ * Called at each heartbeat. If the same hole blocks the log twice in a row, the leader proposes the next batch in the
+ * hole. With an empty queue, it proposes a no-op.
  */
 export function fillHole(replica: Replica, effects: Effect[]): void {
   const { leader, scout, membership, learner } = replica;

@@ -144,11 +144,11 @@ function decideAcceptedSlot(replica: Replica, ballot: Ballot, slot: Slot, effect
 }
 
 /**
- * Records on disk that all applied slots are decided, so that this replica still knows the decisions after a crash. It
- * cannot rely on asking its peers again: after a membership change, they may have been switched off.
+ * Records on disk that all applied slots are decided. After a crash, this replica may be unable to learn the decisions
+ * again: a membership change may have removed the peers that knew them.
  *
- * Call this only while handling an accept, a heartbeat or a catch-up reply. Those steps usually write to disk or send a
- * reply anyway. An extra disk write after every decision would delay clients.
+ * Calling this after every decision would add disk writes and delay clients. So call it only while handling an accept,
+ * a heartbeat or a catch-up reply. Those steps usually write to disk or send a reply anyway.
  */
 export function persistDecidedBelow({ learner, acceptor }: Replica, effects: Effect[]): void {
   const notRecoverable = new Map<Slot, Proposal>();
@@ -258,11 +258,11 @@ export function requestCatchUpIfBehind(replica: Replica, from: NodeId, effects: 
 }
 
 /**
- * Asks for missing slots if nothing was applied since this timer last fired. Requests alternate between the leader and
- * the other replicas, in case the leader is unreachable.
+ * Asks for missing slots if nothing was applied since this timer last fired. Every other request goes to a replica
+ * other than the leader, in case the leader is unreachable.
  *
- * A replica that knows no leader asks even if it seems to be up to date. It may have missed the latest decisions, and
- * it gets no heartbeats that would say so.
+ * A replica without a leader asks even if it seems up to date. It gets no heartbeats, so it would not notice that it
+ * has missed decisions.
  */
 export function handleCatchUpTimer(replica: Replica, attempt: number, effects: Effect[]): void {
   const { learner, snapshots, replicas, self } = replica;

@@ -20,8 +20,8 @@ export function recoverReplica(replica: Replica, records: readonly PersistRecord
   learner.firstRetainedSlot = maxSlot(learner.firstRetainedSlot, learner.appliedBelow);
   for (let slot = learner.appliedBelow; slot < known; slot = slotPlus(slot, 1)) {
     const accepted = acceptor.accepted.get(slot);
-    // This slot is decided, and we need its value. Usually the value is our own vote. If it is not, we wrote the value
-    // in a `log-decided` record, and replaying that record has already put it in `learner.decided`.
+    // Restores the decided value from our own vote, unless a `log-decided` record has already supplied the value. We
+    // wrote that record for every slot in which our vote is not enough.
     if (!learner.decided.has(slot) && accepted !== undefined) learner.decided.set(slot, accepted);
   }
   learner.durableBelow = maxSlot(learner.durableBelow, known);

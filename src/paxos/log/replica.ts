@@ -201,7 +201,7 @@ function handleTimer(node: LogNode, timer: LogTimer, effects: Effect[]): void {
       const activeOrSuspended = leader ?? replica.leadership.suspendedLeader?.leader ?? null;
       if (activeOrSuspended === null || !isSameBallot(activeOrSuspended.ballot, timer.ballot)) break;
       if (leader === null)
-        activeOrSuspended.isResending = false; // A suspended leader does not resend.
+        activeOrSuspended.isResending = false; // We have stepped down, so we stop resending accepts.
       else resendAccepts(replica, leader, timer.attempt, effects);
       break;
     }
@@ -399,7 +399,7 @@ function handleAccept(
   } else if (outcome === 'refused') {
     replica.learner.peersDecidedBelow = maxSlot(replica.learner.peersDecidedBelow, decided);
   }
-  // We cannot vote on slots that we have compacted. The sender may have missed their decisions, so we help it catch up.
+  // The accept includes slots that we have compacted. Its sender may have missed their decisions, so we send them.
   if (isForgotten && outcome !== 'refused') sendDecisions(replica, from, first, effects);
   requestCatchUpIfBehind(replica, from, effects);
 }
@@ -432,7 +432,7 @@ function handleRejected(
   if (isSameBallot(replica.scout?.ballot ?? null, ballot)) stepDownIfPreempted(replica, promised, slot, effects);
 }
 
-/** Becomes a follower of `ballot`, which this replica has just promised. Does nothing for the replica's own ballot. */
+/** Follows the owner of `ballot`, a ballot that this replica has just promised. Does nothing if the ballot is ours. */
 function followBallot(replica: Replica, ballot: Ballot, slot: Slot, effects: Effect[]): void {
   if (isSameBallot(replica.scout?.ballot ?? null, ballot)) return;
   stepDownIfPreempted(replica, ballot, slot, effects);
@@ -449,8 +449,8 @@ function handleLeaderHeartbeat(
   const { acceptor, learner, snapshots } = replica;
   learner.peersDecidedBelow = maxSlot(learner.peersDecidedBelow, decided);
   if (!ownsBallot(replica, from, disk, ballot)) {
-    // We cannot confirm that this ballot belongs to the sender and its current disk (see `ownsBallot`). So we do not
-    // follow the sender as leader. We may still catch up from it, because decisions are final.
+    // We do not follow the sender as leader, because we cannot confirm that it owns this ballot. Fetching decisions
+    // from the sender is still safe, because decisions are final.
     requestCatchUpIfBehind(replica, from, effects);
     return;
   }
@@ -508,8 +508,8 @@ function learnDecisions(
   const isNews = handleDecisions(replica, message, effects);
   if (isNews) applyAndPropose(replica, effects);
   persistDecidedBelow(replica, effects);
-  // Asks for more decisions only if this reply contained new ones. Otherwise each duplicated reply would start its own
-  // chain of requests.
+  // Asks for more only if this reply had new decisions. If duplicate replies also caused requests, the requests would
+  // multiply.
   if (isNews) requestCatchUpIfBehind(replica, from, effects);
 }
 
@@ -539,10 +539,9 @@ const hasOnlyInitialConfiguration = (configurations: readonly MemberConfiguratio
   configurations.length === 1 && configurations[0]?.number === 0;
 
 /**
- * Whether this replica needs the configurations in a `join-reply`. It does in two cases:
+ * Whether this replica should adopt the configurations in a `join-reply`. It should in two cases:
  * - It has not received any configurations yet (`membership` is null).
- * - It cannot apply slots yet, because it has neither configuration 0 nor a snapshot (see `hasMembers`). The reply must
- *   then contain configuration 0.
+ * - It cannot apply slots because it lacks configuration 0 (see `hasMembers`), and the reply has that configuration.
  */
 const hasNewMembers = (replica: Replica, theirConfigurations: readonly MemberConfiguration[]): boolean =>
   replica.membership === null || (!hasMembers(replica) && theirConfigurations.some(({ number }) => number === 0));

@@ -160,7 +160,7 @@ function dropAcknowledgedResults(session: SessionState, acknowledgedUpTo: number
     for (let sequence = session.acknowledgedUpTo + 1; sequence <= acknowledgedUpTo; sequence++)
       results.delete(sequence);
   } else {
-    // There are fewer stored results than newly acknowledged sequence numbers, so looping over the results is faster.
+    // Faster in this case: loops over the few stored results instead of the many acknowledged sequence numbers.
     for (const sequence of results.keys()) if (sequence <= acknowledgedUpTo) results.delete(sequence);
   }
   session.acknowledgedUpTo = acknowledgedUpTo;
@@ -264,8 +264,8 @@ const appStarters: { readonly [Name in AppName]: (saved: string | null) => Runni
 export const startApp = (name: AppName, saved: string | null): RunningApp => appStarters[name](saved);
 
 /**
- * Whether this process has the app's code. False only for a user-supplied state machine ('custom') that is not loaded
- * here. A placeholder then runs instead and returns empty results.
+ * Whether this process can run the app. False only if the app is a user's state machine ('custom') that this process
+ * has not loaded. The process then runs a placeholder, which returns empty results.
  */
 export const hasCodeOf = (name: AppName): boolean => name !== 'custom' || customApp() !== null;
 
@@ -348,8 +348,8 @@ type ResultsBySequence = {
 const initialRingLength = 8;
 
 /**
- * Limits the growth of `ResultRing`. The ring normally grows when a new result's place is already taken. But a ring
- * that is less than 1/4 full does not grow, and the result goes into `#outliers` instead. This constant is the 4.
+ * A `ResultRing` grows when two results need the same index, unless it already has more than this many entries per
+ * stored result. In that case, the new result goes into the Map `#outliers`.
  */
 const ringLengthPerResult = 4;
 

@@ -100,13 +100,13 @@ export type Learner = {
   appliedBelow: Slot;
   /** All slots below this one are decided, and this replica can restore their values from disk. */
   durableBelow: Slot;
-  /** Slots from `durableBelow` on that already have their decision on disk. These decisions came from a peer. */
+  /** Slots at or above `durableBelow` whose decisions we received from a peer and have already written to disk. */
   readonly persistedDecisionSlots: Set<Slot>;
   /** Digest of all applied values in order. */
   historyHash: number;
   /**
-   * The latest announcement by a leader (Raft: commit index): the leader of `ballot` says that all slots below
-   * `decided` are decided.
+   * The latest commit index (as in Raft) from a leader: all slots below `decided` are decided. `ballot` is that
+   * leader's ballot.
    */
   leaderDecidedBelow: { ballot: Ballot | null; decided: Slot };
   /** All slots below this one are decided, according to some other replica. */
@@ -179,8 +179,8 @@ type PreVote = {
   /** The members that granted the pre-vote by replying that they hear from no leader. */
   readonly preVoteGranters: Set<NodeId>;
   /**
-   * The members that answered this pre-vote with "I hear no leader, and I have promised no higher ballot than yours".
-   * With enough of them, a leader that has stepped down may resume with its old ballot.
+   * The members that replied "I hear no leader, and I have promised no higher ballot than yours". A leader that stepped
+   * down may resume with its old ballot once these members form a phase-2 quorum.
    */
   readonly resumeGranters: Set<NodeId>;
 };
@@ -212,8 +212,8 @@ export type Scout = {
   /** One above the highest slot that a promise reported. */
   endSlot: Slot;
   /**
-   * The highest `compactedBelow` in any promise. Lower slots are decided, and an acceptor has dropped them. The leader
-   * does not propose in these slots; it fetches a snapshot instead.
+   * The highest `compactedBelow` in any promise. Lower slots are decided, but the promises may omit their values. So
+   * the leader never proposes in them. If it lacks these slots, it fetches a snapshot.
    */
   compactedBelow: Slot;
   /**
@@ -253,19 +253,21 @@ export type Leader = {
    */
   readonly followers: Map<string, Follower>;
   pendingChange: PendingMembershipChange | null;
-  /** Identifies the last `blocked` effect about new members that do not reply, so that it is not repeated. */
+  /** The last report that new members do not reply (a `blocked` effect), as a string. Used to avoid duplicates. */
   lastInactiveMembersReport: string;
   /** Number of periodic heartbeats sent. Extra heartbeats, such as those for reads, do not count. */
   heartbeatsSent: number;
   readonly incompleteChanges: IncompleteMembershipChange[];
-  /** Identifies the last `blocked` effect about new members that lack part of the log, so that it is not repeated. */
+  /**
+   * The last report that new members have not caught up (a `blocked` effect), as a string. Used to avoid duplicates.
+   */
   lastMissingLogReport: string;
   /** A copy of `ackedRound` from the previous run of `checkQuorum`; null before the first run. */
   ackedRoundAtLastCheck: ReadonlyMap<NodeId, number> | null;
   /**
-   * The `number` of the current configuration, if the last `checkQuorum` found that too few of its members had
-   * promised; otherwise null. Promises can be missing after a membership change, until the new members have answered
-   * the prepare. The leader steps down if the next check finds the same configuration still short of promises.
+   * After a membership change, the leader needs promises from a quorum of the new members. If `checkQuorum` finds too
+   * few, it stores the configuration's number here; otherwise null. The leader steps down if two checks in a row store
+   * the same number.
    */
   unpromisedConfigurationNumber: number | null;
   /** The learner's `appliedBelow` at the previous run of `checkQuorum`; null before the first run. */
@@ -273,8 +275,8 @@ export type Leader = {
   /** The slot that this leader skipped on purpose, to demonstrate how a gap is repaired (`skipSlot`), or null. */
   skippedSlot: Slot | null;
   /**
-   * Whether this seems to be the log's first leader. That is the case if it had not applied any slot when it was
-   * elected, and none of the promises contained a proposal.
+   * Whether this seems to be the log's first leader: when it was elected, it had applied no slot, and no promise had
+   * reported a proposal.
    */
   readonly isFirstLeader: boolean;
   /**
@@ -349,8 +351,8 @@ type PendingMembershipChange = {
 };
 
 /**
- * An applied membership change whose answer is held back until enough new members have caught up; see
- * membership-change.ts.
+ * A membership change that is applied but not answered yet. The leader answers the client once enough new members have
+ * caught up; see membership-change.ts.
  */
 type IncompleteMembershipChange = ExecutedCommand & {
   readonly fromSlot: Slot;
@@ -370,9 +372,9 @@ export type ExecutedCommand = {
  */
 type RedirectedClients = {
   /**
-   * A coarse clock: the number of times that the catch-up timer has fired. It measures how long a client keeps sending
-   * us requests despite our redirects. Counting the redirects would not work, because a client may send many requests
-   * before our first redirect reaches it.
+   * A coarse clock that advances each time the catch-up timer fires. We use it to measure how long a client has kept
+   * sending to us despite redirects. The number of redirects would be a poor measure: a client may send many requests
+   * before the first redirect reaches it.
    */
   tick: number;
   /** Redirected clients by session, least recently seen first. */
@@ -395,23 +397,23 @@ type SnapshotState = {
   readonly durableSnapshots: DurableSnapshots;
   readonly stateHashes: StateHashes;
   /**
-   * For each peer's disk id, whether that peer's log comes from the same bootstrap as ours (see bootstrap.ts). Null if
-   * a supervisor starts the nodes, because a second bootstrap cannot happen then.
+   * Whether each peer, by disk id, has the same log as we do (see bootstrap.ts). The map is null unless users start the
+   * nodes by hand, because only then can a second log be created.
    */
   sameLogByDisk: SameLogByDisk | null;
   /**
-   * The initial members (configuration 0). Their disk ids tell this log apart from other logs. Null if unknown, as on a
-   * disk written by version 0.1.0.
+   * Configuration 0, which lists the initial members. Their disk ids serve as the identity of this log. Null if
+   * unknown, for example if version 0.1.0 wrote this disk.
    */
   initialConfiguration: MemberConfiguration | null;
 };
 
-/** Hashes for the divergence check, by slot and node. The hash for slot s covers all applied values below s. */
+/** For each slot and node, that node's hash of all applied values below the slot. Used to detect divergence. */
 type StateHashes = Map<Slot, Map<NodeId, number>>;
 
 /**
- * Nodes that have lost their disks may start a second, unrelated log. This map says for each disk id whether that disk
- * belongs to our log. Null means unknown.
+ * Maps a disk id to whether that disk holds our log; null means unknown. A disk may hold a different log if nodes lost
+ * their disks and created the cluster again.
  */
 type SameLogByDisk = Map<string, boolean | null>;
 
@@ -432,9 +434,9 @@ const createSnapshotState = (): SnapshotState => ({
 /**
  * Whether this replica knows the members for the next slot that it must apply.
  *
- * A joining node starts at slot 0, so it needs the cluster's first configuration (number 0). More recent configurations
- * do not help, because each membership change builds on the previous one. A node that has only those must wait for a
- * snapshot, or for a `join-reply` with configuration 0.
+ * A joining node replays the log from slot 0, so it needs the cluster's first configuration (number 0). Knowing only
+ * later configurations is not enough. The node must then wait for a snapshot, or for a `join-reply` with configuration
+ * 0.
  */
 export const hasMembers = ({ membership }: Replica): boolean =>
   membership !== null && membership.configurations.length > 0;
@@ -466,9 +468,9 @@ function latestMember(replica: Replica, node: NodeId, disk: string): Member | nu
 }
 
 /**
- * Returns all member ids that `node` has had with `disk`, latest first. A node that is removed and added again keeps
- * its node id, but gets a new member id. A configuration with the old member id may still be in use, so the node's
- * replies count for both.
+ * Returns the member ids of `node` with `disk` in all known configurations, latest first. For example, node 3 is
+ * removed and added again: the result is [103, 3]. The node's replies count for both ids, because the configuration
+ * with member 3 may still be in use.
  */
 export function ownedMemberIds(replica: Replica, node: NodeId, disk: string): readonly NodeId[] {
   const memberIds: NodeId[] = [];
@@ -508,12 +510,12 @@ export function ownsBallot({ membership, bugs }: Replica, from: NodeId, disk: st
       if (seat === ballot.node) return memberDisk === disk || bugs.has('wiped-member-votes');
     }
   }
-  // Our configurations do not list this member id, so we cannot compare disks. Trusting the sender is safe: a node
-  // creates ballots only with the member id of its current disk, and a new disk never gets an old id.
+  // No configuration that we know lists this member id, so we cannot check the disk. Trusting the sender is safe: a
+  // node uses only the member id of its current disk, and a new disk always gets a new member id.
   return true;
 }
 
-// Promises, leaders and stopping.
+// Helpers: which slots the promises cover, who leads, and how to stop a replica.
 
 /** Whether a phase-1 quorum of this configuration has promised for this slot. */
 export function hasPromisesFor(scout: Scout, configuration: MemberConfiguration, slot: Slot): boolean {

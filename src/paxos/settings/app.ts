@@ -16,11 +16,11 @@ export type App<State> = {
   /** Executes an operation. The result goes to the client. */
   execute(state: State, operation: string): string;
   /**
-   * An optional, faster `execute` that reads the operation in place, from `start` to `end` of `text`. Returns null if
-   * the caller must use `execute` instead. `text` must be printable ASCII without double quotes.
+   * An optional, faster `execute` for the operation `text.slice(start, end)`. `text` must be printable ASCII without
+   * double quotes. Returns null if the caller must use `execute` instead.
    *
-   * The app may store substrings of `text` in its state, but its next `save` must replace them with copies. `text` can
-   * be a large batch of commands, and V8 cannot free it while a substring of it is in use.
+   * `text` can be a large batch of commands, and V8 cannot free it while a substring of it is in use. So if the app
+   * stores substrings of `text`, its next `save` must replace them with copies.
    */
   executeSlice?(state: State, text: string, start: number, end: number): string | null;
   /** Whether the operation only reads, so that it needs no slot. */

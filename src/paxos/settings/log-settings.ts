@@ -31,19 +31,19 @@ export const replicasOf = ({ members, joiners }: LogSettings): readonly NodeId[]
   [...members, ...joiners].sort((a, b) => a - b);
 
 /**
- * Serializes the settings on which all nodes must agree. The text is used in digests and cluster ids. It includes
- * `log.window`, which determines the slot at which a membership change takes effect.
+ * Serializes the settings on which all nodes must agree, for use in digests and cluster ids. `log.window` is included
+ * because it determines the slot at which a membership change takes effect.
  *
- * Version 0.1.0 ended the text with the batch size and the snapshot interval. Nodes need not agree on either, so we
- * write the fixed values 64 and 1000 in their place. That keeps us compatible with disks and nodes of 0.1.0.
+ * The fixed ending "64;1000" keeps us compatible with disks and nodes of version 0.1.0. That version put the batch size
+ * and the snapshot interval there, but nodes need not agree on them.
  */
 export const logSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};${log.window};64;1000`;
 
 /**
- * Serializes the broadcast settings on which all nodes must agree. The text is used in digests and cluster ids.
+ * Serializes the broadcast settings on which all nodes must agree, for use in digests and cluster ids.
  *
- * Version 0.1.0 ended the text with the window, the batch size and the snapshot interval. Nodes need not agree on any
- * of them, so we write three fixed values in their place. That keeps us compatible with 0.1.0.
+ * The three fixed numbers at the end keep us compatible with version 0.1.0. That version put the window, the batch size
+ * and the snapshot interval there, but nodes need not agree on them.
  */
 export const broadcastSettingsText = (log: LogSettings): string => `${commonSettingsText(log)};64;256;1000000000`;
 

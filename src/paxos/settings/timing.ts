@@ -1,9 +1,8 @@
 /**
  * Retry timeouts in milliseconds. Each timeout is longer than a round trip, so that nothing is resent too early.
  *
- * This must also hold in slow motion, which stretches timers and delays messages (src/faults/pace.ts). For example, the
- * slow-motion pace "normal" stretches timers 20 times, and a round trip takes up to 900 ms. A timeout of 45 ms is
- * stretched to exactly those 900 ms, so a timeout that waits for a reply must be longer than 45 ms.
+ * This must also hold in slow motion (src/faults/pace.ts). At the pace "normal", a round trip takes up to 900 ms, and
+ * timers run 20 times slower. So a timeout that waits for a reply must be longer than 900 / 20 = 45 ms.
  */
 
 /** The delay range of a timer, and how it grows with each attempt. */

@@ -1,9 +1,9 @@
 /**
- * Runs a user's state machine in place of the built-in apps. Only the command line and the library API can register a
- * state machine, because presets, recordings and scenarios cannot refer to code.
+ * Runs a user's state machine in place of the built-in apps. Users register it on the command line or through the
+ * library API. Presets, recordings and scenarios cannot refer to code.
  *
- * Some processes, such as clients or the checker of a recording, never load the user's code. In those processes the app
- * is a placeholder that returns empty results.
+ * Some processes never load the user's code, such as clients or the checker of a recording. They run a placeholder that
+ * returns empty results.
  */
 import type { App } from '../../settings/app.js';
 import { operationLengthMax } from '../../encoding/command.js';

@@ -7,7 +7,7 @@ import { type Effect, send, setTimer } from '../../effect.js';
 import type { TimerWait } from '../../settings/timing.js';
 import { batchLengthMax, createCommandFormatter } from '../../encoding/command.js';
 
-/** The interval between two ticks of the resend timer. It grows after `roundsBeforeBroadcast` unanswered rounds. */
+/** Time between ticks of the resend timer. It grows once `roundsBeforeBroadcast` rounds of resends get no result. */
 const resendTimerWait: TimerWait = { minMs: 150, maxMs: 220, growthPercent: 125, ceilingMs: 500 };
 /** The client resends an operation after this many ticks. After only one, the result could still be on its way. */
 const ticksBeforeResend = 2;
@@ -68,7 +68,7 @@ export function sendOperations(
   const write = createCommandFormatter(session, acknowledgedUpTo);
   let commands = '';
   let to: readonly NodeId[] = [];
-  /** The operations that are encoded in `commands` so far. `ends` has the offset at which each one ends. */
+  /** The operations already appended to the string `commands`. `written[i]` ends at offset `ends[i]`. */
   const written: Operation[] = [];
   const ends: number[] = [];
   const flush = (): void => {
@@ -152,8 +152,8 @@ export function followRedirect(
 }
 
 /**
- * Handles a redirect from a replica that knows no leader. No results will come from that replica, so the operations
- * sent to it are marked for resending when the timer next fires.
+ * Handles a redirect that says "I know no leader". The sender, `from`, will not answer our operations. So we backdate
+ * the operations that we sent to it, which makes the next timer tick resend them.
  */
 function recordNoLeader(connection: Connection, from: NodeId, outstanding: OutstandingOperations): void {
   for (const operation of unansweredOperations(outstanding)) {
@@ -249,8 +249,8 @@ export type OutstandingOperations = {
 const initialRingCapacity = 64;
 
 /**
- * How far new sequence numbers may run ahead of the oldest unanswered operation. If operation 100 is unanswered,
- * replicas must keep the results of 100 and of all later operations. So this limit bounds their memory.
+ * A client starts no operation that is more than this many sequence numbers ahead of its oldest unanswered one. This
+ * bounds the replicas' memory: while operation 100 is unanswered, they must keep all results from 100 on.
  */
 const sequenceWindowMax = 16_384;
 

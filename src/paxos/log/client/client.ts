@@ -143,9 +143,9 @@ function scheduleLane(client: LogClient, lane: number, afterMs: number): Effect[
 }
 
 /**
- * Starts the next operation of a lane. A lane is a scripted list of operations, with a timer for the pause before each.
+ * Starts the next operation of a lane (a scripted list of operations) when the pause before that operation ends.
  *
- * A timer left over from an earlier pause may fire here, too. That is harmless: it only ends the current pause early.
+ * The timer may be left over from an earlier pause. That is harmless: it only ends the current pause early.
  */
 function handleLaneTimer(client: LogClient, lane: number): Effect[] {
   const laneState = client.lanes[lane];
@@ -166,11 +166,11 @@ function unknownNodeToAdd(operation: string, replicas: readonly NodeId[]): NodeI
 }
 
 /**
- * Turns a chat message such as "members are welcome" into "say members are welcome". Replicas treat every operation
- * that starts with the word "members" as a membership change, so they would answer the original with an error. Valid
- * membership changes stay as they are.
+ * Turns a chat message such as "members are welcome" into "say members are welcome". Without "say", replicas would
+ * reject the message as a malformed membership change. Valid membership changes stay as they are.
  *
- * We cannot fix this in the replicas: old and new replicas in one cluster would execute the same command differently.
+ * The client must do this. If we changed the replicas instead, old and new versions in one cluster would execute the
+ * same command differently.
  */
 function asChatMessage({ options }: LogClient, operation: string): string {
   const isText = options.app === 'chat' && isMembersOperation(operation) && !parseMembershipChange(operation).ok;
@@ -265,7 +265,7 @@ function handleMessage(client: LogClient, from: NodeId, message: Message): Effec
   if (message.type !== 'client-reply' && message.type !== 'redirect') {
     return [{ type: 'ignored', from, reason: `${message.type}: clients have no log` }];
   }
-  if (message.session !== client.session) return []; // The reply is for an earlier start of this client.
+  if (message.session !== client.session) return []; // The reply is for our session before a restart.
   const { outstanding, connection, session } = client;
   if (message.type === 'client-reply') return handleReplies(client, from, message.answers);
   const effects: Effect[] = [];

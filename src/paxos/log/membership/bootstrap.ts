@@ -2,19 +2,19 @@
  * Bootstrap: how a replica finds out who the members are.
  *
  * Every replica sends `join` until it knows the members. `join` only asks for information; it does not make the sender
- * a member. In a new cluster, nobody can answer until the seed node creates the cluster by writing the first
- * configuration. The settings list the initial members, and the one with the lowest id is the seed node.
+ * a member. In a new cluster, nobody can answer until the seed node writes the first configuration, which creates the
+ * cluster. The seed node is the initial member with the lowest id.
  *
  * The seed node must never create the cluster a second time, even after losing its own disk. So it first checks that
  * all initial members have empty disks:
  * 1. It probes the other initial members, and waits until each has answered `bootstrap-empty` with its disk id.
  * 2. It probes them again. If each gives the same answer with the same disk id, it creates the cluster.
  *
- * One round is not enough, because the answers are given at different times. Two rounds prove that all disks were empty
- * at the same moment, between the rounds: a used disk never becomes empty again. An existing cluster would have had
- * data on some disk at that moment. A member's `join` is no proof of an empty disk, because it may be an old message.
+ * Why two rounds? The answers of one round describe different moments. But a disk that is empty in both rounds was also
+ * empty in between, because a used disk never becomes empty again. So between the rounds, all disks were empty at once,
+ * and no cluster existed. A `join` cannot replace an answer to a probe, because the `join` may be an old message.
  *
- * If the seed node is the only initial member, it has nobody to probe. But replicas that joined later (`joiners` in the
+ * A seed node that is the only initial member has nobody to probe. Replicas that joined later (`joiners` in the
  * settings) may still have the log. So the seed node sends them `join` twice, and creates the cluster only if none of
  * them answers in time.
  *
@@ -42,7 +42,7 @@ type BootstrapProbe = {
   readonly round: number;
   /** The disk id of each node that has answered `bootstrap-empty` in this round. */
   readonly emptyDiskByNode: Map<NodeId, string>;
-  /** The replies of the previous round. */
+  /** `emptyDiskByNode` of the previous round of probes; null during the first round. */
   readonly previousEmptyDiskByNode: ReadonlyMap<NodeId, string> | null;
 };
 
@@ -77,11 +77,11 @@ export function createBootstrap(self: NodeId, logSettings: LogSettings, bugs: Bu
 }
 
 /**
- * Called at each start of the replica, before anything else. A replica that does not know the members asks the other
- * replicas with `join`. The seed node asks too before it creates the cluster, because the cluster may exist already.
+ * Called first at each start of the replica. A replica that does not know the members asks its peers with `join`. So
+ * does the seed node (the node that creates the cluster), because the cluster may exist already.
  *
- * `canVote` is false if this replica is known to have lost its disk. A seed node without its disk must not create a
- * second cluster, so it behaves like any joining node.
+ * `canVote` is false if this replica is known to have lost its disk. A seed node then acts like any joining node, so
+ * that it cannot create a second cluster.
  */
 export function startBootstrap(
   bootstrap: Bootstrap,
@@ -160,8 +160,8 @@ export function handleJoinTimer(bootstrap: Bootstrap, { attempt }: { readonly at
   const { mayBootstrap, logSettings, probe } = bootstrap;
   if (mayBootstrap && logSettings.members.length === 1 && attempt > 0)
     return bootstrapCluster(bootstrap, bootstrap.diskByNode);
-  // The seed node probes the initial members in rounds. If it is past the first round and still waiting, we show users
-  // which members have not answered. During the first round, `handleBootstrapEmpty` shows that list.
+  // From the second round of probes on, this timer reports which members have not answered. In the first round,
+  // `handleBootstrapEmpty` reports them.
   const isStuck = mayBootstrap && probe.previousEmptyDiskByNode !== null;
   const effects = [...(isStuck ? [reportBlocked(bootstrap)] : []), ...sendJoin(bootstrap, attempt + 1)];
   return { effects, configurations: null };
@@ -177,8 +177,8 @@ const joiningNodeMessageTypes: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Records the sender's disk id. Some types of message are sent only by replicas that know the members, and so prove
- * that a cluster exists. After such a message, this node no longer tries to create a cluster.
+ * Records the sender's disk id. Also gives up creating a cluster if the message proves that one exists. A heartbeat is
+ * such a proof, for example, because only a replica that knows the members sends one.
  */
 export function observeReplicaMessage(
   bootstrap: Bootstrap,
@@ -263,8 +263,8 @@ function sendProbe(bootstrap: Bootstrap, nodes: readonly NodeId[]): Effect[] {
 }
 
 /**
- * Reports which nodes this replica is waiting for. The replica that creates the cluster waits for every initial member
- * that has not answered. For any other replica, an answer from one peer is enough, so the report names just one peer.
+ * Returns a `blocked` effect that lists the nodes for which this replica waits. The replica that creates the cluster
+ * lists all initial members that have not answered. Other replicas need only one answer, and list only one peer.
  */
 export function reportBlocked(bootstrap: Bootstrap): Effect {
   const { self, logSettings, mayBootstrap } = bootstrap;
@@ -274,21 +274,20 @@ export function reportBlocked(bootstrap: Bootstrap): Effect {
 
 const emptyBootstrapResult = (): BootstrapResult => ({ effects: [], configurations: null });
 
-// Log identity. If users start the nodes by hand, no supervisor knows whether the cluster has run before. Suppose that
-// all initial members lose their disks and bootstrap a new log, while replicas that joined later still run the old log.
-// Both logs then have the same cluster id, and must be kept apart.
+// Log identity. If users start the nodes by hand, two different logs can have the same cluster id. For example, all
+// initial members lose their disks and create a new log, while replicas that joined later still run the old log.
 //
 // We tell the logs apart by configuration 0, which lists the disk ids of the initial members. Each replica keeps that
-// configuration forever and includes it in every `join-reply`. A peer's ballots, promises, votes and decisions are
-// ignored until its `join-reply` shows that it has our log. This holds even for members, because `members add` may have
-// named a replica that still runs the old log.
+// configuration forever and includes it in every `join-reply`. We ignore a peer's ballots, promises, votes and
+// decisions until its `join-reply` shows that it has our log. We check members too, because a user may have added a
+// replica that still runs the old log.
 
 /** The reason shown to users when messages are ignored because their sender has a different log. */
 export const differentLogReason = 'the log of another run of this cluster';
 
 /**
- * Message types that are handled only if the sender's log is known to come from the same bootstrap as ours. `join` and
- * `join-reply` must stay off this list, because replicas use them to find that out.
+ * We handle these message types only if we know that the sender has the same log as we do. `join` and `join-reply` are
+ * not listed, because replicas use them to compare their logs.
  */
 const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
   'slot-prepare',
@@ -303,9 +302,9 @@ const typesRequiringSameLog: ReadonlySet<LogMessage['type']> = new Set([
 ] as const);
 
 /**
- * Whether we may handle this message. For the types in `typesRequiringSameLog`, the sender must have the same log as we
- * do. If we do not know that yet, we ask the sender with `join` and return false. The caller then drops the message,
- * and the sender will resend it.
+ * Returns false if the caller must drop this message. A message of a type in `typesRequiringSameLog` is dropped unless
+ * its sender is known to have our log. If the sender's log is unknown, we ask about it with `join`. The sender will
+ * resend the dropped message.
  */
 export function isFromSameLog(
   { snapshots, bugs, membership, self }: Replica,
@@ -335,8 +334,8 @@ export function requestLogIdentities({ snapshots, replicas, self }: Replica, eff
 }
 
 /**
- * Handles a `join-reply`: records whether its sender has the same log as we do. While that was unknown, we dropped the
- * sender's messages. If we dropped any, we now ask the sender for the decisions that we may have missed.
+ * Handles a `join-reply`: records whether its sender has the same log as we do. Until now, we have dropped the sender's
+ * messages, and may have missed decisions. So if the log is the same and we dropped a message, we send `catch-up`.
  */
 export function handleLogIdentity(
   replica: Replica,
@@ -361,14 +360,13 @@ export function handleLogIdentity(
 }
 
 /**
- * Whether a peer has the same log as we do, or null if we cannot tell. In one log, configurations with the same
- * `number` have the same members. So we compare the configurations that both we and the peer have.
+ * Whether a peer has the same log as we do, or null if we cannot tell. We compare configurations that have the same
+ * `number` in both lists. In the same log, they have the same members.
  *
- * The two lists may have no number in common, because a disk from version 0.1.0 may lack early configurations. The
- * result then depends on who is ahead:
- * - If all of the peer's configurations are newer than ours, we return true without proof. Otherwise we might never get
- *   the decisions that we lack.
- * - In any other case we return null, and the replica ignores the peer.
+ * There may be nothing to compare, because a disk from version 0.1.0 may lack early configurations. In that case:
+ * - If all of the peer's configurations are newer than ours, we return true without proof. That peer may be our only
+ *   source for the decisions that we lack.
+ * - If not, we return null, and the replica ignores the peer.
  */
 function isSameLog(
   own: readonly MemberConfiguration[],
@@ -396,8 +394,8 @@ export function recordInitialConfiguration(
 }
 
 /**
- * Returns the configurations for a `join-reply`. If the nodes are started by hand, the list includes the initial
- * configuration (if known). The disk ids in that configuration tell the receiver whether we have the same log.
+ * Returns the configurations for a `join-reply`. If users start the nodes by hand, we add configuration 0 (if known).
+ * The receiver compares it with its own configuration 0, to check that we both have the same log.
  */
 export function configurationsToSend({ snapshots, membership }: Replica): readonly MemberConfiguration[] | null {
   const { sameLogByDisk, initialConfiguration } = snapshots;
@@ -408,12 +406,12 @@ export function configurationsToSend({ snapshots, membership }: Replica): readon
 }
 
 /**
- * Whether this replica may take its first list of members from this `join-reply`. An initial member that was started by
- * hand accepts a reply only from a member. The configurations in the reply show whether the sender is one.
+ * Whether this replica, which knows no members yet, may adopt the members in this `join-reply`. An initial member that
+ * was started by hand does so only if the reply lists its own sender as a member.
  *
- * The reason: a user may wipe the disks of members r0, r1 and r2 to begin a new log, but leave non-member r3 running.
- * r3 still has the old log. The old log can never decide another slot, because its votes must come from the disks that
- * were wiped. If r0 accepted a reply from r3, r0 would be stuck in the old log.
+ * Example: a user wipes the disks of members r0, r1 and r2 to begin a new log, but leaves non-member r3 running. r3
+ * still has the old log, which can never decide again, because all its members are wiped. If r0 adopted r3's reply, r0
+ * would be stuck in the old log.
  */
 export function mayAcceptJoinReply(
   { snapshots, logSettings, self }: Replica,
@@ -437,9 +435,8 @@ export function mayAcceptJoinReply(
 }
 
 /**
- * Returns the disk ids that `members add` may use. Replicas that have a different log are left out, because they would
- * never vote in our log. Our own disk is included: a leader that is no longer a member may be asked to add itself
- * again.
+ * Returns the disk ids that `members add` may use. Replicas with a different log are left out, because they would never
+ * vote in ours. Our own disk is included, because a user may add this leader again after removing it.
  */
 export function disksOfSameLog(replica: Replica, disks: ReadonlyMap<NodeId, string>): ReadonlyMap<NodeId, string> {
   const { sameLogByDisk } = replica.snapshots;

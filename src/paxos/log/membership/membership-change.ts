@@ -3,13 +3,12 @@
  * configuration, including those that stay.
  *
  * Once a change takes effect, only the new members vote. If too few of them are running, the cluster can never decide
- * again, not even to undo the change. So before it proposes, the leader needs heartbeat replies from enough new members
- * to form both a phase-1 and a phase-2 quorum.
- *
- * An old reply does not prove that a member is still running. For example, the member may have gone down while the
- * leader's process was paused, or while the change waited for a free slot. So the leader first waits until a slot is
- * free for the change, and counts only replies to heartbeats sent from then on. If too few members reply, the leader
- * drops the change and lists the silent members in a `blocked` effect. The client then resends its request.
+ * again, not even to undo the change. So the leader checks first:
+ * 1. It waits until a slot is free for the change.
+ * 2. It counts the new members that reply to heartbeats sent from then on. Older replies prove nothing: a member may
+ *    have gone down during step 1, or while the leader's process was paused.
+ * 3. If these members form both a phase-1 and a phase-2 quorum, the leader proposes the change. If not, it drops the
+ *    change and lists the silent members in a `blocked` effect. The client then resends its request.
  */
 import { maxSlot, type NodeId, type Slot } from '../../ballot.js';
 import type { Effect } from '../../effect.js';
@@ -29,15 +28,15 @@ import type { ExecutedCommand, Leader, Replica, Scout } from '../state.js';
 const missedHeartbeatsMax = 4;
 
 /**
- * How many heartbeats a member may leave unanswered while a membership change is waiting to be proposed. The leader
- * uses that wait to check that the new members are running. The limit is high, because packet loss or a slow disk can
- * delay a reply for a long time. With a low limit, the leader would give up on the change again and again.
+ * Before a leader proposes a membership change, it waits for heartbeat replies from the new members. During that wait,
+ * a member may miss this many heartbeats. The limit is high, because packet loss or a slow disk can delay replies. With
+ * a low limit, the leader would give up on the change again and again.
  */
 const missedHeartbeatsMaxInChange = 20;
 
 /**
- * Returns the pending membership change as a batch for the next free slot, or null if it cannot be proposed now. A
- * change that is waiting for heartbeat replies stays in `pendingChange`. In every other case, the field is cleared.
+ * Returns the pending membership change as a batch for the next free slot, or null if it cannot be proposed now. Clears
+ * `leader.pendingChange`, unless the change is still waiting for heartbeat replies.
  */
 export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, effects: Effect[]): string | null {
   const { membership, learner } = replica;
@@ -54,14 +53,12 @@ export function takeReadyChange(replica: Replica, leader: Leader, scout: Scout, 
     missedHeartbeats(leader, member) <= missedHeartbeatsMax;
   const isReady = after === null || membersMissingForQuorum(after, hasAnswered).length === 0;
   // Only one membership change may run at a time: a second one could depend on members that the first one removes.
-  //
-  // A change waits here until heartbeat replies show that the new members are running. `hasChangeInProgress` is slow,
-  // so we call it at the start and at the end of that wait, but not in between.
+  // `hasChangeInProgress` is slow, so we skip it while we are waiting for heartbeat replies.
   if ((heartbeatNonce === null || isReady) && hasChangeInProgress(replica, leader, scout)) return null;
   // Even an invalid change is proposed. Executing it changes nothing, and gives the client an error with the reason.
   if (after === null) return formatCommand(command);
-  // While the change waits for heartbeat replies, members may miss more heartbeats than usual. But if only one slot may
-  // be in flight (`window` is 1), the wait blocks all commands. We then keep the usual limit, to give up sooner.
+  // While a change waits for heartbeat replies, we allow more missed heartbeats than usual. The exception is a `window`
+  // of 1: the waiting change then blocks all other commands, so we want to give up sooner.
   const missedMax =
     heartbeatNonce === null || replica.logSettings.window === 1 ? missedHeartbeatsMax : missedHeartbeatsMaxInChange;
   if (lacksActiveMembers(leader, after, command, missedMax, effects)) return null;
@@ -135,8 +132,8 @@ function hasChangeInProgress(
 }
 
 /**
- * Checks whether the members that satisfy `holds` form both a phase-1 and a phase-2 quorum. If so, returns an empty
- * list. If not, returns the members that fail `holds`.
+ * Returns the members for which `holds` is false. Returns an empty list instead if the remaining members form both a
+ * phase-1 and a phase-2 quorum.
  */
 function membersMissingForQuorum(
   { members, quorums }: MemberConfiguration,
@@ -149,11 +146,9 @@ function membersMissingForQuorum(
 
 // The functions below complete a membership change.
 //
-// Once the client has its answer, users may switch off the removed members. By then, the new members must have their
-// own copies of the log, up to the last slot of the old configuration. So the leader delays the answer until enough new
-// members have applied those slots. They must form both a phase-1 and a phase-2 quorum.
-//
-// While the leader waits, a `blocked` effect lists the members that are behind.
+// Once the client has its answer, users may switch off the removed members. So the leader delays the answer until
+// enough new members have applied all slots of the old configuration. "Enough" means both a phase-1 and a phase-2
+// quorum. While the leader waits, a `blocked` effect lists the members that are behind.
 
 /** Records a replica's progress from its `replica-status`, which it sends after a heartbeat or a new snapshot. */
 export function recordFollowerStatus(
@@ -228,8 +223,8 @@ function membersLackingLog({ membership }: Replica, leader: Leader, below: Slot)
 }
 
 /**
- * Emits a `blocked` effect, unless it would repeat the previous one. The effect says that `nodes` have not caught up
- * after a membership change. It also lists the `removed` nodes, which users must not switch off yet.
+ * Tells users that `nodes` have not caught up after a membership change, and that the `removed` nodes must keep
+ * running. Emits this as a `blocked` effect, unless the previous report said the same.
  */
 function reportMembersLackingLog(
   leader: Leader,

@@ -36,9 +36,9 @@ export function createMembership(slotWindow: number, configurations: readonly Me
 }
 
 /**
- * Returns the configuration that votes on `slot`, given that all slots below `applied` are applied. Returns null if:
- * - the replica has already dropped that configuration, or
- * - `slot` is at least `applied + slotWindow`, so an unapplied command could still change who votes on `slot`.
+ * Returns the configuration that votes on `slot`. The caller has applied all slots below `applied`. Returns null if:
+ * - the configuration is so old that this replica has dropped it, or
+ * - `slot` is so far ahead that a command which is not applied yet could still change its members.
  */
 export function configurationAt(
   { slotWindow, configurations }: Membership,
@@ -110,8 +110,8 @@ export function configurationsFrom({ configurations }: Membership, slot: Slot): 
 }
 
 /**
- * Returns the reason why a change is invalid, or null. All replicas must compute the same reason. So this function must
- * not look at old configurations: some replicas have already dropped them.
+ * Returns why a change is invalid, or null if it is valid. All replicas must get the same result. So this function may
+ * use only the newest configuration, `base`: some replicas have already dropped the older ones.
  */
 function invalidChangeReason(base: MemberConfiguration, { add, remove, quorums }: MembershipChange): string | null {
   const isMember = (node: NodeId): boolean => base.members.some((member) => member.node === node);
@@ -317,9 +317,9 @@ function parseChangePart(change: DraftChange, verb: string, object: string): str
  * Fills in the disk ids of the added nodes: `add 3` becomes `add 3:DISK`. The leader does this before it proposes the
  * command, because all replicas must execute the same text.
  *
- * If the leader has never heard from the node, the command gets no disk id and fails when executed. We still put it in
- * the log, so that every copy of the request gets the same stored result. Otherwise the client could get an error, the
- * node could then start, and a delayed copy of the request could still add the node.
+ * If node 3's disk id is unknown, `add 3` stays as it is and fails when executed. The leader proposes it anyway, so
+ * that the failure is stored as the command's result. Without a stored result, a delayed copy of the request could add
+ * node 3 after the client was told that the request failed.
  */
 export function addDiskIds(operation: string, diskByNode: ReadonlyMap<NodeId, string>): string {
   return operation.replace(/\badd\s+(\d{1,2})(?=\s|$)/g, (words, id: string) => {

@@ -49,8 +49,8 @@ export function readSnapshot(app: AppName, text: string): AppliedState {
   };
 }
 
-// Sending snapshots. A replica keeps two: the latest, and an older one that stays for as long as a peer is fetching it.
-// With only the latest, a busy cluster could replace the snapshot again and again before any transfer finished.
+// Sending snapshots. A replica keeps its latest snapshot and one older snapshot. The older one is not replaced while a
+// peer is fetching it. In a busy cluster, new snapshots could otherwise interrupt every transfer.
 
 export type StoredSnapshots = {
   latestSnapshot: Snapshot | null;

@@ -199,10 +199,9 @@ export function checkpointOf({ acceptor, learner, snapshots, highestRound }: Rep
     const proposal = learner.decided.get(at);
     if (at >= slot && proposal !== undefined) decisions.set(at, proposal);
   }
-  // The `checkpoint` record replaces everything on the disk, so it must keep the persisted decisions that lie beyond
-  // the snapshot. Usually there are none. But a replica that restarts with a shorter snapshot interval may take a
-  // snapshot at slot 50 while it replays decisions up to slot 80. Without this loop, it could lose the decisions from
-  // 50 to 80.
+  // A checkpoint replaces everything on the disk, so it must include the persisted decisions after the snapshot.
+  // Usually there are none. But suppose that a replica with decisions up to slot 80 restarts with a shorter snapshot
+  // interval. During replay, it may take a snapshot at slot 50. This loop then saves the decisions from 50 to 80.
   const known = learner.durableBelow;
   for (let at = slot; at < known; at = slotPlus(at, 1)) {
     const proposal = learner.decided.get(at);
@@ -264,10 +263,10 @@ export function recoverSnapshot(replica: Replica, record: LogRecord & { readonly
 }
 
 /**
- * Lowers `compactedBelow` to the slot of our oldest vote. Call this after a restart, once all records are restored.
+ * Lowers `compactedBelow` to the lowest slot in which we still have a vote. Call this after all records are restored.
  *
- * Older versions of paxos-tui did not store `compactedBelow`, so `recoverSnapshot` has to guess it and may guess too
- * high. A promise reports no votes below `compactedBelow`, so a high guess would hide votes that we still have.
+ * Disks from older versions of paxos-tui lack `compactedBelow`, and `recoverSnapshot` may then set it too high. Our
+ * promises would omit the votes below it.
  */
 export function recoverCompactedBelow({ acceptor }: Replica): void {
   for (const slot of acceptor.accepted.keys()) if (slot < acceptor.compactedBelow) acceptor.compactedBelow = slot;
@@ -278,11 +277,11 @@ export function recoverCompactedBelow({ acceptor }: Replica): void {
 // Dropping a slot never breaks safety: a promise says which slots were dropped, and no leader proposes in them. The
 // risk is to liveness: if all members dropped a decision, no replica could learn it any more.
 //
-// So an acceptor drops a slot only once enough members have a snapshot on disk that covers the slot. "Enough" means
-// that every phase-1 quorum includes one of these members: 3 of 5, if quorums are majorities.
+// So an acceptor drops a slot only once every phase-1 quorum has a member whose snapshot on disk covers the slot. With
+// majority quorums, 3 of 5 members need that snapshot.
 //
-// A cluster that can decide can also compact. Deciding takes a phase-2 quorum, and the snapshots of those members are
-// enough, because a phase-2 quorum overlaps every phase-1 quorum.
+// Snapshots on a phase-2 quorum are always enough, because it overlaps every phase-1 quorum. So a cluster that has
+// enough members running to decide can also compact.
 
 /**
  * Records that replica `from` has a snapshot of all slots below `durable` on its disk. Then compacts the log if
@@ -300,8 +299,8 @@ export function handleDurableSnapshot(
 }
 
 /**
- * Compacts the log as far as `compactableBelow` allows, but not beyond our second-latest snapshot. The slots after that
- * snapshot are kept, so that a replica that is slightly behind need not fetch a whole snapshot.
+ * Compacts the log as far as `compactableBelow` allows, but keeps the slots after the older of our two snapshots. A
+ * replica that is slightly behind can then fetch those slots instead of a whole snapshot.
  */
 function compactLog(replica: Replica, effects: Effect[]): void {
   const { snapshots, membership, acceptor, learner } = replica;
@@ -334,9 +333,9 @@ export function recordDurableSnapshot(reports: DurableSnapshots, node: NodeId, d
 /**
  * Returns the slot below which the log may be compacted.
  *
- * A future leader may lack the compacted slots. It must then be able to fetch a snapshot from one of the members that
- * elected it. For example, if any 3 of 5 members can elect a leader, at most 2 members may lack the snapshot on disk.
- * We check this for the current configuration and all later ones.
+ * A future leader may need a snapshot of the compacted slots, so one of the members that elect it must have one. For
+ * example, if any 3 of 5 members can elect a leader, at most 2 may lack the snapshot. This must hold in the current
+ * configuration and in all later ones.
  */
 export function compactableBelow(reports: DurableSnapshots, membership: Membership, applied: Slot): Slot {
   const durableSlots = configurationsFrom(membership, applied).map((configuration) =>
@@ -354,9 +353,9 @@ function quorumDurableBelow(reports: DurableSnapshots, { members, quorums }: Mem
   return (durableBelow[members.length - quorums.phase1] ?? 0) as Slot;
 }
 
-// Divergence check. `historyHash` covers all applied values, so replicas that have applied the same slots must have the
-// same hash. Each replica sends its hash to all others whenever it takes a snapshot. A replica stops if it is outvoted:
-// more hashes for a slot differ from its own than match it. Its own hash counts as a match, and a tie does not stop it.
+// Divergence check. Whenever a replica takes a snapshot, it sends its `historyHash` (a hash of all applied values) to
+// all others. Hashes for the same slot must be equal. A replica stops if most of the hashes for a slot, counting its
+// own, differ from its own. A tie does not stop it.
 
 const stateHashSlotsMax = 8;
 
@@ -374,8 +373,8 @@ export function handleStateHash(replica: Replica, from: NodeId, slot: Slot, hist
 }
 
 /**
- * Compares our hash of all applied values below `slot` with the hashes that peers reported. If ours is in the minority,
- * stops this replica and returns false.
+ * Compares `own`, our hash of all applied values below `slot`, with the hashes that peers reported for that slot. If
+ * our hash is in the minority, stops this replica and returns false.
  */
 export function matchesStateHashes(replica: Replica, slot: Slot, own: number, effects: Effect[]): boolean {
   const known = replica.snapshots.stateHashes.get(slot);
