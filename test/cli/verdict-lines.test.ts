@@ -29,7 +29,7 @@ test.each([
   const violations = properties.map((property) => ({
     property,
     text: 'what happened',
-    evidence: [evidence, evidence],
+    evidence: [evidence, evidence] as const,
   }));
   const verdict = { ...createJudge().verdict(), state: 'violated', violations, violationCount: violations.length };
   const expectation = { state: 'failed', text: 'nothing was decided' } as const;
