@@ -44,7 +44,7 @@ export type DashboardReportingOptions = {
 export class DashboardReporting {
   readonly initialDashboardSearch: Promise<void>;
   readonly #link: DashboardLink;
-  /** Whether the node has started. From then on, a newly connected dashboard first needs a dump of the node's state. */
+  /** Whether the node has started. A dashboard that connects after the start needs a dump of the node's state. */
   #hasStarted = false;
   /** Fake `boot` inputs that only carry the node's state to a dashboard. The node never processes them. */
   readonly #stateDumps = new WeakSet<Input>();
@@ -95,8 +95,7 @@ export class DashboardReporting {
    */
   report(record: NodeRecord): boolean {
     const isHoldings = record.kind === 'step' && this.#stateDumps.has(record.input);
-    // A dashboard that has just connected must first receive a dump of the node's current state. So reporting starts
-    // when `record` is the dump that we made for this dashboard.
+    // A newly connected dashboard needs the node's state first. So we send it nothing until its state dump comes up.
     if (isHoldings && record.input === this.#pendingStateDump) this.#isReporting = true;
     if (this.#isReporting) this.#link.report(record);
     return isHoldings;

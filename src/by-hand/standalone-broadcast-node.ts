@@ -30,10 +30,10 @@ export type StandaloneBroadcastNode = {
 };
 
 /**
- * Returns a cluster id of 16 hexadecimal digits. All nodes of a cluster must compute the same id.
+ * Returns the cluster id: 16 hexadecimal digits that must be the same on every node.
  *
- * The id is normally a hash of the multicast addresses and ports. Behind a relay (course/relay-main.ts), the addresses
- * differ from node to node. Pass `runName` in that case, and the id is a hash of the name.
+ * The id is a hash of `runName` if one is given, or else of the multicast addresses and ports. Nodes behind a relay
+ * (course/relay-main.ts) must pass `runName`, because each of them sees different addresses.
  */
 export function broadcastClusterId({ groups }: MulticastSettings, runName: string | null = null): string {
   const addresses = groupNames.map((name) => `${name} ${groups[name].address} ${groups[name].port}`);

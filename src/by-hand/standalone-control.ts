@@ -149,10 +149,9 @@ export class StandaloneNodes implements RequestReceivers {
     void link.closedNormally.then((hasSaidGoodbye) => {
       if (this.#reportingNodes.get(node)?.link === link) this.#removeNode(node, hasSaidGoodbye ? 'left' : 'lost');
     });
-    // Record the connection first: the node may send its own records as soon as it gets our first frame.
+    // Write the connection to the trace before we send any frame. Our first frame makes the node start reporting.
     this.#record(node, incarnation, { type: 'reporting', port, disk, ...(clock === undefined ? {} : { clock }) });
-    // Some nodes pick a new id at each start. We do not pass them to `onFound`, which needs a fixed id to recognize a
-    // restart.
+    // `onFound` recognizes a restart by the node's id. So we skip nodes that pick a new id at each start.
     if (this.#isNumbered(node)) this.onFound(node, incarnation);
     link.send({ type: 'faults', settings: this.runtimeSettings.faultSettings });
     link.send({ type: 'pace', pace: this.runtimeSettings.pace });

@@ -264,18 +264,17 @@ function createPeerTracker(
   const known = (): readonly PeerAddress[] => [...replicas.values(), ...others.values()];
   return {
     known,
-    /** Learns the sender's address from a datagram, if the node will accept the datagram. */
+    /** Remembers the address of a datagram's sender. Ignores datagrams that are meant for another node or cluster. */
     learnAddress({ bytes, sender, peerIndex }: ReceivedDatagram): void {
-      // A client learns addresses only from authenticated datagrams. The socket sets `peerIndex` only on such
-      // datagrams.
+      // If this node is a client, it trusts only the addresses of authenticated datagrams (those with a `peerIndex`).
       if (!replicas.has(node) && peerIndex === undefined) return;
       const decoded = decodeHeader(bytes);
       if (!decoded.ok) return;
       const { from, to, ...header } = decoded.header;
       const port = peerIndex ?? sender.port;
       if (header.cluster !== cluster || header.configurationDigest !== configurationDigest) {
-        // The sender's configuration differs from ours. If we are a replica and the sender is a client, we still reply,
-        // so that the client sees the mismatch instead of waiting forever.
+        // The sender has a different configuration. A replica still replies to a client, so that the client notices the
+        // mismatch and does not wait forever.
         if (replicas.has(node) && from >= firstClientId) send(greetingTo(from), port);
         return;
       }

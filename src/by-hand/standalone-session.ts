@@ -150,8 +150,8 @@ class StandaloneClusterSession implements StandaloneSession {
       note(`refused a connection from ${address}, which does not have the cluster's secret key (--key)`);
     const remoteListener = await openRemoteListener({ hub, cluster, key, port, onUnauthenticated });
     this.teardown.add(() => remoteListener.close());
-    // We announce our clock's id only on Linux, where the id is unique to the machine. On other systems every host
-    // computes the same id, so a remote node could wrongly conclude that it shares our clock.
+    // Remote nodes use our clock's id to tell whether they share our clock. We send the id only on Linux, because on
+    // other systems all machines have the same id.
     const notice = { cluster, port: remoteListener.port, startedAtMs, ...(process.platform === 'linux' ? clock : {}) };
     const announcement = await remoteAccess.announce(notice, note);
     this.teardown.add(() => announcement.close());

@@ -91,14 +91,13 @@ export function undecidedReason(
 }
 
 /**
- * Returns the outcome of the expectation for a recording that was cut short. The outcome is 'unknown' if the missing
- * part of the run might still have met the expectation.
+ * Judges the expectation for a recording that was cut short. Returns 'unknown' if the rest of the run might still have
+ * met the expectation.
  *
- * `last` is the normal result at the end of the recording. `inTime` is the result that we get if we ignore the
- * deadline.
+ * `last` and `inTime` are both results at the end of the recording. `last` applies the deadline; `inTime` ignores it.
  */
 export function expectationOfTruncatedRun(last: ExpectationResult, inTime: ExpectationState): ExpectationResult {
-  // A success is final. So is a failure that has nothing to do with the deadline.
+  // The rest of the run cannot matter if the expectation is already met, or fails even without a deadline.
   if (last.state === 'held' || inTime.state === 'failed') return last;
   return { state: 'unknown', text: `the recording ends too early. Last recorded state: ${inTime.text}` };
 }
@@ -184,10 +183,11 @@ function allLearnedText(view: ClusterView): string {
   return `${labels} learned ${orderedLineCount} of ${learned}. ${excuse}`;
 }
 
-// For a replicated log, the expectation `answered` has two conditions. Every running client must have an answer to each
-// operation of its workload. Every running replica must have applied all decided slots.
+// A replicated log meets the expectation `answered` if:
+// - every running client has an answer to each of its planned operations, and
+// - every running replica has applied all decided slots.
 //
-// We compare counts of operations, since the trace levels `decisions` and `counters` report only a client's totals.
+// We only count each client's calls and answers. The trace levels `decisions` and `counters` show no more than that.
 
 type OperationCounts = { invoked: number; answered: number; incarnation: number };
 
@@ -197,8 +197,8 @@ class LogAnswerTracker {
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
   /**
-   * For each replica, the latest answer that a client has reported receiving from it. A client's report can reach us
-   * before the replica's own. `#isLate` uses this map to notice that our view of the replica is out of date.
+   * For each replica, its latest answer that a client has reported receiving. If the replica has not yet reported
+   * sending this answer, its trace is lagging (see `#isLate`).
    */
   readonly #answers = new Map<NodeId, MessageKey>();
   #tellsSlots = true;

@@ -102,8 +102,10 @@ export class DecreeBlockedReason {
   }
 
   /**
-   * Explains why nothing is decided although all needed nodes are available: the ring election is still running, no
-   * client has a value, or proposers pre-empt each other.
+   * Explains why nothing is decided although all needed nodes are available. The possible reasons are:
+   * - The leader election has no winner yet.
+   * - No client or proposer has a value to propose.
+   * - The proposers keep pre-empting each other.
    */
   #electionSentence(view: ClusterView): string | null {
     if (view.leader === null) return obstacleWords.noWinner;

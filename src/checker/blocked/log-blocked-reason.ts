@@ -45,8 +45,8 @@ export class LogBlockedReason {
   /** Replicas that do not know the cluster's members yet, each with the nodes that it waits for. */
   private waitingToBootstrap = new Map<NodeId, readonly NodeId[]>();
   /**
-   * The latest membership change that is waiting for new members (`nodes`) to receive the log. The removed members
-   * (`leaving`) must keep running until then.
+   * The latest membership change that cannot finish yet, because some new members still lack part of the log. Until
+   * they have it, the removed members must keep running.
    */
   private incompleteChange: BlockedEffect | null = null;
   /** A membership change that is blocked, because too few members of the new configuration respond. */
@@ -89,7 +89,7 @@ export class LogBlockedReason {
 
   waitingText({ nodes }: ClusterView): string | null {
     const all = [...nodes.values()];
-    // If a node is not reporting, it might be down, and waiting clients are no surprise. We do not report a stall then.
+    // A node that does not report to us may be down, which would explain the wait. So we report no stall.
     if (all.some(({ processState }) => processState === 'unheard')) return null;
     const clients = new Set(this.pendingRequests.values());
     const waiting = all.filter(({ node, processState }) => clients.has(node) && processState === 'up');
@@ -407,12 +407,11 @@ const availableText = (nodes: readonly NodeStatus[]): string =>
   nodes.some(({ why }) => why === notReportingText) ? 'reporting' : 'available';
 
 /**
- * Returns advice to append to the "no quorum" sentence when a member has lost its disk, and so cannot vote again.
- * `silent` lists the unavailable members, and the quorum needs `missing` of them.
+ * Returns advice for a cluster that has no quorum and has lost a disk. Returns '' if no disk is lost.
  *
- * - If no disk is lost, returns ''.
- * - If enough members still have their disks, the advice names them: "To continue, bring back r1".
- * - Otherwise the advice is to start a new cluster.
+ * The quorum needs `missing` more members out of the unavailable ones (`silent`). Only those that still have their
+ * disks can help. If there are enough of them, we name them: "To continue, bring back r1". If not, we advise starting a
+ * new cluster.
  */
 function neededNodesText(silent: readonly NodeStatus[], missing: number): string {
   const whole = silent.filter(({ why }) => why !== wrongDiskText).map(({ label }) => label);

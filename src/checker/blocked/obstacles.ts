@@ -50,7 +50,7 @@ export function duelText(view: ClusterView, rivals: ReadonlySet<NodeId>, ballots
   return `${formatList(labels)} keep interrupting each other with higher ballots (${count} so far)`;
 }
 
-/** Returns a node's label. A node that is not in the view yet is "r3" in a replicated log, and "n3" otherwise. */
+/** Returns a node's label. If `nodes` lacks the node, makes up a label from its id: "r3" for a log, else "n3". */
 export const labelInView = ({ nodes, logView }: ClusterView, node: NodeId): string =>
   nodes.get(node)?.label ?? `${logView === null ? 'n' : 'r'}${node}`;
 

@@ -1,12 +1,12 @@
 /**
- * Checks the configurations of an atomic broadcast. A configuration lists acceptors, each with its disk id. The rules
- * are:
+ * Checks the configurations of an atomic broadcast. A configuration is a numbered list of acceptors with their disk
+ * ids. It is first proposed, and later becomes active (nodes start to use it). The rules are:
  *
  * - A quorum is a majority of the maximum number of acceptors, even if fewer are running.
  * - A configuration becomes active only after a quorum of its members has stored it.
  * - An acceptor stores configurations in the order of their numbers.
- * - Members are never removed. Once a quorum knows that a configuration is active, every later active configuration
- *   must include all of its members.
+ * - Members are never removed. Once a quorum knows that a configuration is active, its members must appear in every
+ *   later active configuration.
  */
 import { groupOf, type MulticastSettings } from '../../paxos/settings/groups.js';
 import { noDisk } from '../../paxos/broadcast/configurations.js';
@@ -51,10 +51,7 @@ export class ConfigurationChecker {
     this.#acceptorsMax = acceptorsMax;
   }
 
-  /**
-   * Called when an acceptor has persisted a configuration. Checks that this configuration is a valid successor of the
-   * one that the acceptor persisted before.
-   */
+  /** Records that an acceptor stored a configuration, and checks that it may replace the acceptor's previous one. */
   recordPersistedConfigurations(
     node: NodeId,
     { configurations }: PersistRecord & { type: 'log-members' },
@@ -69,8 +66,8 @@ export class ConfigurationChecker {
     const before = this.#lastPersisted.get(acceptor);
     this.#lastPersisted.set(acceptor, { configuration, origin });
     if (before === undefined || configurationKey(before.configuration) === text) return;
-    // The rules differ for a proposed and an active configuration. The disk record has no flag for "active". Instead,
-    // the record lists an active configuration twice and a proposed one once.
+    // `#judgeNext` must know whether the configuration is active or only proposed. The length of the list tells us: on
+    // disk, an active configuration is listed twice and a proposed one once.
     this.#judgeNext(acceptor, before, configuration, configurations.length > 1, origin);
   }
 
@@ -107,8 +104,10 @@ export class ConfigurationChecker {
   }
 
   /**
-   * Notes that a node has begun to use a configuration. A quorum of acceptors must have stored the configuration first.
-   * We check that only if `isCausal` is set, which means that we have seen every step that led to this use.
+   * Records that a node has begun to use a configuration.
+   *
+   * If `isCausal` is true, we have seen all steps that led to this one. We then also check that a quorum of acceptors
+   * has stored the configuration.
    */
   recordActiveConfiguration(
     node: NodeId,
@@ -130,8 +129,7 @@ export class ConfigurationChecker {
       );
     };
     if (!this.#inForce.has(configuration.number)) {
-      // We see this configuration number for the first time, so we check the configuration. If a different
-      // configuration with the same number appears later, log/acceptors.ts reports the conflict.
+      // Check each configuration number only once. If two configurations share a number, log/acceptors.ts reports it.
       this.#inForce.set(configuration.number, configuration);
       const flaw = this.#flawOf(configuration);
       if (flaw !== null) charge(flaw);
@@ -204,9 +202,7 @@ export class ConfigurationChecker {
   }
 }
 
-/**
- * Returns the `members` that are missing from `other`. A node that has a different disk in `other` counts as missing.
- */
+/** Returns the members of the first configuration that `other` lacks. Both node id and disk id must match. */
 const membersMissingIn = ({ members }: MemberConfiguration, other: MemberConfiguration): readonly Member[] =>
   members.filter(({ node, disk }) => {
     // Release 0.1.0 wrote `noDisk` in place of some disk ids, so that value matches any disk.

@@ -26,7 +26,7 @@ const outOfOrderValuesMax = 100_000;
 export class DeliveredLog {
   readonly #sessions = new Map<number, DecidedSequences>();
   readonly #digests = new Uint32List();
-  /** For each slot, how many lines a learner prints for all earlier slots. */
+  /** Entry n is the number of lines that a learner prints for slots 0 to n - 1. */
   readonly #linesBelowSlot = new Uint32List();
   readonly #recentLines: DeliveredLine[] = [];
   readonly #decidedAhead = new Set<string>();
@@ -41,7 +41,7 @@ export class DeliveredLog {
     return this.#digests.length;
   }
 
-  /** The first slot whose lines are not included yet. */
+  /** The next slot whose values will be appended to the expected output. */
   get nextSlot(): number {
     return this.#linesBelowSlot.length;
   }

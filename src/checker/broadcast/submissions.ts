@@ -65,8 +65,10 @@ export class SubmittedValues {
   }
 
   /**
-   * Records that a client received an acknowledgement, and checks that the value is really decided. The check is
-   * skipped if the node that sent the acknowledgement was killed before it could report sending it (`senderLost`).
+   * Records that a client received an acknowledgement, and checks that the value is really decided.
+   *
+   * `senderLost` means that the acknowledging node was killed and its last trace records are lost. We then skip the
+   * check.
    */
   recordAnswer(session: number, sequence: number, origin: EvidenceRecord, senderLost: boolean): void {
     const submission = this.#sessions.get(session)?.get(sequence);
@@ -111,14 +113,14 @@ export class SubmittedValues {
     if (submission.isAcknowledged) this.#forget(session, sequence);
   }
 
-  /** Whether some client submitted the value. Always true if there were too many to remember. */
+  /** Whether some client submitted the value. Once we reach `submittedValuesMax`, we cannot tell and return true. */
   wasSubmitted(value: string): boolean {
     return this.#valueDigests.size >= submittedValuesMax || this.#valueDigests.has(digestOfText(value));
   }
 
   /**
-   * Call this for a value whose submission is missing from the trace. Returns true if a client was killed, since that
-   * client may have submitted the value just before it died. In that case it also makes the verdict 'unknown'.
+   * Whether a value with no submission in the trace could still be valid. It could if a client was killed, because the
+   * client's last trace records may be lost. Returning true also makes the verdict 'unknown'.
    *
    * `found` describes the value for the user, such as 'slot 7 contains "42"'.
    */

@@ -38,7 +38,7 @@ export type Vote = {
    * own record is lost.
    */
   readonly promised: Ballot | null;
-  /** Set if the acceptor had promised the ballot `promised`, but lost that promise in a restart. */
+  /** Set if a restart made the acceptor forget its promise before it cast this vote. */
   readonly isPromiseForgotten?: true;
   /** The node that received the vote. Set only if the acceptor's trace record of the vote is lost. */
   readonly heardBy: NodeId | null;
@@ -77,8 +77,8 @@ export class HighestPromises {
   }
 
   /**
-   * Marks a restarted acceptor's promise as forgotten. If the promise turns out to be on the acceptor's disk, the
-   * caller passes it to `record`, which clears the mark.
+   * Assumes that a restarted acceptor has forgotten its promise. If the promise is still on disk, call `record`
+   * afterwards to undo this.
    */
   restart(acceptor: NodeId): void {
     const { promised } = this.beforeVoteOf(acceptor);

@@ -65,7 +65,7 @@ export class SlotEventsFold {
     return { acceptors: configuration.members.map(({ node }) => node), quorum: configuration.quorums };
   }
 
-  /** Returns each operation in the batch with the client's request for it (`call`), or null if none was recorded. */
+  /** Pairs each operation in the batch with the client's request. `call` is null if the trace lacks the request. */
   callsOf(batch: string): readonly { readonly operation: string; readonly call: ClientCall | null }[] {
     return (commandsOf(batch) ?? []).map(({ session, sequence, operation }) => {
       return { operation, call: this.#calls.get(`${session}.${sequence}`) ?? null };

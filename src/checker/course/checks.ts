@@ -115,9 +115,9 @@ function findWrongCounts(learned: ValueFile, counts: TallyByValue, proposed: Tal
     const times = (seen.get(value) ?? 0) + 1;
     seen.set(value, times);
     const count = counts.get(value)?.count ?? 0;
-    // A value gets only one finding, which points to one line of the learner's file:
-    // - If the value appears too often, we point to the first surplus copy.
-    // - If the value appears too rarely, we point to the last copy.
+    // Report each value at only one line of the learner's file. Suppose that a value was proposed 3 times:
+    // - If it was learned 5 times, we point to the 4th copy, the first one too many.
+    // - If it was learned 2 times, we point to the last copy.
     if (times !== Math.min(wanted + 1, count)) continue;
     const line = index + 1;
     const than = count > wanted ? 'too often' : 'too rarely';
@@ -207,8 +207,8 @@ type MissingLines = {
 };
 
 /**
- * Counts the lines that `here` has and `there` lacks, and returns the first such line. Each copy of a line counts:
- * three copies in `here` and one in `there` make two missing lines.
+ * Compares the lines of two files. Returns how many lines of `here` are missing in `there`, and the first missing line.
+ * Duplicates count: if `here` has a line three times and `there` has it once, two lines are missing.
  */
 function missingLines(here: ReadonlyMap<string, Tally>, there: ReadonlyMap<string, Tally>): MissingLines {
   let count = 0;
@@ -367,8 +367,8 @@ function checkValueCounts({ learned, proposed, submittedLineCount, tooFewAccepto
   for (const { file, counts } of learned) findWrongCounts(file, counts, proposed, findings);
   const lines = formatQuantity(submittedLineCount, 'line');
   const good = `each value was learned exactly as often as it was proposed (${lines} in all)`;
-  // This check also fails if a value was learned but never proposed, or proposed but never learned (`hasOthers`). We do
-  // not list those values here, because `checkOnlyProposed` and `checkAllLearned` already list them.
+  // `hasOthers`: a value was learned but never proposed, or the reverse. This fails the check, too. We do not list the
+  // value, because `checkOnlyProposed` or `checkAllLearned` already does.
   const hasOthers = learned.some(({ counts }) => !haveSameValues(counts, proposed));
   const rule = 'each value must be learned as often as it was proposed';
   const others = 'some values were learned but never proposed, or proposed but never learned';

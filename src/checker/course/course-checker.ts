@@ -18,10 +18,9 @@ type SubmittedValue = {
   submittedCount: number;
   lastSubmission: EvidenceRecord;
   /**
-   * How many times a learner may print this submitted value. Normally equal to `submittedCount`.
+   * How many times a learner may print this value. Normally equal to `submittedCount`.
    *
-   * While too few acceptors are running for a quorum, nothing new can be decided. So a submission made during that time
-   * is added here only when the quorum is back.
+   * A submission cannot be decided while the acceptors lack a quorum. So we count it here only once the quorum is back.
    */
   countWithQuorum: number;
 };

@@ -17,9 +17,7 @@ type FinalReadProblem = {
 const timeoutErrorCode = 0;
 
 abstract class FinalReadChecker implements WorkloadChecker {
-  /**
-   * At the end of a run, we read each node's state (the final read). This holds each node's last successful attempt.
-   */
+  /** The last successful final read of each node. A final read fetches a node's data at the end of the run. */
   protected readonly finalReads = new Map<NodeId, HostedOperation>();
   /** The last failed final read of each node. */
   readonly #failed = new Map<NodeId, HostedOperation>();

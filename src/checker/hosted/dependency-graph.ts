@@ -10,8 +10,8 @@
  * - `openWrite`: like `write`, but T1 or T2 got no answer, and so may have been aborted.
  * - `read`: T2 read what T1 had written.
  * - `overwrite`: T2 replaced what T1 had read (anti-dependency).
- * - `staleRead`: like `overwrite`, but known only from real time. For example, T0 writes x = 1 and gets its answer.
- *   Then T2 begins and writes x = 2. If T1 read x = 1, T1 comes before T2.
+ * - `staleRead`: T1 read x = 1, and T2 wrote x = 2. We know that 2 is the newer value only because T2 began after the
+ *   write of 1 was answered.
  */
 export const dependencyKinds = { write: 0, openWrite: 1, read: 2, overwrite: 3, staleRead: 4 } as const;
 export type DependencyKind = (typeof dependencyKinds)[keyof typeof dependencyKinds];
@@ -24,11 +24,10 @@ export type Dependency = {
 };
 
 /**
- * Decides whether a search may extend its path with an edge of this `kind`. Returns null to forbid the edge. Otherwise
- * returns the `memory` for the next call.
+ * A two-state automaton that decides which paths a search may follow. Given its state (`memory`) and the kind of the
+ * next edge, it returns its next state, or null to forbid the edge.
  *
- * `memory` is one bit that the rule keeps about the path so far. For example, the rule for snapshot isolation remembers
- * whether the previous edge was an anti-dependency.
+ * For example, the rule for snapshot isolation is in state 1 right after an anti-dependency edge.
  */
 export type PathRule = (memory: 0 | 1, kind: DependencyKind) => 0 | 1 | null;
 
@@ -68,13 +67,13 @@ export class DependencyGraph {
    * Finds a path of dependencies that contradicts real time: the path leads from T1 to T2, but T2 was answered before
    * T1 began. Returns the edges of the path, or null.
    *
-   * It is enough to compare the two ends of one path. To see why, write `->` for a path and `<` for "was answered
-   * before the other began". Suppose that two paths contradict real time together: `A -> B < C -> D < A`.
-   * - If B was answered before D, then `B < A`. So the path `A -> B` is a contradiction by itself.
-   * - Otherwise `D < C`. So the path `C -> D` is a contradiction by itself.
-   * A cycle of three or more paths can be shortened in the same way.
+   * We need not check combinations of paths. Suppose that two paths, A -> B and C -> D, contradict real time together:
+   * B was answered before C began, and D was answered before A began. One path alone is then a contradiction, too:
+   * - If B was answered before D, then B was answered before A began. This contradicts A -> B.
+   * - If not, then D was answered before C began. This contradicts C -> D.
+   * The same argument works for three or more paths.
    *
-   * If the dependencies alone form a cycle, this search may miss a path, but `findCycle` then reports that cycle.
+   * This search may miss a path if the graph has a cycle. `findCycle` reports the cycle in that case.
    */
   findPathBackInTime(calledAt: Float64Array, answeredAt: Float64Array, rule: PathRule): readonly Dependency[] | null {
     const { finished } = this.#components(rule);
@@ -82,8 +81,7 @@ export class DependencyGraph {
     // that time is before T began, a path from T contradicts real time.
     const earliest = new Float64Array(2 * this.size).fill(Number.POSITIVE_INFINITY);
     const starts: number[] = [];
-    // We compute T's entry in `earliest` from the entries of T's successors. `finished` lists the successors before T,
-    // so their entries are ready by then.
+    // `finished` is in depth-first postorder. So we compute `earliest` for a transaction's successors first.
     for (const state of finished) {
       this.#forEachNext(state, rule, (next) => {
         const reached = Math.min(earliest[next] ?? 0, answeredAt[next >> 1] ?? 0);
@@ -98,7 +96,10 @@ export class DependencyGraph {
     });
   }
 
-  /** Calls `visit` for each edge that `rule` allows from `state`. A state is 2 * transaction index + `memory`. */
+  /**
+   * Calls `visit` for each outgoing edge that `rule` allows. `state` packs two things into one number: the index of a
+   * transaction, and in the lowest bit the rule's `memory`.
+   */
   #forEachNext(state: number, rule: PathRule, visit: (next: number, edge: Dependency) => void): void {
     const node = state >> 1;
     const end = this.#firstEdge[node + 1] ?? 0;
@@ -143,8 +144,8 @@ export class DependencyGraph {
       open.push(state);
       path.push(state);
     };
-    // Starts a depth-first search at each transaction that we have not visited yet. Transaction i has two search
-    // states, 2i and 2i + 1, one for each value of the `memory` bit of `PathRule`. A search always starts in state 2i.
+    // Start a depth-first search at each unvisited transaction. We step by 2 because transaction i has two search
+    // states, 2i and 2i + 1 (see `#forEachNext`). Searches start only at the even one.
     for (let root = 0; root < count; root += 2) {
       if (foundAt[root] !== 0) continue;
       const path: number[] = [];

@@ -159,15 +159,15 @@ export class KafkaChecker implements WorkloadChecker {
       const key = String(name);
       const { highestCommit, committed } = this.#log(key);
       const offset = offsets.get(key) ?? -1;
-      // After a client commits offset 5, some programs return 5 and others return 6, the next offset to read. We allow
-      // both. Before any commit, `highestCommit` is -1, so we allow 0.
+      // We allow one more than the highest commit: after a commit of offset 5, some programs return 6, the next offset
+      // to read. Before any commit, we allow 0.
       if (offset > highestCommit + 1) {
         const what = `${this.#label(operation.node)} claimed that ${committedOffsetText(key, String(offset))}`;
         const highest = `no client had marked it beyond offset ${highestCommit}`;
         const known = highestCommit < 0 ? 'no client had marked any of it as read' : highest;
         this.#report('committed-offsets', `${what}. But ${known}`, key, operation, operation);
       }
-      // An offset that is too low only gets a remark in the verdict, since clients may read messages again.
+      // An offset that is too low is no violation: the client just reads messages again. The verdict only mentions it.
       if (offset < (committed.get(operation.client) ?? -1)) this.#rewindCount++;
       committed.set(operation.client, offset);
     }
@@ -197,8 +197,8 @@ export class KafkaChecker implements WorkloadChecker {
     const first =
       one === other || one.completion === null ? asked : evidence(one.completion.origin, this.#told(one, key));
     const last = evidence(other.completion.origin, this.#told(other, key));
-    // `nothing-invented` means that a poll returned a message that no client sent. It is reported only for a complete
-    // trace, since otherwise the record of the send may just be missing.
+    // `nothing-invented`: a poll returned a message that no client sent. We report this only if the trace is complete,
+    // because an incomplete trace may just lack the send.
     if (property === 'nothing-invented') this.violations.addNeverReportedEvent(property, sentence, first, last);
     else this.violations.addViolation(property, sentence, first, last);
   }

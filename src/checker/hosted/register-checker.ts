@@ -69,8 +69,8 @@ export class RegisterChecker implements WorkloadChecker {
       return;
     }
     key.isCheckFinished = true;
-    // A recent operation may have read the value of a write that `#forgetPast` dropped. We add such writes back, so
-    // that the counterexample can show them.
+    // The counterexample should show the write behind each value that was read. If `#forgetPast` has dropped that
+    // write, we add it back.
     const written = new Set(recent.map(({ writtenValue }) => writtenValue));
     const older = recent.flatMap(({ observedValue }) =>
       observedValue === null || written.has(observedValue) ? [] : (key.pastWrites.get(observedValue) ?? []),
@@ -99,8 +99,7 @@ export class RegisterChecker implements WorkloadChecker {
     }
     const [one, other, ...rest] = told;
     if (one === undefined || other === undefined) return;
-    // An incomplete trace may lack a write that would explain these results. `addNeverReportedEvent` allows for this:
-    // it reports the violation only if the trace is complete.
+    // This call reports nothing if the trace is incomplete, because a missing write could explain the results.
     this.violations.addNeverReportedEvent(
       'linearizability',
       counterexampleSummary(shortenedText(name), proof, label),
@@ -145,8 +144,8 @@ export function counterexampleSummary(key: string, proof: readonly Access[], lab
   }
   const seen = valueSeenBy(culprit);
   const before = proof.filter(({ operation }) => (operation.completion?.index ?? Number.POSITIVE_INFINITY) < callIndex);
-  // We try to show that the faulty operation (`culprit`) saw a stale value. Suppose that it saw 5. We look for an
-  // operation that read or wrote another value, after 5 was written and before `culprit` began.
+  // Try to explain the violation as a stale read. Suppose that `culprit` saw 5. That is stale if the register held
+  // another value after 5 was written and before `culprit` began. `contrary` is an operation that shows this.
   const writtenAt =
     proof.find(({ writtenValue }) => writtenValue !== null && writtenValue === seen)?.operation.completion?.index ?? -1;
   const contrary = before.findLast(
@@ -218,7 +217,7 @@ function describeResult(access: Access, key: string, label: NodeLabel): string {
     : `${who} read the value ${valueText(observedValue)} from key ${key}`;
 }
 
-/** Returns the value of the register after the operation. Null if the value is unknown or missing. */
+/** Returns the value that the operation wrote or, failing that, read. Null if it did neither, or found no value. */
 const valueAfter = (access: Access): string | null => access.writtenValue ?? valueSeenBy(access);
 
 const valueSeenBy = ({ observedValue }: Access): string | null => (observedValue === noValue ? null : observedValue);
@@ -265,8 +264,8 @@ export function accessOf(operation: HostedOperation): Access | null {
 }
 
 /**
- * Checks whether a register's history is linearizable. If not, `until` is the position of the answer at which the
- * history stops being linearizable.
+ * Checks whether a register's history is linearizable. On a violation, `until` is the event number of the first answer
+ * that no order of operations can explain.
  */
 export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' | { readonly until: number } {
   const finding = checkLinearizable(accesses);
@@ -285,10 +284,10 @@ export function judgeRegister(accesses: readonly Access[]): 'fits' | 'unknown' |
 }
 
 /**
- * Drops old operations that can no longer affect the linearizability check. We cut the history at a moment when no
- * operation is running and the register's value is known.
+ * Shortens the history by dropping old operations that can no longer affect the linearizability check. We pick a moment
+ * when no operation is running and the register's value is known, and drop what came before.
  *
- * The cut is never later than `pendingFrom`, the index of the earliest call that may still be answered.
+ * `pendingFrom` is the index of the earliest call that may still be answered. We never pick a later moment.
  */
 export function relevantAccesses(accesses: readonly Access[], pendingFrom: number): readonly Access[] {
   const spans = [...accesses].sort((a, b) => a.from - b.from);
@@ -299,8 +298,8 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
   const isCertain = ({ until }: RegisterAccess): boolean => until !== Number.POSITIVE_INFINITY;
   const lastEnds: number[] = [];
   for (const span of spans) lastEnds.push(Math.max(lastEnds.at(-1) ?? -1, isCertain(span) ? span.until : -1));
-  // We walk backwards through the history, and look for the latest operation (`at`) before which we can cut it. Along
-  // the way we note which write each read saw. `earliest` is the oldest of these writes.
+  // Walk backwards to find the latest point at which we can cut the history. Each read that we pass saw the value of
+  // some write. `earliest` is the oldest of these writes.
   let earliest: { readonly wroteAt: number; readonly value: string } | null = null;
   for (let at = spans.length - 1; at > 0; at--) {
     const span = spans[at];
@@ -310,10 +309,9 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
     if (isKnown && (earliest === null || wroteAt < earliest.wroteAt))
       earliest = { wroteAt, value: span.observedValue ?? '' };
     const isCalm = span.from <= pendingFrom && (lastEnds[at - 1] ?? 0) < span.from;
-    // We can cut the history just before operation `at` if both of these hold:
-    // - No operation is running at that moment (`isCalm`).
-    // - We know the register's value at that moment. For example, if 5 was written before the cut and is read after the
-    //   cut, the value is 5. `earliest` is that write of 5.
+    // We can drop the history before operation `at` if:
+    // - no operation is running at this point (`isCalm`), and
+    // - we know the register's value here, because a write before this point (`earliest`) is read after it.
     if (!isCalm || earliest === null || earliest.wroteAt >= at) continue;
     const relevant = concurrentAccesses(spans, at, earliest.wroteAt);
     if (relevant !== null) return relevant;
@@ -322,8 +320,9 @@ export function relevantAccesses(accesses: readonly Access[], pendingFrom: numbe
 }
 
 /**
- * Drops the operations before index `at`, but keeps the write at `wroteAt`, which set the register's current value.
- * Also keeps unanswered operations that may still take effect. Returns null if dropping the others is unsafe.
+ * Drops the operations before index `at`. Returns null if that would be unsafe. Two kinds of operations stay:
+ * - the write at index `wroteAt`, which set the register's current value;
+ * - unanswered operations that may still take effect.
  */
 function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: number): readonly Access[] | null {
   const [past, rest] = [spans.slice(0, at), spans.slice(at)];
@@ -348,7 +347,7 @@ function concurrentAccesses(spans: readonly Access[], at: number, wroteAt: numbe
   return [{ ...writer, observedValue: null }, ...open, ...rest];
 }
 
-/** Returns the history as it was known at event number `place`. Operations answered after it count as unanswered. */
+/** Rewinds the history to event number `place`: later calls are dropped, and later answers are removed. */
 const accessesKnownAt = (accesses: readonly Access[], place: number): readonly Access[] =>
   accesses.filter(({ operation }) => operation.callIndex <= place).map((access) => accessAsOf(access, place));
 
@@ -368,11 +367,10 @@ function searchLinearization(accesses: readonly Access[]): 'fits' | 'unknown' | 
 }
 
 /**
- * Shrinks a non-linearizable history to a small counterexample. Drops operations one by one, as long as the rest stays
- * non-linearizable. A `cas` may also be simplified to a plain write.
+ * Shrinks a non-linearizable history to a small counterexample. We try to drop each operation, or to turn a `cas` into
+ * a plain write. We keep a change if the history is still non-linearizable.
  *
- * A write is kept if another operation may have seen its value, since dropping that write could create a false
- * violation.
+ * We never drop a write whose value another operation may have seen. That could create a false violation.
  */
 export function shortestCounterexample(accesses: readonly Access[], until: number): readonly Access[] {
   let proof = accessesKnownAt(accesses, until);
@@ -395,10 +393,10 @@ export function shortestCounterexample(accesses: readonly Access[], until: numbe
 }
 
 /**
- * Whether the result of an operation (the first argument) may depend on a write (the second argument).
+ * Whether the operation `one` may have seen the value of the given write.
  *
- * A failed `cas` does not show which value it saw. If it expected 5, a write of any other value may have made it fail.
- * We rule out a write only if its value was certainly overwritten before the `cas` began.
+ * A failed `cas` does not show which value it saw. If it expected 5, it may have seen any write of another value,
+ * unless that value was certainly overwritten before the `cas` began.
  */
 function mayDependOn(one: Access, { writtenValue, until }: Access, others: readonly Access[]): boolean {
   if (writtenValue === null || !mayHaveSeen(one, writtenValue)) return false;

@@ -1,7 +1,9 @@
 /**
- * A fast linearizability check for a register in which no value was written twice (Gibbons & Korach 1997). Each value
- * is then current for a single period: from its write, through all its reads, until it is overwritten. It is enough to
- * check that these periods can be arranged without overlap, rather than to try all orders of operations.
+ * A fast linearizability check for a register in which no value was written twice (Gibbons & Korach 1997).
+ *
+ * The register holds each value for one period only: from its write until it is overwritten. All reads of the value
+ * must fall in this period. So we need not try all orders of operations. We only check that the periods can be arranged
+ * without overlap.
  *
  * A failed compare-and-set (`cas`) needs backtracking. Suppose that a `cas` expected the value 1 and failed. Either 1
  * was not written yet, or 1 was already overwritten. We try both explanations.
@@ -39,7 +41,7 @@ type ValueChain = readonly RegisterValue[];
 type OrderAssumptions = {
   readonly earliestWriteTimes: ReadonlyMap<string, number>;
   readonly latestWriteTimes: ReadonlyMap<string, number>;
-  /** A pair [a, b] means that the `ValueChain` that starts with value a comes before the one that starts with b. */
+  /** Guesses about the order of `ValueChain`s. [a, b] puts chain a before chain b, each named by its first value. */
   readonly orderedChains: readonly (readonly [string, string])[];
   /** Unanswered writes that the search assumes to have taken effect, although no operation read their values. */
   readonly assumedWrites: readonly RegisterAccess[];
@@ -144,7 +146,7 @@ function valueChainsOf(accesses: readonly RegisterAccess[]): readonly ValueChain
 
 type ChainBounds = { readonly valueChain: ValueChain; readonly latestStart: number; readonly earliestEnd: number };
 
-/** Puts the `ValueChain`s in an order that respects real time and `assumptions`. Returns null if there is none. */
+/** Sorts the chains of values so that neither real time nor `assumptions` is contradicted. Null if impossible. */
 function orderChains(
   chains: readonly ValueChain[] | null,
   assumptions: OrderAssumptions,
@@ -167,13 +169,10 @@ function orderChains(
 }
 
 /**
- * Summarizes the timing of a `ValueChain`, such as 1 -> 2 -> 3. Looks at all writes and reads of these values, and
- * returns their latest start time and their earliest end time.
+ * Takes all writes and reads of the values in a chain, such as 1 -> 2 -> 3. Returns their latest start and their
+ * earliest end. These two times suffice to order chains: A precedes B if A's earliest end is before B's latest start.
  *
- * `orderChains` needs just these two times: chain A must precede chain B if any operation of A ended before any
- * operation of B began.
- *
- * Returns null if the chain itself contradicts real time, for example if a read of 1 began after a read of 2 ended.
+ * Returns null if the chain contradicts real time, for example if a read of 1 began after a read of 2 ended.
  */
 function boundsOf(
   valueChain: ValueChain,
@@ -194,13 +193,11 @@ function boundsOf(
 }
 
 /**
- * Checks that a proposed `order` of the register's values fits every failed `cas` in `refused`. For example, a `cas`
- * that expected 5 fits if the register held another value at some moment during the `cas`.
+ * Checks whether this `order` of values explains every failed `cas` in `refused`. A `cas` that expected 5 is explained
+ * if the register held another value at some moment during the `cas`.
  *
- * Returns null if every `cas` fits. Otherwise returns one `cas` to backtrack on: the caller guesses why that `cas`
- * failed (see `assumptionsFor`), and builds a new order from the guess.
- *
- * `decided` holds the `cas` operations for which the caller has already made a guess.
+ * Returns null if all are explained. Otherwise returns the `cas` to backtrack on: the caller guesses why it failed, and
+ * tries a new order. `decided` holds each `cas` that already has a guess.
  */
 function firstUnplacedAccess(
   order: readonly ValueChain[],
@@ -219,9 +216,9 @@ function firstUnplacedAccess(
     const after = steps.findIndex(({ span }) => span.from > access.until);
     const end = after < 0 ? steps.length : after;
     const position = steps.findIndex(({ value }, at) => at >= first && at < end && value !== access.failedCasExpected);
-    // If the `cas` fits nowhere in the order, we normally return it, so that the caller guesses why it failed. But the
-    // caller guesses only once for each `cas`. If that guess is already made, the obstacle may be an earlier `cas`:
-    // ours must come after it, which can leave no room. So we return an earlier `cas` that has no guess yet, if any.
+    // This order cannot explain why the `cas` failed. Normally we return this `cas`, and the caller guesses a reason.
+    // But each `cas` gets only one guess at a time. If ours already has one, we return an earlier `cas` without a
+    // guess: moving the earlier one may make room for ours.
     if (position < 0)
       return decided.has(access) ? (earlier.find(([other]) => !decided.has(other))?.[0] ?? access) : access;
     positions.set(access, position);
@@ -230,9 +227,10 @@ function firstUnplacedAccess(
 }
 
 /**
- * Lists the possible reasons why the `cas` operation `access` failed. For example, the expected value was not written
- * yet, or was already overwritten. Returns one extended copy of `assumptions` for each reason. The likeliest reason
- * comes last, since the caller tries them in reverse order.
+ * Guesses why the `cas` in `access` failed: for example, its expected value was not written yet, or was already
+ * overwritten. For each guess, returns a copy of `assumptions` with the guess added.
+ *
+ * The likeliest guess comes last, because the caller pops them from a stack.
  */
 function assumptionsFor(
   access: RegisterAccess,
@@ -274,11 +272,10 @@ function assumptionsFor(
   const spare = unread.filter((each) => each.from < access.until && !assumptions.assumedWrites.includes(each));
   const hidden = [null, access.failedCasExpected].flatMap((only) => {
     const all = spare.filter((each) => each.observedValue === only);
-    // The `cas` may have failed because an unanswered write changed the register. We must guess which write it was.
-    //
-    // Usually the written value does not matter, so we try only the earliest write (`first`). The value does matter if
-    // some failed `cas` expected it: a write of 5 cannot explain the failure of a `cas` that expected 5. So we try each
-    // of those writes (`told`) separately.
+    // An unanswered write may have made the `cas` fail. These are the writes that we try:
+    // - `told`: each write of a value that some failed `cas` expected. Here the value matters, since a write of 5
+    //   cannot make a `cas` fail that expects 5.
+    // - `first`: the earliest of the remaining writes. Their values do not matter, so one is enough.
     const [first, told] = [
       all.find(({ writtenValue }) => !expected.has(writtenValue)),
       all.filter(({ writtenValue }) => expected.has(writtenValue)),

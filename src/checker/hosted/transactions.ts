@@ -1,8 +1,10 @@
 /**
- * Checks transactions (`txn-list-append`, `txn-rw-register`) for Adya's anomalies, which are mostly cycles of
- * dependencies between transactions. Each value is written to a key only once, so a read shows which write it saw.
- * Reading a list also shows the order of the appends. For a register, the order of two writes is known only if the
- * later transaction read the register before writing it.
+ * Checks transactions (`txn-list-append`, `txn-rw-register`) for isolation anomalies, as classified by Adya. Most
+ * anomalies are cycles of dependencies between transactions. We infer the dependencies from the reads:
+ *
+ * - Each value is written to a key only once, so a read shows which write it saw.
+ * - A read of a list also shows the order of the appends.
+ * - For a register, we know the order of two writes only if the later transaction read the register before writing it.
  */
 import { type ConsistencyModel, consistencyModels, type HostedSettings } from '../../schema/hosted-settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -83,8 +85,8 @@ const growthShare = 0.5;
 const newAnswersMin = 100;
 const conflictsMax = 10;
 /**
- * In the dependency graph, a reader gets an edge to the transaction that overwrote the value that it read. Sometimes we
- * cannot tell which of several writers came next. The reader then gets edges to at most this many of them.
+ * If T1 read a value and T2 overwrote it, the dependency graph gets an edge T1 -> T2. When we cannot tell which writer
+ * came next, we add edges to several writers, but to at most this many.
  */
 const unorderedWritesMax = 8;
 
@@ -94,8 +96,8 @@ const { write, openWrite, read, overwrite, staleRead } = dependencyKinds;
 const cycleRules: { readonly [Model in ConsistencyModel]: PathRule } = {
   'read-uncommitted': (memory, kind) => (memory === 0 && kind === write ? 0 : null),
   'read-committed': (memory, kind) => (memory === 0 && kind <= read ? 0 : null),
-  // Snapshot isolation allows a cycle that has two consecutive `overwrite` edges (write skew). We search only for
-  // forbidden cycles, so we never follow an `overwrite` edge directly after another.
+  // Snapshot isolation allows a cycle with two `overwrite` edges in a row (write skew). To skip those cycles, we never
+  // follow two `overwrite` edges in a row.
   'snapshot-isolation': (memory, kind) => {
     if (kind === staleRead) return null;
     if (kind !== overwrite) return 0;
@@ -278,7 +280,7 @@ export class TransactionChecker implements WorkloadChecker {
     );
   }
 
-  /** Reports the anomaly with the fewest transactions. In a tie, we prefer the weakest consistency model. */
+  /** Reports the anomaly with the fewest transactions. In a tie, reports the one that violates the weakest model. */
   #judgeAll(): void {
     this.#judgedAnswerCount = this.#answerCount;
     const [anomaly] = this.#findAnomalies().sort(
@@ -321,7 +323,7 @@ export class TransactionChecker implements WorkloadChecker {
     return `${this.hasLists ? 'the list at ' : ''}key ${name}`;
   }
 
-  /** Describes the result of a read. For a list, `value` is only the last element. */
+  /** Describes what a read returned. If it returned a list, `value` is the list's last element. */
   #readResultText(value: string | null): string {
     if (value === null) return 'nothing';
     return `${this.hasLists ? 'a list ending in ' : ''}${shortenedText(value)}`;
@@ -331,9 +333,8 @@ export class TransactionChecker implements WorkloadChecker {
     const models = consistencyModels.slice(0, consistencyModels.indexOf(this.#model) + 1);
     const graph = this.#createGraph();
     const found = this.#findWrongReads().filter(({ model }) => models.includes(model));
-    // A cycle that a weaker model forbids is also forbidden by the requested model. So one search is enough to show
-    // that there is no forbidden cycle, which is the usual result. Only if we find a cycle do we search once per model,
-    // so that the report can name the weakest model that is violated.
+    // Search with the requested model first. Usually it finds no cycle, and then no weaker model would find one. If it
+    // finds a cycle, we search again with each model, to name the weakest one that is violated.
     if (graph.findCycle(cycleRules[this.#model]) !== null) {
       for (const model of models) {
         const cycle = graph.findCycle(cycleRules[model]);
@@ -353,8 +354,8 @@ export class TransactionChecker implements WorkloadChecker {
       if (from !== undefined) graph.add(from.place, to.place, kind, key.number);
     };
     /**
-     * For each key, the committed transactions whose writes we cannot put in order, sorted by call time. For a list,
-     * reads reveal the order of the elements. So an append is unordered only if no read has shown its element.
+     * For each key, the committed writers whose order we do not know, sorted by call time. For a register, these are
+     * all writers. For a list, they are the writers of elements that no read has returned.
      */
     const unordered = new Map<KeyHistory, Transaction[]>();
     for (const transaction of this.#transactions) {
@@ -381,10 +382,10 @@ export class TransactionChecker implements WorkloadChecker {
           continue;
         }
         for (const each of replacements.get(versionId(key, value))?.writers ?? []) link(reader, each, overwrite, key);
-        // Adds edges from the reader to the writes that are certainly newer than the value it read:
+        // The reader precedes the writes that are certainly newer than the value it read:
         //
-        // - If it read the initial value: every write.
-        // - If it read the value of write W: every write that began after W's answer.
+        // - If it read the initial value, all writes are newer.
+        // - If it read the value of write W, the writes that began after W's answer are newer.
         const answeredAt = value === null ? -1 : (writer?.answeredAt ?? Number.POSITIVE_INFINITY);
         const from = firstPlace(writers, ({ calledAt }) => calledAt > answeredAt);
         for (const each of writers.slice(from, from + unorderedWritesMax))
@@ -412,10 +413,9 @@ export class TransactionChecker implements WorkloadChecker {
     let last: Transaction | undefined;
     const linkNext = (next: Transaction): void => {
       if (next.outcome === 'done') link(lastDone, next, write, key);
-      // An edge gets the kind `openWrite` if one of its writers got no answer. Such an edge is valid only if that
-      // writer committed. We know that a client read the writer's element, but what that proves depends on the model:
-      // - `read-uncommitted` lets clients read aborted writes. The read proves nothing, so we ignore the edge.
-      // - Stronger models let clients read only committed writes. The read proves the commit, so we follow the edge.
+      // If either writer got no answer, it may have aborted, so the edge gets the special kind `openWrite`. A client
+      // did read that writer's element. In `read-committed` and stronger models, the read proves the commit, so they
+      // use the edge. `read-uncommitted` allows reading aborted writes, so it ignores the edge.
       if (last !== lastDone || next.outcome !== 'done') link(last, next, openWrite, key);
     };
     for (const { element } of key.order) {
@@ -511,7 +511,7 @@ export class TransactionChecker implements WorkloadChecker {
     return [...found.values()];
   }
 
-  /** Checks that a transaction's appends to one key were read in the order in which it made them. */
+  /** If a transaction appended a and then b to a list, checks that readers saw a before b. */
   #judgeOwnOrder(transaction: Transaction, report: ReportAnomaly): void {
     if (!this.#isCommitted(transaction)) return;
     const last = new Map<KeyHistory, string>();
@@ -544,16 +544,16 @@ export class TransactionChecker implements WorkloadChecker {
     const what =
       `transactions T1 and T2 read the list at key ${key.name}, and disagree on the order of its items. ` +
       `At position ${place + 1}, T1 found the value ${first?.element}, but T2 found the value ${elements[place]}`;
-    // If the two reads disagree on the order of committed appends, even `read-uncommitted` is violated. Otherwise they
-    // disagree about an uncommitted append. Reading such an append is forbidden from `read-committed` upward.
+    // `isCommitted`: the reads disagree on the order of committed appends. Even `read-uncommitted` forbids that. Any
+    // other difference involves an uncommitted append, which `read-uncommitted` allows clients to read.
     report(isCommitted ? 'read-uncommitted' : 'read-committed', key, what, first?.reader ?? reader, reader);
   }
 
   /**
    * Explains why no order of these transactions is possible, with one sentence for each dependency.
    *
-   * If `isBackInTime` is true, `cycle` holds an open path, and real time closes the cycle. For example, the path says
-   * that A comes before B and B before C, but C was answered before A began.
+   * If `isBackInTime` is true, `cycle` is really a path that contradicts real time. For example, the path is A -> B ->
+   * C, but C was answered before A began.
    */
   #tellCycle(model: ConsistencyModel, cycle: readonly Dependency[], isBackInTime = false): Anomaly {
     const places = [...new Set(cycle.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b);
@@ -590,7 +590,7 @@ type ReportAnomaly = (
 
 type LinkFunction = (from: Transaction | undefined, to: Transaction, kind: Dependency['kind'], key: KeyHistory) => void;
 
-/** Names an anomaly, also by its code in Adya's classification, which Jepsen prints. */
+/** Formats an anomaly's plain name and the code that Jepsen prints for it (from Adya's classification). */
 const anomalyReference = (name: string, code: string): string => `(${name}; Jepsen calls this ${code})`;
 
 /** Names the cycle's anomaly in parentheses, such as "(write skew; Jepsen calls this G2)". */

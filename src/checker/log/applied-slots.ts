@@ -2,7 +2,7 @@
  * Checks what each replica applies. The labels R2, R3 and R4 name invariants in "Paxos Made Moderately Complex".
  *
  * - Total order (R2, R4): a replica applies every slot in order, or installs a snapshot in place of some slots.
- * - Applied-is-prefix (R3): all replicas have the same history hash at the same slot.
+ * - Applied-is-prefix (R3): replicas that reach the same slot have applied the same log. We compare hashes of the log.
  * - Snapshots: a snapshot at slot 10 covers slots 0 to 9. A replica drops only slots that its snapshot covers.
  */
 import type { NodeId, Slot } from '../../paxos/ballot.js';
@@ -39,7 +39,7 @@ export type ReportedSnapshot = {
 /** A snapshot of the app's state, kept for comparison with other snapshots of the same slot. */
 type ReportedState = Pick<ReportedSnapshot, 'digest' | 'text'>;
 
-/** We keep the snapshots of this many different slots, to compare them with the snapshots of other replicas. */
+/** Snapshots taken at the same slot must be equal. To check this, we keep one snapshot each for this many slots. */
 const reportedStatesMax = 16;
 
 export class AppliedSlots {
@@ -55,8 +55,8 @@ export class AppliedSlots {
   ) {}
 
   /**
-   * Records the start of a replica. It resumes from the snapshot on its disk, and may apply the slots after that
-   * snapshot again. Slots in the snapshot count as applied, even if a kill kept the replica from reporting them.
+   * Records that a replica started from the snapshot on its disk, and will apply `nextSlot` next, perhaps for a second
+   * time. All earlier slots count as applied, even if the replica was killed before it reported them.
    */
   recordBoot(node: NodeId, nextSlot: Slot, origin: EvidenceRecord): void {
     this.#byNode.set(node, { nextSlot, origin });
@@ -144,7 +144,7 @@ export class AppliedSlots {
     this.#judgeState(slot, { value: { digest, text }, origin });
   }
 
-  /** Checks that a snapshot matches its digest, and equals any other snapshot taken at `slot`. */
+  /** Checks a snapshot: its text must match its digest, and it must equal all other snapshots taken at `slot`. */
   #judgeState(slot: Slot, told: ValueWithEvidence<ReportedState>): void {
     const { digest, text: own } = told.value;
     if (told.origin.node !== null && own !== null && digestOfText(own) !== digest) {
@@ -163,8 +163,7 @@ export class AppliedSlots {
       keepNewest(this.#states, reportedStatesMax);
       return;
     }
-    // `origin.node` is null if the checker computed this snapshot itself, from the decided commands. We prefer the
-    // checker's snapshot to a replica's as the reference for later comparisons.
+    // A snapshot with no node was computed by the checker itself. Compare later snapshots with that one.
     if (told.origin.node === null) this.#states.set(slot, told);
     if (known.value.digest === told.value.digest) return;
     // Another version of the program may write the same state differently, so we convert both states to this version's

@@ -51,7 +51,7 @@ export class ClientChecker {
   readonly #sessions = new Map<number, Map<number, ClientOperation>>();
   /** Answered operations that have no known position in the log yet. */
   readonly #unplacedAnswers = new Set<ClientOperation>();
-  /** Reads that were served at a slot that `replay` has not reached yet. They are checked once it gets there. */
+  /** Reads that we cannot check until our replay of the log reaches the slot at which they were served. */
   readonly #readsAhead = new Set<ClientOperation>();
   /** The sessions of each client. A client begins a new session at each start. */
   readonly #sessionsOf = new Map<NodeId, number[]>();
@@ -115,10 +115,10 @@ export class ClientChecker {
   }
 
   /**
-   * Checks for commands that were executed in this client's name, but that the client never reported sending.
+   * Looks for executed commands that carry this client's session id, although the client never reported sending them.
    *
-   * `origin` is the client's latest trace record. We skip commands that were executed after `origin`, since the
-   * client's report of sending them may still arrive.
+   * `origin` is the client's latest trace record. We check only commands that were executed before it. For later
+   * commands, the client's report may still arrive.
    */
   judgeCommandsWithoutCall(client: NodeId, origin: EvidenceRecord): void {
     const isBefore = (executed: ReplayedCommand): boolean => (this.clocks.msBetween(executed.origin, origin) ?? 0) > 0;
@@ -182,8 +182,8 @@ export class ClientChecker {
     before: string,
     origin: EvidenceRecord,
   ): void {
-    // Disk ids are ignored in this comparison. The leader adds the joining node's disk id to a membership command, and
-    // two leaders may have seen different disks. So one request can be decided twice with different ids.
+    // A leader adds the joining node's disk id to a membership command, and two leaders may add different ids to the
+    // same request. So we compare the commands without disk ids.
     if (withoutDiskIds(operation) === withoutDiskIds(before)) return;
     const [now, then] = [shortenedText(operation), shortenedText(before)];
     const text =
@@ -274,8 +274,8 @@ export class ClientChecker {
       this.#judgeLostRead(asked, answer, isOver);
       return;
     }
-    // A null in `results` is an answer that we cannot compute yet. It may turn out to be the answer that the client
-    // got, so we check again later.
+    // `results` holds the acceptable answers, with null for any that we cannot compute yet. A null may turn out to
+    // match the client's answer, so we check again later.
     if (!isOver && results.includes(null)) {
       if (this.#isAhead(asked) && this.#readsAhead.size < answersWithoutSlotMax) this.#readsAhead.add(asked);
       return;
@@ -434,10 +434,7 @@ function matchesInvokedOperation(invoked: string, decided: string): boolean {
 export type ReceivedAnswer = {
   readonly result: string;
   readonly origin: EvidenceRecord;
-  /**
-   * Whether part of what led to this answer is missing from the trace. That happens if a process is killed before it
-   * reports its last steps.
-   */
+  /** Whether a step that led to this answer is missing from the trace, because its process was killed. */
   readonly followsLostStep: boolean;
 };
 
@@ -518,9 +515,8 @@ export class ReadsOfKilledReplicas {
     const from = before === null ? 0 : Math.ceil(before / 2);
     const wasReadable = this.replay.couldReadReturn(from, operation, answer.result);
     if (wasReadable === true) return 'settled';
-    // We have found no state of the app that gives this answer, but our replay of the log may be behind. We wait until
-    // the log contains an operation that began after the read was answered. By then, we have replayed every state that
-    // the read could have seen.
+    // No replayed state gives this answer, but our replay of the log may be behind. It has caught up (`isTold`) once it
+    // includes an operation that began after the read was answered. Until then we wait.
     const isTold = this.realTime.hasOperationAfter(client, answer.origin) && !this.replay.lacksValues();
     if (!isTold && !isOver) {
       this.#waiting.add(asked);

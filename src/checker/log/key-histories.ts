@@ -33,7 +33,7 @@ type KeyHistory = {
  */
 const reportDelayMaxMs = 1_000;
 
-/** The `budget` of each key's `LinearizabilitySearch`. */
+/** The linearizability search gives up on a key after trying this many operations (see `LinearizabilitySearch`). */
 const triedOperationsMax = 20_000;
 
 /** The linearizability search gives up on a key whose serialised state grows longer than this. */
@@ -51,7 +51,7 @@ export class KeyHistories {
   #ids = 0;
   #nowMs = 0;
 
-  /** `isLogTold` returns whether the values of all applied slots are known. */
+  /** We report a violation only if `isLogTold()` is true, which means that we know the value of every applied slot. */
   constructor(
     private readonly violations: Violations,
     private readonly clocks: Clocks,
@@ -91,7 +91,7 @@ export class KeyHistories {
     update(this.#historyOf(this.#model, key, ''), { isAbandoned: true, pendingEvents: [] });
   }
 
-  /** Turns this checker off, for use when earlier events are missing. The log-based checks are not affected. */
+  /** Turns off the per-key check, which is unreliable if earlier operations are missing. Other checks continue. */
   stopJudging(): void {
     this.#model = null;
     this.#keys.clear();
@@ -119,7 +119,7 @@ export class KeyHistories {
     const history = this.#historyOf(this.#model, key, clock.name);
     if (!clock.isMonotonic || clock.name !== history.clockName) history.isAbandoned = true;
     if (history.isAbandoned) return;
-    // The linearizability search cannot go back in time. If it has already passed this event, we give up on the key.
+    // The search needs events in time order. If it has already processed a later event, we give up on the key.
     if (atMs < history.searchedUntilMs) history.isAbandoned = true;
     let at = history.pendingEvents.length;
     while (at > 0 && isAfter(history.pendingEvents[at - 1], timed)) at--;
@@ -212,8 +212,8 @@ function createAppModel(app: AppName): SequentialModel {
 // `LinearizabilitySearch` asks: could a single object, executing one operation at a time, have given these answers? The
 // algorithm is from Wing & Gong (1993) and Lowe (2017).
 //
-// An unanswered operation may take effect at any time, or never, so the object could be in several states. The search
-// tracks all these states. Once an operation is answered, every state includes its effect, and we can forget the
+// The search tracks all states that the object could be in. There can be several, because an unanswered operation may
+// take effect at any time, or never. When an answer arrives, we keep only the states that explain it, and forget the
 // operation.
 
 /**
@@ -227,15 +227,15 @@ export type SequentialModel = {
 
 export type HistoryEvent =
   /**
-   * A client's call. The field `after` holds the ids of operations that must take effect before this call. Timestamps
-   * alone are not enough, since a client may get an answer and make its next call at the same timestamp.
+   * A client's call. `after` lists the ids of operations that the client saw answered at the same timestamp, just
+   * before this call. They must take effect first, which the timestamps alone do not show.
    */
   | { readonly type: 'call'; readonly id: number; readonly operation: string; readonly after?: readonly number[] }
   | { readonly type: 'answer'; readonly id: number; readonly result: string };
 
 /**
- * One possible state of the `SequentialModel`. Some unanswered operations may already have taken effect in this state.
- * `pendingResults` holds their results, sorted by operation id.
+ * A state that the object could be in. `pendingResults` lists the unanswered operations that have already taken effect
+ * in this state, with their results, sorted by id.
  */
 type SearchState = { readonly state: string; readonly pendingResults: readonly PendingResult[] };
 type PendingResult = { readonly id: number; readonly result: string };
@@ -301,13 +301,13 @@ export class LinearizabilitySearch {
     if (left.size === 0) this.finding = 'violated';
   }
 
-  /** Returns the successors of a search state: one for each unanswered operation that could take effect next. */
+  /** Tries each unanswered operation that could take effect next, and returns the resulting states. */
   #extended({ state, pendingResults }: SearchState): SearchState[] {
     const extended: SearchState[] = [];
     const hasTakenEffect = (id: number): boolean => pendingResults.some((pending) => pending.id === id);
     for (const [id, { operation, after }] of this.#open) {
       if (hasTakenEffect(id)) continue;
-      // This operation cannot take effect before the operations in `after`.
+      // Skip this operation until all operations in its `after` list have taken effect.
       if (after?.some((each) => this.#open.has(each) && !hasTakenEffect(each)) === true) continue;
       this.#spent++;
       const next = this.model.apply(state, operation);

@@ -100,15 +100,15 @@ class ReplicaLogChecker {
       this.#clients.judgeCommandsWithoutCall(node, record);
       return;
     }
-    // If the client's trace record is lost, reconstruct its request from the message that this replica received.
-    // Requests from other replicas are skipped, since they are only forwarded copies.
+    // If a client's record of a request is lost, we infer the request from the message that this replica received. We
+    // ignore requests that another replica only forwarded.
     const isHeard = senderLost && input.type === 'message' && !this.#replicaNodes.has(input.from);
     if (isHeard && input.message.type === 'client-request') {
       this.#clients.inferCalls(input.from, input.message.session, input.message.commands, record);
     }
     if (input.type === 'boot') {
-      // This replica has data from before the dashboard attached. Commands that we never saw may have changed any key,
-      // so the per-key linearizability check could raise false alarms.
+      // This replica has executed commands from before the dashboard attached, and they may have changed any key. We
+      // turn off the per-key linearizability check, since it could raise false alarms.
       if (this.runChecker.isByHand && !this.#booted.has(node) && input.recovered.length > 0) {
         this.#histories.stopJudging();
         const state = latestSnapshotState(input.recovered, this.#app);

@@ -1,7 +1,7 @@
 /**
- * Checks the properties of a replicated log, given the nodes' starts, promises, votes, proposals and applied slots. The
- * functions in step-reader.ts extract these facts from the trace, so the trace levels `steps` and `decisions` can share
- * the checks.
+ * Checks the properties of a replicated log. The inputs are the nodes' starts, promises, votes, proposals and applied
+ * slots. step-reader.ts extracts them from the trace, so the checks here work at both trace levels, `steps` and
+ * `decisions`.
  */
 import type { Ballot, NodeId, Slot } from '../../paxos/ballot.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
@@ -35,10 +35,7 @@ type LogPropertiesOptions = {
    * in its log, and its learners are separate from its acceptors.
    */
   readonly isBroadcast: boolean;
-  /**
-   * Called when a slot's value is chosen. If we learn the slot's configuration only later, we count the votes again,
-   * and may call this a second time.
-   */
+  /** Called when a slot's value is chosen. May be called again if a late configuration makes us recount the votes. */
   readonly chosen?: (history: SlotHistory) => void;
 };
 
@@ -257,7 +254,7 @@ export class LogProperties {
     this.promiseCrossCheck.reviewPendingPromises(isOver);
   }
 
-  /** Records the promises that a leader counted, as reported at trace level `decisions`. */
+  /** Records a leader's claim that the members with the ids `seats` promised `ballot`. Trace level `decisions` only. */
   recordCountedPromises(leader: NodeId, ballot: Ballot, seats: readonly NodeId[], origin: EvidenceRecord): void {
     const acceptors = seats.map((seat) => this.configurations.memberWithId(seat));
     const known = acceptors.flatMap((member) =>

@@ -15,7 +15,7 @@ import { formatList, formatQuantity } from '../../views/words/words.js';
 import { type ChosenValues, type SlotHistory, valueTextOf } from './slots.js';
 import { getOrAdd, keepNewest } from '../../paxos/update.js';
 
-/** A node's record of promises and votes may arrive up to this much later than its other records. */
+/** A node may report a promise or vote up to this late, even while its other records arrive on time. */
 const eventReportDelayMaxMs = 1_000;
 
 export class ReportTimes {
@@ -45,18 +45,18 @@ export class ReportTimes {
   }
 
   /**
-   * Remembers the supervisor's latest record. Its timestamp serves as the clock for nodes that have exited, since those
-   * nodes send no more records of their own.
+   * Remembers the supervisor's latest record. A node that has exited sends no more records, so `hasReportedSince` uses
+   * the supervisor's timestamp for it.
    */
   recordSupervisorReport(origin: EvidenceRecord): void {
     this.#lastSupervisorReport = origin;
   }
 
   /**
-   * Whether we have received all of the node's trace records up to the time of `before`.
+   * Whether we have all of the node's trace records up to the time of `before`. We assume so once the node has sent a
+   * record that is more than `eventReportDelayMaxMs` newer than `before`.
    *
-   * Records reach us with a delay. So we return true only when the node's latest record is newer than `before` by more
-   * than `eventReportDelayMaxMs`. Returns false if the two records have clocks that we cannot compare.
+   * Returns false if the two records use clocks that we cannot compare.
    */
   hasReportedSince(node: NodeId, before: EvidenceRecord): boolean {
     const last = (this.#gone.has(node) ? this.#lastSupervisorReport : this.#lastReports.get(node)) ?? null;
@@ -105,10 +105,10 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Checks again whether the acceptors really made the promises that leaders counted.
+   * Checks that the acceptors really made the promises that leaders counted.
    *
-   * The acceptor's record of a promise may just be late. So we report a violation only once the acceptor's trace has
-   * caught up with the leader's record, or the whole trace has ended (`isOver`).
+   * An acceptor's report of a promise may be late. So we report a violation only when we have all of the acceptor's
+   * records up to the time of the count, or when the trace has ended (`isOver`).
    */
   reviewPendingPromises(isOver: boolean): void {
     if (this.#unconfirmed.length === 0) return;
@@ -121,9 +121,9 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Whether the acceptor may have made this promise. An acceptor can be killed after it promises, but before it reports
-   * the promise to us. So we give a killed acceptor the benefit of the doubt. After its restart we can check: its disk
-   * must hold this ballot or a higher one.
+   * Whether the acceptor made this promise, or may have made it without reporting it:
+   * - An acceptor that is down may have died before it could report, so we return true.
+   * - If a killed acceptor has restarted, we check that its disk holds this ballot or a higher one.
    */
   #wasGiven({ acceptor, ballot }: CountedPromise): boolean {
     if (this.#promised.get(acceptor)?.has(ballotKey(ballot)) === true) return true;
@@ -151,11 +151,10 @@ export class PromiseCrossCheck {
 
 // Checks that a replica applies a value only after a quorum has accepted the value.
 //
-// If the trace is reduced to level `decisions`, we may hear that a slot was applied before we hear of the votes. So if
-// votes are missing, we wait until the reports of those acceptors have caught up.
+// At trace level `decisions`, a replica's report of an applied slot may arrive before the acceptors' reports of their
+// votes. So if votes are missing, we wait for them.
 //
-// A killed acceptor may have voted without reporting the vote. If such votes could complete the quorum, the verdict is
-// unknown.
+// A killed acceptor may have voted without reporting it. If its vote could complete the quorum, the verdict is unknown.
 
 type PendingQuorum = {
   readonly history: SlotHistory;
@@ -164,10 +163,7 @@ type PendingQuorum = {
   readonly origin: EvidenceRecord;
 };
 
-/**
- * At most this many applied slots can wait for their votes to appear in the trace. While the limit is reached, further
- * slots with missing votes get no quorum check, and the verdict becomes unknown.
- */
+/** Maximum number of quorum checks that wait for late votes. We skip any more, and the verdict becomes unknown. */
 export const pendingQuorumsMax = 10_000;
 
 export class PendingQuorums {
@@ -201,9 +197,10 @@ export class PendingQuorums {
   }
 
   /**
-   * Schedules a check that a quorum accepted the value that `node` applied in the record `origin`. The check normally
-   * waits for votes that are reported late. If `isCausal` is true, we have already seen every step that led to
-   * `origin`, so we check at once.
+   * Called when `node` has applied a value. Schedules a check that a quorum accepted the value.
+   *
+   * The check normally waits for late reports of votes. If `isCausal` is true, no vote can be late, so we check at
+   * once.
    */
   addPendingQuorum(
     history: SlotHistory,
@@ -224,7 +221,7 @@ export class PendingQuorums {
     if (isCausal) this.#judgeQuorum(claim, true);
   }
 
-  /** Called when a quorum has chosen a value. Ends the slot's pending check if the check was waiting for that value. */
+  /** Called when a value is chosen. If a replica had already applied this value, its quorum check now passes. */
   recordChosenValue({ slot, chosen }: SlotHistory): void {
     if (this.#pending.size === 0) return;
     if (this.#pending.get(slot)?.digest === chosen?.digest) this.#close(slot);
@@ -257,8 +254,8 @@ export class PendingQuorums {
     // We have seen too few votes for the applied value. Before we report a violation, we wait for the members whose
     // votes may still arrive (`silent`).
     const ballots = history.candidates.filter((candidate) => candidate.digest === digest).map(({ voters }) => voters);
-    // The value may have been proposed in several ballots, say 1 and 2. A member that voted in ballot 1 could still
-    // complete a quorum in ballot 2. So we wait for a member until we have its vote in each of these ballots.
+    // The value may have been proposed in several ballots, and any of them could still reach a quorum. So we wait for a
+    // member if its vote is missing in any of these ballots.
     const isSilent = (acceptor: Acceptor): boolean =>
       ballots.length === 0 || ballots.some((voters) => !voters.includes(acceptor));
     const silent = seated.filter(isSilent);

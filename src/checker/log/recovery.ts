@@ -47,7 +47,7 @@ export function diskContentOf(written: readonly PersistRecord[]): DiskContent {
   return held;
 }
 
-/** Notes a persisted promise or configuration in `binding`, the state that must survive a restart. */
+/** If `record` holds a promise or configuration, adds it to `binding`: the state that must survive a restart. */
 export function updateDurableState(binding: DurableState, record: PersistRecord): void {
   if (record.type === 'log-promised') binding.promised = higherBallot(binding.promised, record.ballot);
   if (record.type === 'log-members') binding.configurations = record.configurations;
@@ -101,9 +101,8 @@ export function judgeBoot(logProperties: LogProperties, record: StepRecord, boot
   if (boot.disk === undefined) return;
   const held = diskContentOf(boot.recovered);
   const acceptor = logProperties.recordBoot(record.node, boot.disk, held, record);
-  // We skip `judgeDurableState` for nodes that were started by hand. These nodes also send a boot record when a
-  // dashboard attaches, and we cannot tell it from a real restart. That boot record is built from memory, so it may
-  // omit records that are on disk.
+  // Skip this check for hand-started nodes. When a dashboard attaches, they send a boot record that looks like a real
+  // restart. But they build it from memory, so it may omit records that are on disk.
   if (boot.byHand !== true) judgeDurableState(logProperties, acceptor, held, record);
   acceptor.durableState = held.durableState;
   acceptor.unreportedDecidedBelow = Math.max(held.decidedBelow, ...[...held.decided.keys()].map((slot) => slot + 1));
@@ -138,9 +137,9 @@ function judgeDurableState(
   const { promised } = held.durableState;
   const label = violations.label(node);
   const before = durableState.promised;
-  // The acceptor wrote a `log-promised` record, say for ballot 5, and that record must still be on disk. If the disk
-  // has nothing at ballot 5 or higher, `recordBoot` has already reported the loss. But a vote in ballot 5 or higher
-  // implies the promise (`isImplied`), and so hides the loss from `recordBoot`. We report that case here.
+  // The acceptor's latest `log-promised` record must still be on disk. `recordBoot` notices most losses, but it also
+  // accepts a vote at the same or a higher ballot in place of the promise (`isImplied`). Here we report the losses that
+  // such a vote hides.
   const isImplied = before !== null && held.promised !== null && compareBallots(held.promised, before) >= 0;
   if (isImplied && (promised === null || compareBallots(promised, before) < 0)) {
     const text = `${label} restarts, and its promise for ballot ${violations.ballotText(before)} is gone from its disk`;
@@ -213,9 +212,10 @@ function judgeVotesOnDisk(
     if (vote === null) continue;
     const order = kept === undefined ? -1 : compareBallots(kept.ballot, vote.ballot);
     const isOther = order === 0 && kept !== undefined && !hasDigest(kept.value, vote.digest, history);
-    // The acceptor voted in this slot, so its disk must still hold that vote. A vote at a higher ballot, the decided
-    // value, or a snapshot that covers the slot may take its place. But a stored vote with the same ballot and a
-    // different value (`isOther`) is always a violation.
+    // The acceptor voted in this slot. Its disk must hold one of these:
+    // - the same vote, or a vote at a higher ballot;
+    // - the decided value, or a snapshot that covers the slot.
+    // A vote for a different value at the same ballot (`isOther`) is always a violation.
     if (order > 0 || (order === 0 && !isOther) || (!isOther && (slot < held.snapshotBelow || told !== undefined)))
       continue;
     const votedBallot = logProperties.violations.ballotText(vote.ballot);

@@ -23,8 +23,8 @@ export type ReplayedCommand = {
   readonly command: Command;
   readonly result: string;
   /**
-   * Whether a replica reported applying this slot or a later one. During a run, the checker replays only slots for
-   * which this is true. When the run ends, it also replays slots that are chosen but that no replica has applied yet.
+   * Whether a replica reported applying this slot or a later one. False only at the end of the trace, when we also
+   * replay chosen slots that no replica has applied.
    */
   readonly isReported: boolean;
   /** The replica that first applied the slot. `origin` is the trace record of that step. */
@@ -83,7 +83,7 @@ export class LogReplay {
   initialBankTotal: string;
   /** Slots below this one are executed. */
   nextSlot = 0;
-  /** The history hash of all executed slots. */
+  /** A running hash of the values of all executed slots. */
   #history = emptyHistoryHash;
   /**
    * Lets us recompute the app's state at a recent slot: load a snapshot (`savedState`), then replay the `operations`
@@ -151,10 +151,10 @@ export class LogReplay {
   }
 
   /**
-   * Whether the operation is an "end-session" for a session that has already ended, and the result is "session ended".
+   * Whether this request successfully ended a session that had already ended. Replicas answer it without adding it to
+   * the log, so we must not look for it there.
    *
-   * Replicas answer such a request without adding it to the log, so the checker must not look for it there. Version
-   * 0.1.0 let a user end a session twice, so its recordings can contain these requests.
+   * Version 0.1.0 let a user end a session twice, so its recordings can contain these requests.
    */
   isRepeatedEnd(session: number, operation: string, result: string): boolean {
     return operation === endSessionOperation && result === sessionEndedResult && this.#ended.has(session);
@@ -181,8 +181,8 @@ export class LogReplay {
   }
 
   /**
-   * Whether the read `operation` could have returned `result` at some point between the start of slot `from` and now.
-   * Returns null if we no longer have states that old.
+   * Whether the read `operation` returns `result` in any state of the app since just before slot `from`. Returns null
+   * if we no longer have states that old.
    */
   couldReadReturn(from: number, operation: string, result: string): boolean | null {
     if (this.#app.read(operation) === result) return true;
@@ -205,9 +205,8 @@ export class LogReplay {
     const history = this.slots.findHistory(this.nextSlot);
     if (history === null) return null;
     const { slot, firstAppliedBy, chosen } = history;
-    // We normally replay a slot once a replica reports that it applied the slot. A killed replica may never send that
-    // report. So we stop waiting for the report when the trace has ended, or when a later slot has been applied. We
-    // then replay the slot's chosen value.
+    // We normally wait until a replica reports applying the slot, but a killed replica may never report it. So we use
+    // the chosen value instead, once the trace has ended or a later slot has been applied.
     const mayPass = this.#isOver || slot < this.highestAppliedSlot();
     const isPassed = firstAppliedBy === null && chosen !== null && mayPass;
     const decided = isPassed ? { ...chosen, node: nodeOfMemberId(chosen.ballot.node) } : firstAppliedBy;

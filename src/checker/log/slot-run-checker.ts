@@ -55,8 +55,8 @@ type SlotRunCheckerOptions = {
   readonly chosen?: (history: SlotHistory) => void;
   readonly protocolChecker: ProtocolChecker;
   /**
-   * Whether the verdict may be "no violation seen" even though the dashboard attached in the middle of the run and
-   * missed the earlier events. If false, the missed events make the verdict "unknown".
+   * Sets the verdict for a dashboard that attached mid-run and missed earlier events. True allows "no violation seen";
+   * false gives "unknown".
    */
   readonly ignoresEventsBeforeTrace: boolean;
 };
@@ -78,8 +78,8 @@ export class SlotRunChecker {
   /** For each node, the latest incarnation with a processed record. */
   readonly #latestJudged = new Map<NodeId, number>();
   /**
-   * For each node, the incarnations whose call to `observeKill` is postponed. We may learn that a process was killed
-   * before we have processed any of its records. The call then waits until we have processed the first record.
+   * For each node, the killed incarnations from which we have not processed any record yet. We call `observeKill` for
+   * each of them after its first record.
    */
   readonly #killedBeforeJudged = new Map<NodeId, Set<number>>();
   /** Whether the nodes are started by hand. Such nodes may have a state from earlier runs. */
@@ -206,8 +206,8 @@ export class SlotRunChecker {
   }
 
   /**
-   * Called when a hand-started node begins reporting to the dashboard. If this is not the node's first incarnation, we
-   * have missed the earlier ones, so the verdict becomes unknown.
+   * Called when a hand-started node connects to the dashboard. If the node had already restarted before we first saw
+   * it, we have missed its earlier steps, and the verdict becomes unknown.
    */
   #found(node: NodeId, incarnation: number): void {
     if (this.#firstIncarnations.has(node)) return;
@@ -219,7 +219,7 @@ export class SlotRunChecker {
   }
 }
 
-// Progress within a time limit: without faults and with enough members, every client must get its answer in time.
+// The progress check: every client must get its answer in time, provided that there are no faults and a quorum exists.
 
 type WaitingOperation = { readonly client: NodeId; readonly operation: string; readonly origin: EvidenceRecord };
 
@@ -311,7 +311,7 @@ export class FaultFreeTime {
 
   constructor(
     preset: Pick<Preset, 'rules' | 'groups' | 'pace'>,
-    /** A client that exits is not counted among `#unavailableNodes`. */
+    /** Tells clients from other nodes. A client's exit is not a fault. */
     private readonly isClient: (node: NodeId) => boolean,
   ) {
     this.#isNetworkWhole = hasNoNetworkFaults({ seed: 0, rules: preset.rules, groups: preset.groups });

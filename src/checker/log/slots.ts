@@ -27,8 +27,8 @@ export type Candidate = {
   /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
   lastVote: EvidenceRecord | null;
   /**
-   * How many of the `voters` formed the quorum; until there is a quorum, all of them. More acceptors may vote later,
-   * but a violation message names only the ones that formed the quorum.
+   * The number of `voters` at the time of `lastVote`. A violation message names only these voters, and leaves out those
+   * that voted after the quorum was complete.
    */
   votesAtLastVote: number;
   /** Whether we have checked that the leader was allowed to propose this value, or found that we cannot check it. */
@@ -44,7 +44,7 @@ export type SlotHistory = {
   chosen: Candidate | null;
   /** The first replica that reported the slot as applied, with the digest of the value. */
   firstAppliedBy: { readonly digest: number; readonly node: NodeId; readonly origin: EvidenceRecord } | null;
-  /** The history hash of all slots up to this one. */
+  /** A hash of the log up to and including this slot; null if unknown. */
   historyHash: number | null;
   historyOrigin: EvidenceRecord | null;
   /** The first value whose full text we saw in this slot, or null. `textDigest` is its digest. */
@@ -59,12 +59,12 @@ type RetiredSlot = { readonly digest: number; readonly historyHash: number };
 /** The `SlotHistory`, with all proposals and votes, is kept for this many slots below the highest applied one. */
 const liveSlotsMax = 4_096;
 /**
- * Like `liveSlotsMax`, but for applied slots for which we have not seen a quorum of votes yet. Votes can be reported
- * late, so we keep these slots longer. Even at top throughput, this limit gives the votes a few seconds to arrive.
+ * An applied slot is kept for this many more slots if its quorum of votes is still missing from the trace. That gives
+ * late reports a few seconds to arrive, even at top throughput.
  */
 const unchosenSlotsMax = 64 * liveSlotsMax;
 const slotsPerChunk = 1_024;
-/** For old slots we keep only hashes, in at most this many chunks: about a million slots, or 9 MB. */
+/** Maximum number of chunks that store the hashes of old slots. They hold about a million slots, in 9 MB. */
 const retiredChunksMax = 1_024;
 
 type RetiredSlots = {
@@ -114,7 +114,7 @@ export class SlotLedger {
     return { digest: chunk.digests[at] ?? 0, historyHash: chunk.historyHashes[at] ?? 0 };
   }
 
-  /** Returns the history hash of all slots below this one; null if it is unknown. */
+  /** Returns the hash of the log before `slot`; null if it is unknown. */
   historyHashBelow(slot: number): number | null {
     if (slot === 0) return emptyHistoryHash;
     return this.#whole.get(slot - 1)?.historyHash ?? this.retiredSlot(slot - 1)?.historyHash ?? null;
@@ -187,8 +187,8 @@ export function valueTextOf(history: SlotHistory, digest: number): string | null
 
 export class ChosenValues {
   /**
-   * We know the configuration of every slot below this one. A membership change takes effect only after `window` slots,
-   * so this bound is `window` slots ahead of the first unapplied slot.
+   * We know the configuration of every slot below this one. It is the first unapplied slot plus `window`, because a
+   * membership change takes effect `window` slots after its own slot.
    */
   #configurationsKnownBelow = 0;
 
@@ -206,8 +206,9 @@ export class ChosenValues {
   }
 
   /**
-   * Returns the ballot's proposal and voters in this slot, creating the entry if necessary. If the ballot already has a
-   * different value, reports a violation and returns null, so that votes for the two values are not added up.
+   * Returns the `Candidate` that collects the votes of this ballot in this slot, and creates it if necessary.
+   *
+   * A second value in the same ballot is a violation. We report it and return null, so that its votes are not counted.
    */
   getOrAddCandidate(history: SlotHistory, ballot: Ballot, digest: number, origin: EvidenceRecord): Candidate | null {
     const known = candidateAt(history, ballot);

@@ -272,15 +272,15 @@ function judgeHiddenVotes(
 }
 
 /**
- * Whether a promise may leave out this vote. In an atomic broadcast, a promise for ballot 5 need not list votes in
- * ballot 5. The leader that gets the promise made those proposals itself, so it already knows them.
+ * Whether a promise may leave out this vote. In an atomic broadcast, a promise for ballot 5 may omit votes cast in
+ * ballot 5, because the leader of ballot 5 already knows its own proposals.
  */
 const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate, promised: Ballot): boolean =>
   isBroadcast && compareBallots(candidate.ballot, promised) === 0;
 
 /**
- * Normally a promise may list only values that the acceptor voted for. In an atomic broadcast, a promise may also list
- * the slot's chosen value. Returns whether this exception applies to `value`.
+ * Whether `value` is the slot's chosen value in an atomic broadcast. A promise may list that value even if the acceptor
+ * never voted for it.
  */
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
@@ -368,11 +368,11 @@ function decidedBelowIn(message: Message): number {
 }
 
 /**
- * Makes the checker wait for missing votes when `receiver` applies a slot lower than `below`.
+ * Notes that `receiver` may apply slots below `below` before we have seen their votes. The checker then waits for the
+ * votes instead of reporting a violation at once.
  *
- * Normally the checker sees a slot's votes before any node applies the slot, since it sorts the trace into causal
- * order. Missing votes are then a violation at once. But `receiver` may have learned the decision from a node whose
- * trace record is lost. That gap breaks the causal order, so the votes may reach the checker later.
+ * Normally the votes come first, since we sort the trace into causal order. But if `receiver` learned the decision
+ * through a step whose record is lost, the sort cannot link the decision to its votes.
  */
 function raiseUnreportedDecidedBelow(receiver: Acceptor | null, below: number): void {
   if (receiver !== null && below > receiver.unreportedDecidedBelow) receiver.unreportedDecidedBelow = below;
@@ -389,8 +389,8 @@ function recordDecisionTexts(logProperties: LogProperties, first: Slot, proposal
 
 export function readProtocolEvents(logProperties: LogProperties, record: ProtocolEventsRecord): void {
   const { facts } = record;
-  // After a start, a node's first record also lists the votes that it recovered from its disk. We do not check those
-  // votes again.
+  // A node's first record after a start also lists the votes on its disk. We count these old votes, but do not check
+  // them as if they were new.
   const isStart = facts.some(({ type }) => type === 'booted');
   for (const fact of facts) readProtocolEvent(logProperties, record, fact, isStart);
 }

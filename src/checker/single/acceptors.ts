@@ -32,8 +32,8 @@ export type AcceptorHistory = {
     readonly origin: EvidenceRecord;
   } | null;
   /**
-   * The latest step in which the acceptor replaced its promise on disk with a lower one, which is a violation. The same
-   * step may also send the lower promise. We remember the step so that we report only one violation for it.
+   * The latest step in which the acceptor wrongly lowered the promise on its disk. If this step also sends the lower
+   * promise, we do not report a second violation.
    */
   lastViolatingStep: EvidenceRecord | null;
 };
@@ -151,10 +151,10 @@ export const ballotKey = (ballot: Ballot): number => ballot.round * 0x20_0000 + 
 
 // Checks two properties of an acceptor.
 //
-// - Promise-monotone: the acceptor never lowers its promise, even across a restart. An acceptor that lost its disk has
-//   forgotten its promises, so it must never vote again.
-// - Accept-respects-promise: the acceptor never accepts a ballot below its promise, and sends a vote only if that vote
-//   is on its disk.
+// - Promise-monotone: the acceptor never lowers its promise, even across a restart. If it loses its disk, and with it
+//   the promise, it must never vote again.
+// - Accept-respects-promise: the acceptor never accepts a ballot below its promise. It sends a vote only after writing
+//   the vote to disk.
 
 export function acceptorHistoryOf(history: DecreeHistory, node: NodeId): AcceptorHistory {
   return getOrAdd(history.acceptors, node, () => ({
@@ -178,7 +178,7 @@ export function judgePromiseWritten(
     acceptor.promised = { value: ballot, origin };
     return;
   }
-  acceptor.lastViolatingStep = origin; // The earlier, higher promise remains valid.
+  acceptor.lastViolatingStep = origin; // `acceptor.promised` keeps the higher ballot.
   const text = loweredPromiseText(violations, origin, ballot, promised.value);
   const second = newPromiseEvidence(violations, ballot, origin);
   violations.addViolation('promise-monotone', text, promisedEvidence(violations, promised), second);
@@ -350,10 +350,7 @@ const loweredPromiseText = (violations: Violations, origin: EvidenceRecord, ball
   `${labelOfOrigin(violations, origin)} promises ballot ${violations.ballotText(ballot)}, ` +
   `although it had promised the higher ballot ${violations.ballotText(promised)}`;
 
-/**
- * Creates the evidence for a promise. `node` is the acceptor. It can be omitted if `origin` is the acceptor's own
- * record.
- */
+/** Creates the evidence that acceptor `node` made a promise. By default, `node` is the node that reported `origin`. */
 function promisedEvidence(
   violations: Violations,
   { value, origin }: ValueWithEvidence<Ballot>,

@@ -95,8 +95,8 @@ const labelOrSupervisor = (violations: Violations, node: NodeId | null): string 
 // Votes also show a ballot's value, so the checks work even if the proposer was killed before reporting its proposal.
 
 /**
- * Returns the ballot's history. If the ballot already has a different value, reports a violation and returns null, so
- * that votes for the two values are not added up.
+ * Checks that a ballot has only one value, and returns the ballot's history. For a second value, reports a violation
+ * and returns null, so that its votes are not counted.
  */
 export function judgeBallot(
   violations: Violations,
@@ -194,9 +194,9 @@ function quorumEvidence(
 
 // Checks that every decision rests on a quorum.
 //
-// - Chosen-means-quorum: a proposer may treat a proposal as chosen only if a phase-2 quorum accepted that proposal.
-// - Learned-means-chosen: a learner that counts votes needs a phase-2 quorum, too. If a node learns a decision from
-//   another node, some node must already know that decision.
+// - Chosen-means-quorum: a proposer may treat a proposal as chosen only if a phase-2 quorum accepted it.
+// - Learned-means-chosen: a learner that counts votes needs a phase-2 quorum, too. A decision received in a message is
+//   valid only if some node had already learned it.
 
 export function judgeQuorum(
   violations: Violations,
@@ -276,7 +276,7 @@ export function judgeProposal(
 ): void {
   const proposer = history.proposers.get(node);
   const isSame = proposer !== undefined && compareBallots(proposer.ballot, proposal.ballot) === 0;
-  if (isSame && proposer.hasSentAccept) return; // This accept is a resend.
+  if (isSame && proposer.hasSentAccept) return; // Already checked: this `accept` message is a resend.
   const promises = isSame ? proposer.promises : new Map<NodeId, Proposal | null>();
   if (isSame) proposer.hasSentAccept = true;
   else history.proposers.set(node, { ballot: proposal.ballot, promises, hasSentAccept: true });
@@ -346,8 +346,8 @@ const reportText = (violations: Violations, report: Proposal | null): string =>
 
 export class ValidityChecker {
   /**
-   * Values that no client has reported submitting, perhaps because the client's record was lost. We cannot tell whether
-   * such a value is valid. Maps "DECREE VALUE" to a sentence that explains this to the user.
+   * Warnings about values that we cannot trace to a client, perhaps because the client's record is lost. The key is
+   * "DECREE VALUE".
    */
   readonly #unproven = new Map<string, string>();
   /** Increases with each change of `#unproven`. */

@@ -250,15 +250,14 @@ export class DecreeStepReader {
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
-      // We are looking at a promise or vote that the acceptor sent before its latest restart. At that restart, its disk
-      // held nothing for this decree. We record the empty disk here, so that the check below reports that the acceptor
-      // has forgotten `ballot`.
+      // The acceptor sent this promise or vote and then restarted. `recoveredState` is null, so its disk held nothing
+      // for this decree. We record that, and the check below reports that the acceptor forgot `ballot`.
       acceptor.recoveredState = { incarnation: start.record.incarnation, promised: null, origin: start.record };
     }
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });
   }
 
-  /** Records a vote. The vote counts only if `seated` is true, that is, if the acceptor still has its original disk. */
+  /** Records a vote. It counts toward a quorum only if the acceptor still has its original disk (`seated`). */
   #vote(history: DecreeHistory, node: NodeId, seated: boolean, proposal: Proposal, record: StepRecord): void {
     const ballot = judgeBallot(this.violations, history, proposal, record);
     if (ballot !== null && seated && this.violations.acceptors.has(node)) {

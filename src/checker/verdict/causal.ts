@@ -67,8 +67,8 @@ type IncarnationRecords = {
   /** The incarnations that are waiting for a record from this one. */
   blockedIncarnations: IncarnationRecords[];
   /**
-   * Set if a step that is missing from the trace may have affected this incarnation. `node` is the node that took the
-   * missing step. `sequence` is the number of this incarnation's first affected record.
+   * Set if this incarnation may depend on a step whose trace record is lost. `node` took the lost step. This
+   * incarnation's records are affected from number `sequence` on.
    */
   lostCause: { readonly sequence: number; readonly node: NodeId } | null;
 };
@@ -93,7 +93,7 @@ const sequenceGapsMax = 1_000;
 export class CausalOrder {
   readonly #streams = new Map<number, IncarnationRecords>();
   #supervisorArrived = 0;
-  /** The first reported incarnation of each node, for a cluster started by hand; otherwise null. */
+  /** For each node, the first incarnation that reported to us. Null unless the nodes are started by hand. */
   #firstIncarnations: Map<NodeId, number> | null = null;
   readonly #notReporting = new Set<NodeId>();
   readonly #persisted = new Map<NodeId, PersistedRecords>();
@@ -241,10 +241,10 @@ export class CausalOrder {
   }
 
   /**
-   * A node has restarted with the disk records `recovered`. Some of them may stem from a step that is missing from the
-   * trace. Returns the node that took the missing step, or null if there is no such step. There are two cases:
-   * - The restarted node itself wrote to its disk, and died before it could report the write.
-   * - Before the restart, the node got a message that stems from a missing step. The disk may reflect that message.
+   * Checks whether the disk of a restarted node (`recovered`) may depend on a step whose trace record is lost. Returns
+   * the node that took the lost step, or null. That node can be:
+   * - the restarted node, if it wrote to its disk and died before reporting the write;
+   * - the node of an earlier lost step, whose effects reached the restarted node in a message.
    */
   #lostCauseOfStart(stream: IncarnationRecords, recovered: readonly PersistRecord[]): NodeId | null {
     if (recovered.length === 0) return null;
@@ -287,9 +287,8 @@ export class CausalOrder {
   }
 
   /**
-   * A stream holds the records of one incarnation of a node. Returns the stream that the next record of `stream` must
-   * wait for, or null. A record waits for the node's earlier incarnations, and for the sender of the message that
-   * caused it.
+   * Returns the incarnation that the next record of `stream` must wait for, or null. This is either an earlier
+   * incarnation of the same node, or the sender of the message that caused the record (`cause`).
    */
   #blockerOf(stream: IncarnationRecords, cause: MessageKey | null): IncarnationRecords | null {
     if (stream.nextDeliverySequence === 0) {
@@ -308,8 +307,8 @@ export class CausalOrder {
   }
 
   /**
-   * Yields the node's earlier incarnations (process lifetimes), newest first. Leaves out those that overlapped with
-   * `stream`, and stops as soon as the remaining ones cannot have records left to deliver.
+   * Yields the earlier incarnations that `stream` may have to wait for, newest first. Skips any whose process ran at
+   * the same time as the process of `stream`.
    */
   *#earlierIncarnations(stream: IncarnationRecords): Generator<IncarnationRecords> {
     const first = this.#firstIncarnations?.get(stream.node) ?? 1;
@@ -317,8 +316,7 @@ export class CausalOrder {
       const before = this.#stream(stream.node, incarnation);
       if (stream.concurrentIncarnations.includes(before)) continue;
       yield before;
-      // We can stop if this incarnation has already delivered a record. Its first record had to wait for all records of
-      // older incarnations, so those have none left.
+      // `before` delivers its first record only after all older incarnations are done. So we need not look further.
       if (before.nextDeliverySequence > 0) return;
     }
   }

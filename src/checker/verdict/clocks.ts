@@ -26,8 +26,8 @@ export class Clocks {
   /** Clocks of nodes that were started by hand, keyed by node and incarnation. */
   readonly #clockByIncarnation = new Map<string, NodeClock>();
   /**
-   * The time of each step, as `#sentAtMs.get(incarnationKey)[sequence]`. Filled only while the run uses
-   * `trustedWallClock`, to detect that the clock was set back.
+   * The timestamp of each step, by incarnation and sequence number. We use it to detect that the wall clock was set
+   * back, so it stays empty for other clocks.
    */
   readonly #sentAtMs = new Map<string, number[]>();
 
@@ -35,13 +35,13 @@ export class Clocks {
   fold(record: TraceRecord): void {
     if (record.kind === 'run') {
       if (record.clock !== undefined) this.#runClock = { name: record.clock, isMonotonic: true };
-      // If the record names no clock and has no `url`, the run is a simulation or a `hunt` (a search for bugs). Such a
-      // run takes all its timestamps from a single clock.
+      // The record names no clock. A run without a `url` is a simulation or a bug search (`hunt`), and all its
+      // timestamps come from one clock. A run with a `url` used the wall clock.
       else this.#runClock = record.url === null ? virtualClock : trustedWallClock;
     } else if (record.kind === 'process' && record.event.type === 'reporting' && this.#runClock !== trustedWallClock) {
       const { clock } = record.event;
-      // A node that does not name its clock may run on another host, so its times cannot be compared with those of
-      // other nodes.
+      // A node that names no clock may be on another host. It gets a clock of its own, so that we never compare its
+      // timestamps with those of other nodes.
       const its =
         clock === undefined ? { name: `of ${record.subject}`, isMonotonic: false } : { name: clock, isMonotonic: true };
       this.#clockByIncarnation.set(incarnationKey(record.subject, record.subjectIncarnation), its);
