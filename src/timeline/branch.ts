@@ -1,5 +1,6 @@
 /**
- * After a rewind, a simulation can take a new branch. This file lists the main events of that branch and their times.
+ * The user can rewind a simulation and continue it differently, which creates a branch. This file lists a branch's main
+ * events and their times.
  */
 import { diagramNamesOf, turningPointWords } from '../views/diagram/row-text.js';
 import { formatSeconds } from '../views/words/words.js';

@@ -10,7 +10,7 @@ import { readEffect, type StepEvent } from '../views/trace/step-events.js';
 
 /** Number of events between two index entries. */
 const defaultIndexSpacing = 8_000;
-/** Number of recent decrees to search when the user asks "why was this decided?" without naming a decree. */
+/** If the user asks "why was this decided?" and names no decree, we search this many of the newest decrees. */
 const latestDecreesMax = 512;
 /** Maximum number of remembered events that changed the cluster's state. Bounds memory in a run of several days. */
 const clusterStateEventsMax = 10_000;
@@ -19,7 +19,7 @@ type DecreeIndexEntry = {
   readonly event: number;
   /** The highest decree that had begun by `event`. In a log, the highest proposed slot. */
   readonly highestDecree: number;
-  /** The last event of each process before this event. */
+  /** For each running process, the number of its latest event as of `event`. */
   readonly lastEventsOfProcesses: readonly number[];
 };
 
@@ -51,23 +51,23 @@ export class DecreeIndex {
   }
 
   /**
-   * Drops the index entries before `event`. Some older events, such as node starts, are still needed to understand the
-   * rest of the run. Returns the numbers of those events, so that the caller can keep their records.
+   * Drops the index entries before `event`. Returns the old events that are still needed, such as node starts. The
+   * caller should keep the records of those events.
    */
   discardUpTo(event: number): readonly number[] {
     this.#entries = this.#entries.filter((mark) => mark.event >= event);
     this.#openings = this.#openings.filter((each) => each > event);
-    // Drops the oldest events, but keeps the first, which is the header of the run.
+    // Drop the oldest events, except the run's header at index 0.
     if (this.#lastingEvents.length > clusterStateEventsMax)
       this.#lastingEvents.splice(1, this.#lastingEvents.length - clusterStateEventsMax);
     return this.#lastingEvents.filter((each) => each <= event);
   }
 
   /**
-   * Returns an event number from before `decree` began. A caller that reads the trace from there sees the whole decree.
+   * Returns the event at which to start reading the trace in order to see all of `decree`.
    *
-   * @param decree Pass null to see the last `latestDecreesMax` decrees before `event`.
-   * @param marksBefore A safety margin: start this many index entries earlier. Entries are `spacing` events apart.
+   * @param decree Null means the last `latestDecreesMax` decrees before `event`.
+   * @param marksBefore A safety margin. Moves the start back by `marksBefore * spacing` events.
    */
   historyStartEvent(decree: Decree | null, event: number, marksBefore: number): number {
     const last = this.indexedEventBefore(event);
@@ -82,21 +82,18 @@ export class DecreeIndex {
   }
 
   /**
-   * Returns the old events that a caller must read first if it skips the trace up to event `begin`. These are the
-   * events with a lasting effect, such as node starts, and the latest event of each running process.
+   * A caller may start reading the trace at event `begin`. This returns the earlier events that the caller still needs:
+   * - Events with a lasting effect, such as node starts.
+   * - The latest event of each running process.
    *
-   * @param begin Must be a result of `indexedEventBefore`. The index records the latest event of each process only at
-   *   those points.
+   * @param begin Must be a result of `indexedEventBefore`, since the index has entries only for those events.
    */
   prerequisiteEvents(begin: number): readonly number[] {
     const lasting = this.#lastingEvents.filter((event) => event <= begin);
     return [...new Set([...lasting, ...(this.#entryAt(begin)?.lastEventsOfProcesses ?? [])])].sort((a, b) => a - b);
   }
 
-  /**
-   * Finds the decree that is in progress at `event`, and returns the number of its opening event. Returns 0 for the
-   * first decree.
-   */
+  /** Returns the event at which the decree in progress at `event` began. The first decree begins at 0. */
   decreeOpeningEvent(event: number): number {
     return this.#openings.findLast((each) => each <= event) ?? 0;
   }
@@ -106,10 +103,7 @@ export class DecreeIndex {
   }
 }
 
-/**
- * Whether later events depend on the record. They do if the record affects which nodes run, what is on their disks, or
- * what they have promised.
- */
+/** Whether the record has a lasting effect, for example on which nodes run, on their disks, or on their promises. */
 function changesClusterState(record: TraceRecord): boolean {
   switch (record.kind) {
     case 'run':
@@ -140,16 +134,16 @@ function highestDecreeIn(record: TraceRecord): number {
   return top;
 }
 
-// Milestones are the events that users can jump between.
+// Milestones are the important events that the user can jump between.
 //
-// - In every run: a process exit or restart, a change of the fault settings, and the end of the run.
-// - In single-decree Paxos: a new leader, a new decree, the beginning of phase 2, and a pre-emption. Also the first
-//   report of a decision, and the first 'start' message that announces an election's result.
-// - In a replicated log: a campaign, a new leader, a pre-emption, a membership change, and an installed snapshot. Also
-//   a proposal of a value from an earlier ballot.
+// - In every run: a process exits or restarts, the fault settings change, or the run ends.
+// - In single-decree Paxos: a node becomes leader, a decree begins, phase 2 begins, or a ballot is pre-empted. The
+//   first report of each decision and of each election result counts too.
+// - In a replicated log: a node campaigns or becomes leader, a ballot is pre-empted, the membership changes, a snapshot
+//   is installed, or a value from an earlier ballot is proposed again.
 
 export class Milestones {
-  /** The id of the latest election for which a 'start' message, which announces the result, has been seen. */
+  /** The id of the newest election whose result has been announced (by a 'start' message). */
   #started = -1;
   /** The number of the newest known configuration of a replicated log. */
   #configured = -1;

@@ -23,8 +23,8 @@ const voteTypes: readonly Message['type'][] = ['accepted', 'slot-accepted', 'bro
 /**
  * Whether this step proposes a value in response to a client's request.
  *
- * The evidence for a violation normally includes the sending of the message that caused a step. It leaves out a
- * client's request, because the request has no bearing on whether the proposal is safe.
+ * When we show the events behind a violation, we normally include the message that triggered each step. We omit a
+ * client's request, because it has no bearing on whether the proposal is safe.
  */
 export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   input.type === 'message' &&
@@ -32,9 +32,9 @@ export const isProposalOnRequest = ({ input, effects }: StepRecord): boolean =>
   effects.some(({ type }) => type === 'propose');
 
 /**
- * Helps to find the quorum behind a vote or a proposal. Returns a predicate that tests other steps:
- * - If `step` sends a vote, the predicate is true for each step that sends a vote in the same ballot.
- * - If `step` proposes a value, the predicate is true for each step that sends a promise for the proposal's ballot.
+ * Returns a predicate that finds the other steps of a quorum:
+ * - If `step` votes, the predicate matches all steps that vote in the same ballot.
+ * - If `step` proposes a value, the predicate matches all steps that send a promise for the same ballot.
  *
  * Returns null if `step` neither votes nor proposes.
  */

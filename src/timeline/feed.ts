@@ -30,7 +30,7 @@ export type FeedOptions = TimelineOptions & {
    * slow, and out-of-order records can still follow.
    */
   readonly isCompleteWhenQuiet: boolean;
-  /** Number of log lines, messages, turning points and violations that are kept. */
+  /** How many items of each kind to keep. A turning point is a major event, such as a new leader or a chosen value. */
   readonly logLinesMax?: number;
   readonly messagesMax?: number;
   readonly turningPointsMax?: number;
@@ -41,9 +41,9 @@ const keepAllRecordsOptions = { recordsMax: Number.POSITIVE_INFINITY, checkpoint
 
 export const feedOptionsByKind: { readonly [kind in Session['kind']]: FeedOptions } = {
   /**
-   * For a live cluster, we keep the newest records in memory, plus checkpoints (copies of the state) for jumping back
-   * in time. With these limits, both together take about 400 MB. Checkpoints are far apart, because the dashboard
-   * cannot handle new records while it copies the state.
+   * To let the user go back in time in a live cluster, we keep the newest records and some checkpoints (copies of the
+   * state). With these limits, they take about 400 MB of memory. Checkpoints are rare, because making one blocks the
+   * dashboard.
    */
   live: { isTimeOrdered: false, isCompleteWhenQuiet: true, recordsMax: 200_000, checkpointSpacing: 8_000 },
   recorded: { ...keepAllRecordsOptions, isTimeOrdered: false, isCompleteWhenQuiet: false },
@@ -63,7 +63,10 @@ export const storedRecordsOptions = (recordStore: StoredRecords): FeedOptions =>
 export class RecordFeed {
   /** This view is updated as soon as a record arrives, before the records are sorted by time. */
   readonly cluster: UpdatableClusterView = createClusterView();
-  /** These views get the records after a short delay, sorted by time, so that new rows appear at the bottom. */
+  /**
+   * The views below receive each record after a short delay, during which the records are sorted by time. So new rows
+   * appear at the bottom.
+   */
   readonly messages: MessagesView;
   readonly eventLog: EventLog;
   readonly turns: TurningPoints;
@@ -220,8 +223,8 @@ export class RecordFeed {
       this.cluster.fold(record);
       if (isShelved) this.#places.set(record, this.#folded++);
       this.#reorder.add(record);
-      // We let the reorder buffer release its records after each `add`, not once per batch. Otherwise the order that
-      // the views see would depend on how the records were split into batches.
+      // Drain the reorder buffer after each record, not after each batch. This makes the resulting order independent of
+      // the batch sizes.
       this.#foldInOrder(isFirstOrLastRecord(record));
     }
     this.pendingRecordCount = Math.max(0, this.pendingRecordCount - recordsPerClockCheck);
@@ -232,8 +235,8 @@ export class RecordFeed {
   }
 }
 
-// Sorting by time. Workers send their records in batches. So the record that says "message received" may arrive before
-// the record that says "message sent".
+// The code below sorts records by time. Each node sends its records in batches, so the record "message received" may
+// reach us before the record "message sent".
 
 /**
  * Minimum time that the reorder buffer holds a record, so that earlier records can still arrive. This is three times
@@ -241,15 +244,15 @@ export class RecordFeed {
  */
 const windowMinMs = 150;
 /**
- * Upper limit of the reorder buffer's hold time. The hold time grows when records arrive late, as on a busy machine,
- * and shrinks a little at each scan of the buffer.
+ * Maximum time that the reorder buffer holds a record. The actual time adapts: it grows when records arrive late, as on
+ * a busy machine, and then slowly shrinks again.
  */
 const windowMaxMs = 1_500;
 const windowGrowth = 1.5;
 const windowDecay = 0.98;
 /**
- * Minimum time, by the records' timestamps, between two scans of `ReorderBuffer` for records to release. Batches arrive
- * from many workers, and a scan after each batch would be wasteful.
+ * The reorder buffer releases records at most once in this interval, measured by the records' timestamps. Scanning the
+ * buffer after every batch from every node would be wasteful.
  */
 const releaseIntervalMs = 40;
 
@@ -295,8 +298,8 @@ export class ReorderBuffer {
   }
 
   /**
-   * Releases the records that have waited long enough, or all records if `everything` is set. Records with equal times
-   * keep their order.
+   * Removes and returns the records that have waited long enough, or all records if `everything` is set. The result is
+   * sorted by time, with a stable sort.
    */
   takeReady(everything: boolean): readonly TraceRecord[] {
     if (!everything && this.#newestAtMs - this.#takenAtMs < releaseIntervalMs) return noRecords;

@@ -1,4 +1,4 @@
-/** Searches for an event, such as a slot's decision or a crash, in a run that is too long to scan completely. */
+/** Finds an event, such as a slot's decision or a crash, in a very long run without reading the whole run. */
 import { decreeNumber } from '../paxos/ballot.js';
 import { findMoment } from '../views/diagram/moments.js';
 import type { Timeline } from './timeline.js';
@@ -8,7 +8,7 @@ type SearchedTimeline = Pick<
   'total' | 'discarded' | 'timeOf' | 'eventOf' | 'recordsUntil' | 'recordsOfDecree' | 'clusterStateRecords'
 >;
 
-/** Limits the number of events that a search such as "slot 7" reads. A slot is normally decided within this many. */
+/** A slot is normally decided within this many events. Used to limit how far a search such as "slot 7" reads. */
 const slotEventsMax = 25_000;
 
 /**

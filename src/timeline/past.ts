@@ -19,19 +19,20 @@ export type PastRecords = {
   /** Returns the record of `event`. Returns null if the event is older than the stored range, or does not exist yet. */
   recordAt(event: number): TraceRecord | null;
   /**
-   * Like `recordAt`, but for an isolated lookup: if the records are in a file, it avoids loading a whole page of them.
-   * It can also return a record from before the stored range, such as a node start, if `discardUpTo` kept that record.
+   * Like `recordAt`, with two differences:
+   * - It reads less of the file, which suits a one-off lookup.
+   * - It also finds the old records that `discardUpTo` kept, such as node starts.
    */
   singleRecordAt(event: number): TraceRecord | null;
   /** Returns the first event later than `atMs`, or null if there is none. */
   firstEventAfter(atMs: number): number | null;
-  /** Drops events up to this one, except the events in `lasting`. */
+  /** Drops the records up to `event`, but keeps those whose event numbers are in `lasting`. */
   discardUpTo(event: number, lasting: readonly number[]): void;
 };
 
 /**
- * `discardUpTo` keeps some old records, such as node starts, because later events depend on them. It keeps at most this
- * many, plus the first record of the run.
+ * Maximum number of old records, such as node starts, that `discardUpTo` keeps. The run's first record is kept in
+ * addition.
  */
 const clusterStateRecordsMax = 2_000;
 
@@ -82,7 +83,7 @@ type RecordPage = { readonly index: number; readonly records: readonly TraceReco
 
 /** Records on disk. Only their positions in the file are kept in memory. */
 export class DiskRecords implements PastRecords {
-  /** Each event's position in the file. There is one array per page; a page is `pageEvents` consecutive events. */
+  /** The position of each event's record in the file. Split into pages of `pageEvents` events, one array per page. */
   readonly #places: Uint32Array[] = [];
   /** For each page, the highest timestamp in that page and all earlier pages. */
   readonly #latestMs: number[] = [];
@@ -141,9 +142,8 @@ export class DiskRecords implements PastRecords {
   }
 
   /**
-   * Reads page `index`, a block of consecutive events. The file is only roughly in event order, so records of other
-   * pages may lie in between. We read the file from the page's first record to its last, and keep only the page's own
-   * records.
+   * Reads the records of page `index` (a block of consecutive events). The file is only roughly in event order. So we
+   * read the whole range that contains the page's records, and skip records that belong to other pages.
    */
   #read(index: number, length: number): readonly TraceRecord[] {
     const places = this.#places[index]?.subarray(0, length) ?? new Uint32Array();
@@ -158,17 +158,18 @@ export class DiskRecords implements PastRecords {
   }
 }
 
-// Stores the checker's verdict for each event. To save memory, a verdict is stored only when it changes. But in a
-// running cluster, the number of unchecked records (`verdict.pending`) changes with almost every event. So we keep that
-// number in a separate array, and do not count it as a change of the verdict.
+// Stores the checker's verdict for each event. To save memory, we store a verdict only when it changes.
+//
+// The field `verdict.pending` (the number of unchecked records) changes with almost every event of a live cluster. So
+// this field is stored separately, and changing it does not count as a new verdict.
 
 /** A verdict, and the first event to which it applies. */
 type VerdictChange = { readonly event: number; readonly verdict: Verdict };
 
 export class PastVerdicts {
-  /** One entry for each change of the verdict. A change of only `pending` or `pendingSinceMs` does not count. */
+  /** The verdict after each change. The fields `pending` and `pendingSinceMs` are ignored when we look for changes. */
   #changes: VerdictChange[] = [];
-  /** At event `#events[i]`, the verdict's `pending` was `#pending[i]`, and its `pendingSinceMs` was `#sinceMs[i]`. */
+  /** Three parallel arrays: an event number, and the verdict's `pending` and `pendingSinceMs` at that event. */
   #events: number[] = [];
   #pending: number[] = [];
   #sinceMs: number[] = [];
@@ -253,11 +254,10 @@ export function memoryCheckpoint(event: number, folds: FoldedViews, hasLists = t
 }
 
 /**
- * Creates a checkpoint (a copy of the views at `event`) that stores its long lists on disk: the event log lines, the
- * messages and the slots.
+ * Creates a checkpoint (a copy of the views at `event`) whose log lines, messages and slots are stored on disk.
  *
- * We use this for long recordings. Their checkpoints are so far apart that they have few rows in common. In memory,
- * each checkpoint would need thousands of rows of its own.
+ * Long recordings need this. Checkpoints in memory are cheap only if they share most of their rows. In a long recording
+ * they are far apart, so each would hold thousands of rows of its own.
  */
 export function storedCheckpoint(event: number, folds: FoldedViews, store: StoredRecords): Checkpoint {
   const { eventLog, messages, turns, slots, traffic, blockedReason } = folds;

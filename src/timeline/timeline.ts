@@ -68,16 +68,16 @@ export type TimelineOptions = {
   readonly recordStore?: StoredRecords | null;
   readonly decreeIndexSpacing?: number;
   /**
-   * Whether the caller will ask for the event log and the messages as of past events. If not, the timeline saves no
-   * copies of these long lists.
+   * Whether checkpoints include the event log and the message list. Set this to false to save memory if these lists are
+   * never needed for past events.
    */
   readonly hasPastLists?: boolean;
 };
 
 const checkpointsMax = { held: 128, shelved: 192 } as const;
 /**
- * The timeline keeps an extra checkpoint this many events before the last requested event. When the user steps back by
- * one event, only the few events since that checkpoint are replayed.
+ * When the user views a past event, we save an extra checkpoint this many events before it. Stepping backwards is then
+ * fast, because each step replays only a few events.
  */
 const nearCheckpointDistance = 100;
 const nearCheckpointSpacing = 4_000;
@@ -114,7 +114,7 @@ export class Timeline {
   #firstLineId = 0;
   #violations = 0;
 
-  /** `folds` must hold the newest state of the run. */
+  /** `folds` are the live views of the run, such as the event log. The caller must keep them up to date. */
   constructor(
     folds: Omit<FoldedViews, 'blockedReason'> & { readonly judge: Judge },
     { recordsMax, checkpointSpacing, recordStore = null, decreeIndexSpacing, hasPastLists = true }: TimelineOptions,
@@ -139,10 +139,11 @@ export class Timeline {
   }
 
   /**
-   * Adds a record, after all views have processed it.
-   * - `lineFrom`: the id of the record's first line in the event log.
-   * - `isTurn`: whether the record holds the vote that completes a quorum for a value.
-   * - `place`: the record's index among all records of the session.
+   * Adds a record. Call this after all views have processed the record.
+   *
+   * @param lineFrom The id of the record's first line in the event log.
+   * @param isTurn Whether a value becomes chosen with this record (its vote completes a quorum).
+   * @param place The record's index in order of arrival.
    */
   add(record: TraceRecord, lineFrom: number, isTurn = false, place = this.total): void {
     this.#records.add(record, place);
@@ -171,9 +172,9 @@ export class Timeline {
 
   momentAt(wanted: number): PastMoment {
     const event = Math.max(this.discarded, Math.min(this.total, wanted));
-    // To highlight what the wanted event changed, we must replay it. So pick a checkpoint strictly before it.
+    // Start from a checkpoint strictly before `event`. We must replay `event` itself to see what it changed.
     const start = this.#checkpointBefore(Math.max(this.discarded, event - 1));
-    // The extra checkpoints around the last viewed event take much memory. Drop them when the user jumps elsewhere.
+    // `#nearCheckpoints` speed up stepping backwards, but take much memory. Drop them if the user has jumped away.
     if (!this.#nearCheckpoints.includes(start)) this.#nearCheckpoints = [];
     const folds = start.restoreViews();
     let firstLineId = nextLineId(folds.eventLog);
@@ -257,7 +258,10 @@ export class Timeline {
     return { proof, texts, senders, nodes: [...new Set(nodes)], decree };
   }
 
-  /** Returns the event at which each node first sent a matching reply. Events after `last` are not searched. */
+  /**
+   * For each of `nodes`, finds its first event that satisfies `isReply`. Searches only the `lookBackEventCount` events
+   * up to `last`.
+   */
   #quorumEvents(isReply: ((record: StepRecord) => boolean) | null, nodes: readonly NodeId[], last: number): number[] {
     if (isReply === null || nodes.length === 0) return [];
     const events = new Map<NodeId, number>();
@@ -269,8 +273,8 @@ export class Timeline {
   }
 
   /**
-   * Returns the event at which a client sent the request that this record answers. Returns null if the record contains
-   * no such answer.
+   * If a client receives an answer in this step, returns the event at which the client sent the request. Returns null
+   * if there is no answer, or if the request is not found.
    */
   #requestEvent({ node, effects }: StepRecord, last: number): number | null {
     const result = effects.find(({ type }) => type === 'respond');
@@ -287,7 +291,7 @@ export class Timeline {
     return null;
   }
 
-  /** Returns the event number of a record. The search goes backwards from `last`. */
+  /** Finds the event number of the record with this node, incarnation and sequence. Searches backwards from `last`. */
   #eventOfRecord(
     { node, incarnation, sequence }: { readonly node: NodeId | null; incarnation: number; sequence: number },
     last: number,
@@ -362,13 +366,12 @@ export class Timeline {
   }
 
   /**
-   * Returns the records that show how `decree` was decided, up to `event`. The result begins with older records that
-   * are needed as background, such as node starts.
+   * Returns the records that show how `decree` was decided, up to `event`. Older records that are still needed, such as
+   * node starts, come first.
    *
-   * @param decree Pass null to get the last `latestDecreesMax` decrees.
-   * @param marks How much earlier than the decree to start reading, in units of `DecreeIndex.spacing` events.
-   * @param eventsMax Limits the work: we read at most twice this many events. If that is too few, `isComplete` is
-   *   false.
+   * @param decree Null means the last `latestDecreesMax` decrees.
+   * @param marks A safety margin. Reading starts `marks * DecreeIndex.spacing` events earlier.
+   * @param eventsMax We read at most `2 * eventsMax` events. If records are missing, `isComplete` is false.
    */
   recordsOfDecree(
     decree: Decree | null,
@@ -377,7 +380,7 @@ export class Timeline {
     eventsMax: number,
   ): { readonly records: Iterable<TraceRecord>; readonly isComplete: boolean } {
     const wanted = this.#decreeIndex.historyStartEvent(decree, event, marks);
-    // If no decree is named, the newest events matter most. So we go back no more than about `eventsMax` events.
+    // If no decree is named, prefer the newest events: start at most about `eventsMax` events before `event`.
     const latest = decree === null ? this.#decreeIndex.indexedEventBefore(event - eventsMax) : 0;
     const begin = Math.max(this.discarded, wanted, latest);
     const end = Math.min(event, begin + 2 * eventsMax);
@@ -396,14 +399,19 @@ export class Timeline {
     return this.#recordsBetween(begin, this.eventAtTime(toMs + lateReportMaxMs));
   }
 
-  /** Returns the history of the cluster's state: records such as node starts, changes of pace, and fault settings. */
+  /**
+   * Returns the records with a lasting effect on the cluster, such as node starts and changes of speed or faults. The
+   * latest record of each running process may be included too.
+   */
   clusterStateRecords(): Iterable<TraceRecord> {
     return this.#recordsBetween(this.total, this.total);
   }
 
   /**
-   * Returns the records that lead up to `event`. If there are more than `eventsMax`, starts at the beginning of the
-   * current decree (Paxos instance). If there are still too many, returns nothing.
+   * Returns the records needed to explain `event`. Picks the first option that has at most `eventsMax` events:
+   * 1. All kept records up to `event`.
+   * 2. The records from the start of the current decree (Paxos instance) up to `event`.
+   * 3. No records.
    */
   explanationRecords(event: number, eventsMax = explanationEventsMax): Iterable<TraceRecord> {
     if (event - this.discarded <= eventsMax) return this.recordsUntil(event);

@@ -22,9 +22,8 @@ export type DecisionReasons = {
 /** Maximum number of events that are processed while the user waits for the answer. */
 const eventsMax = 50_000;
 /**
- * Related events, such as the client's request, can come before a decree's first event. We first look back about 8,000
- * events for them. If one is still missing, we look back 12 times as far. The numbers are multiples of
- * `DecreeIndex.spacing`, which is 8,000 by default.
+ * How far to look back before a decree's first event, for example to find the client's request. The unit is
+ * `DecreeIndex.spacing` (8,000 events by default). We try 1 unit first, and 12 if something is still missing.
  */
 const lookBackIndexEntries = [1, 12] as const;
 

@@ -136,10 +136,11 @@ export class ErrorBoundary extends Component<Props, { readonly failed: boolean }
 const cursorSequence = /\u001b\[\?25[hl]/g;
 
 /**
- * A stream that receives Ink's frames. Ink runs in `debug` mode, so it writes each frame whole and immediately.
+ * Creates a fake stdout that passes Ink's frames to `take`. In `debug` mode, which we use, Ink writes each frame whole
+ * and immediately.
  *
- * The stream never emits `resize`, since Ink would then draw the old state at the new size. Instead, a resize updates
- * the size in the dashboard's state, which triggers a redraw.
+ * This stream never emits `resize`, because Ink would redraw the old state at the new size. We handle a resize by
+ * storing the new size in the dashboard's state, which triggers a redraw.
  */
 export function createFrameSink(
   size: { readonly columns: number; readonly rows: number },

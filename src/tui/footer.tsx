@@ -16,8 +16,8 @@ import { truncate, widthOf } from './terminal/width.js';
 type Props = { readonly state: State; readonly facts: RunFacts };
 
 /**
- * The bottom rows of the screen. The key hints can change with every decree, too fast to read. So the footer is redrawn
- * only when `state` changes, which happens at each key press and at a clock tick once a second.
+ * The bottom rows of the screen. They are redrawn only when `state` changes: at each key press, and once a second.
+ * Redrawing for every new decree would make the key hints change too fast to read.
  */
 export function Footer({ state, facts }: Props) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: `facts` is left out so that the hints stay readable.
@@ -51,8 +51,8 @@ function FooterContent({ state, facts }: Props) {
 }
 
 /**
- * Selects the key hints that fit into the footer, in order of priority. Room is reserved for "help". In a guided run
- * and in the playground, room is also reserved for a few hints such as "home", if the screen has at least 60 columns.
+ * Returns as many key hints as fit into the footer, in order of priority. The "help" hint is always included. Guided
+ * runs and the playground also always include a few hints such as "home", on screens of 60 columns or more.
  */
 function fittingKeyHints(state: State, facts: RunFacts): readonly KeyHint[] {
   const bindings = availableBindings(state, facts);

@@ -417,10 +417,10 @@ export function helpLines(
 }
 
 /**
- * The key scopes that each screen's help lists. Two things are left out on purpose:
- * - The playground's help omits the scope 'pages'. Many keys mean one thing on a page and another in the playground, so
- *   the help would have to print two meanings for each of them.
- * - The keys of yes/no prompts are not listed, because each prompt shows its own keys.
+ * The groups of keys (scopes) that the help lists on each screen. Left out on purpose:
+ * - 'pages' in the playground's help. Many keys have different meanings on a page and in the playground, and listing
+ *   both would clutter the help.
+ * - The keys of yes/no prompts. Each prompt shows its own keys.
  */
 const keyScopesByScreen = {
   home: ['home', 'everywhere'],
@@ -451,7 +451,7 @@ const typingHelp: HelpSection = {
   ],
 };
 
-/** A key can have its own meaning in each of these scopes. The help then prints, for example, "On a page: ...". */
+/** Prefixes for the help text of a key that has a special meaning in one view, as in "On a page: ...". */
 const viewNames: { readonly [Scope in KeyScope]?: string } = {
   faults: 'In the faults panel',
   held: 'In the list of held messages',
@@ -461,8 +461,8 @@ const viewNames: { readonly [Scope in KeyScope]?: string } = {
 };
 
 /**
- * Builds the help lines for a screen's keys, one line per binding. If a key has other meanings in other scopes, its
- * line lists those meanings too. `first` names the scopes to list at the top.
+ * Builds the help lines for a screen's keys. A key with different meanings in different views gets one line that lists
+ * them all. Keys of the scopes in `first` are listed at the top.
  */
 function keySections(screen: State['screen'], first: readonly KeyScope[]): readonly HelpSection[] {
   const scopes: readonly KeyScope[] = keyScopesByScreen[screen === 'home' || screen === 'play' ? screen : 'run'];

@@ -36,7 +36,7 @@ export type RunSaver = (
   run: {
     /** Passes all records of the run to `take`, in order. If `take` returns a promise, the next records wait for it. */
     readonly readAllRecords: (take: (records: readonly TraceRecord[]) => unknown) => Promise<void>;
-    /** The records that `recordsToSave` selected for this kind of file. For the whole run, use `readAllRecords`. */
+    /** The part of the run that this type of file needs (see `recordsToSave`). `readAllRecords` gives the whole run. */
     readonly records: readonly TraceRecord[];
     readonly userRequests: readonly UserRequest[];
     readonly openedTarget: HomeTarget | null;
@@ -61,7 +61,7 @@ export function recordsToSave(what: SaveRequest['what'], timeline: Timeline, tim
 
 type TimeRange = { readonly fromMs: number; readonly toMs: number };
 
-/** Reads the first `total` records of the run from the session, since a live dashboard keeps only the latest. */
+/** Reads the run's first `total` records. We ask the session, because the dashboard drops old records of a live run. */
 export function readFirstRecords(
   session: Session,
   total: number,
@@ -180,8 +180,8 @@ export function clipboardText(store: Store): { readonly text: string; readonly d
 
 const shownItems = <Item>({ items, itemsBelow }: WindowPage<Item>): readonly Item[] => [...items, ...itemsBelow];
 
-// Copying under tmux needs its own code. By default, tmux does not forward the escape sequence with which programs set
-// the clipboard (OSC 52).
+// Programs normally set the clipboard with an escape sequence (OSC 52). By default tmux blocks that sequence, so under
+// tmux we run a tmux command.
 
 /** Copies the text to tmux's buffer and, if tmux can, to the terminal's clipboard. Resolves to false outside tmux. */
 export async function copyToTmux(text: string, { TMUX = '' } = process.env): Promise<boolean> {

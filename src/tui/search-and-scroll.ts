@@ -28,14 +28,13 @@ function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
 /**
  * Scrolls a pane or searches in it. Returns false if a search finds nothing; the caller then searches the whole run.
  *
- * While the user views a past event, a search in the message pane always returns false, because it could miss matches.
- * For example, a message is lost at event 20. At event 10, the pane shows it as "in flight", so only the search of the
- * whole run finds it under "lost".
+ * At a past event, a search in the message pane always returns false, because the pane does not know what happens to
+ * the messages later. Example: at event 10 a message is "in flight", and at event 20 it is lost. Only a search of the
+ * whole run finds that message under "lost".
  */
 export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolean {
   const { panes, state, facts } = store;
-  // While the diagram follows the newest event, it does not build its older rows. We need those rows to scroll, so we
-  // update the diagram with `follow: false`.
+  // Scrolling needs the diagram's older rows. The diagram builds them only with `follow: false`.
   const isDiagram = pane === 'diagram';
   updatePanes(panes, isDiagram ? { ...state, diagram: { ...state.diagram, follow: false } } : state, facts);
   const rows = scrollPageRows(store, pane);
@@ -172,8 +171,8 @@ function planLineSearch(
 }
 
 /**
- * A pane holds only some of the run's events. Returns where a search continues outside the pane, or null if nothing is
- * left to search.
+ * Returns the event at which to continue a search that found nothing in the pane. Returns null if the rest of the run
+ * has nothing more to search.
  */
 function lineSearchStart(
   { state, panes }: Store,
@@ -189,8 +188,8 @@ function lineSearchStart(
     return first !== undefined && first.event > timeline.first ? { event: first.event - 1, beforeId } : null;
   }
   const [first] = panes.eventLogFold.dropped > 0 ? panes.eventLogFold.lines : [];
-  // Search backwards from `first`, the oldest line that the pane still has. Include the event that produced this line:
-  // the same event may have produced earlier lines, which the pane has dropped.
+  // Search backwards from the pane's oldest line. Include that line's event, because one event can produce several
+  // lines, and the pane may have dropped some of them.
   return first === undefined ? null : { event: first.event, beforeId: first.id };
 }
 
@@ -212,8 +211,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   const isBeyond = (id: number): boolean => {
     if (from === undefined) return true;
     if (direction === 1) return id > from.id;
-    // At a past event with no message selected, the search starts at the last visible message. That message may be the
-    // match that the user wants, so include it.
+    // If a past event is shown and no message is selected, `from` is just the last visible message. It is not a
+    // previous match, so search it too.
     return id < from.id || (isPast && panes.messages.chosen === null && id === from.id);
   };
   const words = searchTextOf(store, 'messages').toLowerCase();
@@ -230,11 +229,8 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
 }
 
 /**
- * Selects message `id` in the message pane. Returns false if the pane has dropped the message, or if the message's text
- * does not contain `words`.
- *
- * The text depends on which event the user is viewing. For example, a message that matched a search for "lost" still
- * reads "in flight" at an event before its loss.
+ * Selects message `id` in the message pane. Returns false if the pane has dropped the message, or if its text does not
+ * contain `words` at the event on the screen. For example, a lost message still reads "in flight" at earlier events.
  */
 function selectFoundMessage(store: Store, id: number, words: string): boolean {
   const { state, facts, panes } = store;
@@ -245,8 +241,7 @@ function selectFoundMessage(store: Store, id: number, words: string): boolean {
   return isFound;
 }
 
-// Background work on a long run: a search or an export. The footer shows the progress until the work is done or the
-// user presses Esc.
+// Searches and exports of a long run work in the background. The footer shows their progress, and Esc cancels them.
 
 const progressIntervalMs = 200;
 

@@ -28,8 +28,8 @@ import { type Disk, readDisk, writeBatch } from './disk.js';
 /** A message on its way from one process to another. */
 export type Datagram = {
   /**
-   * `from` and `to` are process keys, which are normally node ids. If a test runs one node as two processes, the second
-   * process has a different key (see `secondProcessKey`).
+   * The sending and the receiving process, normally given by node id. Some tests run one node as two processes. The
+   * second process then uses `secondProcessKey` instead of the node id.
    */
   readonly from: NodeId;
   readonly to: NodeId;
@@ -60,7 +60,7 @@ export type SharedSettings = {
   readonly peers: Map<NodeId, PeerAddress>;
   readonly trace: TraceWriter;
   readonly traceLevel: TraceLevel;
-  /** Whether a datagram names the disk of its receiver. A datagram to a multicast group does not. */
+  /** Whether datagram headers contain the id of the receiver's disk. Multicast datagrams omit this id. */
   readonly headerHasReceiverDisk: boolean;
   /** Whether a node receives the sender's disk id with each message. */
   readonly inputHasSenderDisk: boolean;
@@ -85,8 +85,8 @@ type ProcessOptions = {
   send(datagram: Datagram): void;
   setTimer(timer: Timer, minMs: number, maxMs: number): void;
   /**
-   * Starts the sync of the written batch. Calls `durable` once the batch is durable, which may be at once. If the
-   * process exits first, `durable` is never called.
+   * Simulates an fsync of the last write. Calls `durable` when the sync is done, which may be immediately. `durable` is
+   * never called if the process exits first.
    */
   startSync(durable: (durationMs: number) => void): void;
   /** Calls `call` once everything that has arrived is handled. */
@@ -102,7 +102,9 @@ export type SimulatedProcess = {
   receive(datagram: Datagram, fate: DeliveryFault | null): void;
   /** Releases one copy of a held message. Returns false if there is none. */
   release(key: MessageKey, how: ReleaseAction): boolean;
-  /** Plans a crash at the `crash.nth` matching message, counting from now. Replaces any earlier plan. */
+  /**
+   * Makes the node crash at its `crash.nth` message of type `crash.on`, counted from now. Replaces any earlier plan.
+   */
   planCrash(crash: Crash | null): void;
   /** Writes the node's activity counters to the trace, if the next periodic report is due. */
   reportCounts(): void;
@@ -174,8 +176,8 @@ export function createProcess(sharedSettings: SharedSettings, options: ProcessOp
 }
 
 /**
- * Receives a datagram the way a worker does: decodes the header, checks whether to refuse the datagram, applies any
- * fault, and only then decodes the message.
+ * Receives a datagram in the same steps as a real node: decode the header, check whether to refuse the datagram, apply
+ * any injected fault, and finally decode the message.
  */
 function receiveDatagram(
   sharedSettings: SharedSettings,

@@ -75,7 +75,7 @@ export type World = {
   release(node: NodeId, key: MessageKey, how: ReleaseAction): boolean;
   /** Returns the time of the next event in milliseconds, or null if there is none. */
   nextAtMs(): number | null;
-  /** Schedules `call` as an event of its own. */
+  /** Adds an event to the queue that runs `call` at virtual time `atMs`. */
   schedule(atMs: number, call: () => void): void;
 };
 
@@ -185,7 +185,7 @@ function scheduleDelivery(
     deliveryFault: deliveryFaultOf(delaysMs, pace),
   });
   for (let place = 1; place < delaysMs.length; place++) {
-    // These are the extra copies of a duplicated datagram. The fault is already noted on the first copy.
+    // Schedule the extra copies of a duplicated datagram. Only the first copy (above) is marked with the fault.
     heap.push(nowMs + (delaysMs[place] ?? 0), { type: 'datagram', datagram, deliveryFault: null });
   }
 }

@@ -260,7 +260,10 @@ export function commandUsageFor(text: string): string {
   return (forms.length === 0 ? commandVerbs : forms.map((form) => form.split(' ')[0])).join(', ');
 }
 
-/** The `:` commands that also have a key. Each `Permission` returns why the command cannot run now, or null. */
+/**
+ * The `:` commands that do the same as a key. Each entry holds the key's handler, and a check whether the command is
+ * available now.
+ */
 const commandEffects: ReadonlyMap<string, readonly [KeyEffect, Permission]> = new Map([
   ['faults', [openList('faults'), requiresOpenRun]],
   ['held', [openList('held'), requiresOpenRun]],
@@ -358,9 +361,9 @@ function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedComm
     'the option "written" (finish all disk writes first) is only for scenarios and the playground. Leave it out';
   const command = parseProcessCommand(words, ['kill', 'stop', 'pause', 'resume', 'restart', 'wipe'], limit);
   if (command === null) return null;
-  // A mistyped "crash" may have been meant as a planned crash, such as "crash a2 torn accept". So we leave it to the
-  // parser of planned crashes, whose error message lists the valid crash points. "crash a2 written" is not mistyped: it
-  // works only in scenarios, and the next line tells the user so.
+  // "crash a2 torn accept" does not parse here, but may be a planned crash. Return null, so that the parser for planned
+  // crashes can try it. That parser's error message lists the valid crash points. Exception: "crash a2 written" works
+  // only in scenarios, and the next line tells the user so.
   if (!command.ok && words[0] === 'crash' && words[2] !== 'written') return null;
   if (!command.ok) return requestRejected(asSentence(command.reason));
   const { action, name } = command.value;

@@ -1,7 +1,6 @@
 /**
- * Turns key presses and commands into requests that change the faults. A request overwrites all fault rules and
- * partitions, so it must also list the faults that are already active. Otherwise the request would remove the faults
- * that other users have set.
+ * Turns key presses and commands into requests that change the faults. A request replaces all fault rules and
+ * partitions at once. So each request repeats the active faults, including those that other users have set.
  */
 import type { NodeId } from '../../paxos/ballot.js';
 import { isNodeFault, type NodeFaultRequest } from '../../schema/node-faults.js';
@@ -83,7 +82,7 @@ export function pendingFaultsAfter(
   };
 }
 
-/** Whether the network now has the faults that this dashboard last asked for. */
+/** Whether the network's current faults equal those in this dashboard's latest request. */
 function arePendingFaultsApplied(asked: PendingFaults | null, facts: RunFacts): boolean {
   const last = asked?.expectedFaults.at(-1);
   return last !== undefined && areSameNetworkFaults(last, networkFaultSettings(facts));
@@ -111,7 +110,10 @@ export function setLossRatio(state: State, facts: RunFacts, node: NodeId | null,
   };
 }
 
-/** Adds `fault`. If both `fault` and `replaced` are network faults, the returned command also removes `replaced`. */
+/**
+ * Returns the command that adds `fault`. When the user edits a network fault, `replaced` is the old version. If `fault`
+ * is a network fault too, the same command removes the old version.
+ */
 function addFault(state: State, facts: RunFacts, fault: Fault, replaced: Fault | null): ScreenCommand {
   if (isNodeFault(fault)) return setNodeFault(facts, fault);
   const sentence = faultSentence(fault, nodesOf(facts), facts.cluster.pace);
@@ -352,7 +354,7 @@ function parseFaultChange(
     : parsedCommands(removeFault(state, facts, replaced), command);
 }
 
-/** Whether the request that adds `fresh` also removes `old`. If so, `old` needs no request of its own. */
+/** Whether a single request can replace `old` with `fresh`. If not, `old` must be removed by a separate request. */
 function isReplacedInPlace(old: Fault, fresh: Fault): boolean {
   const areOfNetwork = 'node' in old === false && 'node' in fresh === false;
   return areOfNetwork || ('node' in old && 'node' in fresh && old.type === fresh.type && old.node === fresh.node);

@@ -82,8 +82,8 @@ export const detailsKey: KeySection = {
 };
 
 /**
- * Whether the Enter key opens the next step of a guided run. That is so while the diagram has the focus and no row is
- * selected. A user who opened the guide with Enter is likely to press Enter again to continue.
+ * Whether Enter goes to the next step of a guided run. Users open a guide with Enter, so they are likely to press Enter
+ * again to continue. This works only while the diagram has the focus and no row is selected.
  */
 const isAtGuideStep = (state: State): boolean =>
   state.guide !== null && isDiagramFocused(state) && state.diagram.follow;
@@ -107,7 +107,7 @@ export function showDetails(state: State, facts: RunFacts): Transition {
     return scrollPane({ ...state, overlay: { type: 'slot', slot, offset: 0 } }, 'slots', { by: 'id', id: slot });
   }
   if (state.focus === 'nodes') return transitionTo({ ...state, overlay: { type: 'node' } });
-  // Opens the line at the cursor, or the last line of the page if there is no cursor.
+  // Open the selected line. If no line is selected, open the last visible one.
   const pane = focusedList(state);
   return scrollPane({ ...state, overlay: { type: 'line', pane } }, pane, { by: 'here' });
 }
@@ -306,7 +306,7 @@ export function move(by: MoveUnit, direction: Direction): KeyEffect {
       const index = indexAfterMove(overlay.index, facts.verdict.violations.length, by, direction);
       return transitionTo({ ...state, overlay: { type: 'violation', index } });
     }
-    // The 'line' overlay shows the pane's selected line in full. Moving the pane's cursor makes it show another line.
+    // This overlay shows the full text of the pane's selected line. To show another line, move the pane's cursor.
     if (overlay?.type === 'line') {
       const { type, pane } = overlay;
       return scrollPane({ ...state, overlay: { type, pane } }, pane, { by, direction });
@@ -327,8 +327,8 @@ export function move(by: MoveUnit, direction: Direction): KeyEffect {
 }
 
 /**
- * Scrolls the open overlay, or returns null if the key does not scroll it. The details of a node, line or violation
- * scroll only with PgUp and PgDn, since the other movement keys switch to another node, line or violation.
+ * Scrolls the open page. Returns null if this key does not scroll it. On the page of a node, log line or violation,
+ * only PgUp and PgDn scroll. The other movement keys go to another node, line or violation.
  */
 function scrollPage(state: State, by: MoveUnit, direction: Direction, facts: RunFacts): State | null {
   const { overlay } = state;

@@ -62,8 +62,8 @@ export const resumeNode = (node: NodeView): ScreenCommand => ({
 });
 
 /**
- * Creates the precondition for a key that acts on the selected node. The dashboard must be able to change the run, and
- * `fits` must accept the node. `fits` returns null to accept, or else the reason for refusing.
+ * Creates the precondition for a key that acts on the selected node. It checks that the user may control the run, and
+ * that a node is selected. Then it calls `fits`, which returns an error text, or null if the key is allowed.
  */
 function checkSelectedNode(fits: (node: NodeView) => string | null): Permission {
   return (state, facts) => {

@@ -259,8 +259,8 @@ export function switchToTarget(state: State, facts: RunFacts, to: HomeTarget): T
 }
 
 /**
- * Returns the footer hint for the `]` key while an example from the "Questions" section is open. The hint says where
- * the key leads: to the next question, or to an example run in which the nodes break one Paxos rule.
+ * Returns the footer hint for the `]` key while the user views an example run from the "Questions" menu. The key opens
+ * either the next question, or a variant of the example in which the nodes break a Paxos rule.
  */
 export function nextQuestionHint({ guide }: State): string | null {
   const next = guide?.neighbours?.[1];
@@ -292,8 +292,8 @@ function leaveRun(state: State, facts: RunFacts, what: string, command: ScreenCo
       state: withFooterNotice(state, 'To leave the lecture, you must quit the program. Press q.', 'info'),
       commands: [],
     };
-  // Asks before discarding unsaved playground moves. Does not ask when the user goes from a tour step or challenge to
-  // another run: that happens so often that the question would be a nuisance.
+  // Ask before discarding unsaved playground moves. Exception: users often leave a tour step or challenge for another
+  // run, and a prompt each time would annoy them.
   const isLost =
     facts.playState?.isUnsaved === true && !(state.openedTarget?.type === 'step' && command.type === 'open');
   if (isLost) {

@@ -171,21 +171,21 @@ const currentEvent = (state: State, facts: RunFacts): number => selectedEvent(st
 const selectedEvent = (state: State, { selectedRow }: RunFacts): number | null =>
   isDiagramFocused(state) && selectedRow !== null ? selectedRow.row.event : null;
 
-/** Returns the command that stops a simulation's running clock, so that no new events pass unseen. */
+/** If a simulation is running, returns a command to pause it, so that the user misses no events. */
 const stopIfRunning = ({ clockState }: RunFacts): readonly ScreenCommand[] =>
   clockState === 'running' ? [{ type: 'clock', change: 'stop' }] : [];
 
 export function goToEvent(state: State, facts: RunFacts, wanted: number): Transition {
   const { events, clockState } = facts;
   const event = Math.max(events.first, Math.min(events.total, wanted));
-  // In a simulation, the newest event is the present, which `null` stands for.
+  // `null` means "show the present". In a simulation, going to the newest event returns to the present.
   const at = clockState !== null && event === events.total ? null : event;
   return transitionTo(withShownEvent(state, at), ...stopIfRunning(facts));
 }
 
 /**
- * Shows the run as of `atEvent`, and stops any playback. The event log and the message pane scroll to the bottom, where
- * that event now is.
+ * Shows the run as it was at `atEvent`, and stops any playback. Scrolls the panes to the bottom, so that the event is
+ * visible.
  */
 const withShownEvent = (state: State, atEvent: number | null): State => ({
   ...followAllPanes(state),
@@ -194,8 +194,8 @@ const withShownEvent = (state: State, atEvent: number | null): State => ({
 });
 
 export function returnToPresent(state: State): Transition {
-  // If a guide is open, move it to its last step, so that its text matches the end of the run. A lecture is the
-  // exception: one stray key press should not make the lecturer lose their place.
+  // Move an open guide to its last step, so that its text matches the end of the run. Leave a lecture at its current
+  // step, so that a stray key press cannot disrupt the talk.
   const { guide } = state;
   const atEnd = guide === null || guide.isLecture ? guide : { ...guide, index: guide.steps.length - 1 };
   return transitionTo(withShownEvent({ ...state, guide: atEnd }, null));

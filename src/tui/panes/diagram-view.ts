@@ -48,8 +48,8 @@ const skippedPaintsMax = 6;
 const initialEventCount = 1_000;
 const initialDiagramRowsMin = 100;
 /**
- * When events arrive too fast, the diagram skips some. After this many frames in a row without skipping, the diagram
- * goes back and adds the skipped events.
+ * The diagram skips events if they arrive too fast. Once it has kept up for this many frames in a row, it fills in the
+ * skipped events.
  */
 const calmPaintsBeforeCatchUp = 12;
 
@@ -79,8 +79,8 @@ export class DiagramView {
   #isFlood = false;
   #calmPaints = 0;
   /**
-   * A snapshot from the last clock tick, which `#isQuiet` compares with the present. `atMs` is the time of the tick.
-   * `newest` is a number that changes whenever an event log line or a message arrives (the sum of their latest ids).
+   * Lets `#isQuiet` detect whether anything has arrived since the last clock tick. `atMs` is the time of that tick.
+   * `newest` is the sum of the newest log line id and the newest message id at that time.
    */
   #tick = { atMs: 0, newest: 0 };
   #state: State | null = null;
@@ -127,7 +127,7 @@ export class DiagramView {
     const stoodAt = this.window.chosen ?? this.window.page(1).items[0] ?? null;
     const diagramNames = this.diagramNamesFor(configuration);
     const holds = rowFilterOf(filter, diagramNames);
-    // The playground's setup commands have no sentence, so they get no row.
+    // In the playground, hide rows that have no text. Such rows come from setup commands.
     const isPlayground = state.screen === 'play';
     const evidence = shownEvidence(state);
     const key = `${level} ${onlySelectedNode ? selected : ''} ${filter} ${state.evidence?.index}`;
@@ -220,8 +220,9 @@ export type DiagramLine = {
 
 const timeColumnWidth = 9;
 /**
- * Maximum fraction of the diagram's width for the lifelines. `folded` is the default, in which several nodes may share
- * a column. `open` applies once the user has asked for one column per node.
+ * Maximum fraction of the diagram's width for the lifelines (the nodes' vertical lines).
+ * - `folded`: the default. Several nodes may share a column.
+ * - `open`: the user has asked for one column per node.
  */
 const lifelinesWidthRatioMax = { folded: 0.55, open: 0.75 } as const;
 /**
@@ -284,8 +285,8 @@ export function diagramRowLines(row: DiagramRow, layout: DiagramLayout): readonl
  */
 export function evidenceRowLines(row: DiagramRow, layout: DiagramLayout, evidence: EvidenceEvents): DiagramLine[] {
   const isShown = (node: NodeId): boolean => evidence.nodes.includes(node);
-  // Hide messages to nodes that are not involved in the violation. The exception is a row that consists only of
-  // messages (it has no event log lines), since hiding them would leave the row empty.
+  // Hide messages to nodes that are not involved in the violation. Keep them if the row has no log lines, since the row
+  // would otherwise be empty.
   const messages = row.messages.filter(({ key, to }) => isShown(key.from) && (isShown(to) || row.lines.length === 0));
   const lifelines = `${drawDiagramRow({ ...row, nodes: [] }, [], layout)} `;
   const time = layout.showTimes ? ' '.repeat(timeColumnWidth) : '';

@@ -74,7 +74,7 @@ function runSegments(state: State, facts: RunFacts): readonly Segment[] {
       : []),
     ...(decree === null ? [] : [{ text: `decree ${decree}`, look: looks.plain }]),
     ...(facts.viewedEvent === null ? [{ text: timeText(facts), look: looks.plain }] : []),
-    // The title of a broken version only repeats its name.
+    // Omit a title that only repeats the name. The deliberately broken versions of Paxos have such titles.
     { text: cluster.preset.title.endsWith(`: ${name}`) ? '' : cluster.preset.title, look: looks.dim },
   ];
 }
@@ -226,7 +226,7 @@ function isVerdictLate({ verdict, elapsedMs }: RunFacts): boolean {
 /** Minimum width of the screen at which the description of an event usually fits into one row. */
 const wideHeaderColumnsMin = 120;
 
-/** Returns 1 if the header needs a second row, because an important sentence does not fit into one. */
+/** Returns 1 if the header's status sentence gets a second row, else 0. */
 export function extraHeaderRows(state: State, facts: RunFacts): 0 | 1 {
   const { text, isUrgent } = headerSentence(state, facts);
   // When the user steps through events on a narrow screen, some descriptions need two rows and others only one. We
@@ -248,8 +248,7 @@ function fitWholeClauses(text: string, width: number): string {
 /** Whether the first election is still in progress: there is no leader yet, although all nodes are up. */
 function isElecting(facts: RunFacts): boolean {
   const { cluster, verdict, elapsedMs } = facts;
-  // The checker may notice a new leader later than the node table does. Keep showing "Electing" until the checker, too,
-  // stops reporting that there is no leader.
+  // The checker can lag behind the node table. Keep showing "Electing" until both agree that there is a leader.
   const hasLeader =
     cluster.leader !== null && !isObstacle(verdict.stuck, 'noLeader') && !isObstacle(verdict.stuck, 'noWinner');
   if (hasLeader || elapsedMs > electionGraceMs * Math.max(1, paces[cluster.pace].timeScale / 4)) return false;
@@ -280,10 +279,10 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
   const { verdict, endReason, cluster } = facts;
   const violation = verdict.violations[state.evidence?.index ?? 0];
   if (violation !== undefined) {
-    // While the user steps through a run, the header normally describes the current event. The violation's text could
-    // be mistaken for that description, so we put a label such as "First violation: " in front.
+    // While the user steps through events, this sentence normally describes the current event. The violation may belong
+    // to another event, so label it, for example with "First violation: ".
     const isStepping = facts.viewedEvent !== null && state.evidence === null;
-    // A violation of agreement is listed before earlier ones (`sortAgreementFirst`).
+    // `sortAgreementFirst` puts agreement violations first. So this violation may not be the earliest one.
     const mayBeLater = violation.property === 'agreement' && verdict.violationCount > 1;
     const label = mayBeLater ? 'Worst violation: ' : 'First violation: ';
     return { text: `${isStepping ? label : ''}${violation.text}`, look: looks.bad, isUrgent: true };
@@ -296,7 +295,7 @@ function rawHeaderSentence(state: State, facts: RunFacts): HeaderSentence {
       isUrgent: true,
     };
   }
-  // When a run ends, the header warns "Stopped: ...". A recording that was read to its end needs no warning.
+  // Warn "Stopped: ..." when the session has ended, unless we simply reached the end of a recording.
   const isReadWhole = (facts.readShare?.() ?? 1) >= 1;
   if (endReason !== null && (facts.kind !== 'recorded' || !isReadWhole))
     return { text: `Stopped: ${endReason}`, look: looks.warn, isUrgent: true };

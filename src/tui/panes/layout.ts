@@ -54,8 +54,8 @@ export function isScreenTooSmall(columns: number, rows: number): boolean {
 }
 
 /**
- * Divides the screen among its parts. If room is short, a node gets a small cell instead of a whole table row. Nodes
- * that run the protocol are the last to lose their rows, and `voterCount` counts them (see `prefersWholeRow`).
+ * Divides the screen among its parts. If space is short, nodes get small cells instead of whole table rows. Proposers,
+ * acceptors, replicas and hosted programs keep their rows longest. `voterCount` is the number of these nodes.
  */
 export function screenLayoutOf(options: {
   readonly columns: number;
@@ -63,9 +63,9 @@ export function screenLayoutOf(options: {
   readonly nodeCount: number;
   readonly voterCount: number;
   readonly footerRows: number;
-  /** Number of additional rows for the header's sentence. */
+  /** Extra rows that the header needs for a long status sentence. */
   readonly extraHeaderRows: number;
-  /** Number of rows that the statistics of a replicated log can fill. */
+  /** Preferred height of the statistics pane of a replicated log. */
   readonly statisticsRows: number;
   /**
    * Whether the diagram is open. The diagram replaces the event log and the message pane. On a short screen, the
@@ -85,8 +85,8 @@ export function screenLayoutOf(options: {
     cellsPerRow,
     rowsMax: between - 1 - livePaneRowsWanted(rows),
   });
-  // In the 'cells' layout, each voter gets a whole row of the table, and the other nodes share rows below. That lower
-  // part needs its own title row.
+  // The 'cells' table has two parts: nodes with whole rows, then nodes with small cells. The second part needs its own
+  // title row.
   const cellTitleRows = table.shape === 'cells' && nodeCount > voterCount && voterCount > 0 ? 1 : 0;
   const tableRows = Math.max(1, Math.min(table.rows + cellTitleRows, between - 1 - livePaneRowsMin(rows)));
   if (options.isDiagramShown && between - 1 - tableRows < diagramRowsWanted) {

@@ -26,9 +26,7 @@ export type LivePanes = {
    * regardless of filters.
    */
   highlightedEvent: HighlightedEvent | null;
-  /**
-   * Lines and messages that match the filter but are too old to be in the panes. They are rebuilt from the timeline.
-   */
+  /** Filter matches that the panes have already dropped. They are recovered by replaying the timeline. */
   olderLines: OlderItems<EventLogLine> | null;
   olderMessages: OlderItems<MessageView> | null;
   readonly eventLog: ListWindow<EventLogLine>;
@@ -43,7 +41,7 @@ export const createLivePanes = (
   logFold: EventLog,
   messagesFold: MessagesView,
   turningPoints: RowSources['turningPoints'],
-  /** The log from which the diagram takes its sentences. */
+  /** The event log that supplies the text beside each diagram row. */
   diagramLog: RowSources['log'] = logFold,
 ): LivePanes => ({
   highlightedEvent: null,
@@ -144,11 +142,11 @@ export function panePageRows({ livePanes }: Layout, pane: LivePane): number {
   return Math.max(1, rows - 1 - (pane === 'slots' ? columnTitleRows(rows - 1) : 0));
 }
 
-// The event log, messages, slots and diagram change with every trace record, so we paint them without Ink (React for
-// terminals). On a 120x40 screen, painting takes 0.4 ms of CPU time, compared with 15 ms for Ink.
+// The event log, messages, slots and diagram change with every trace record. Ink (React for terminals) is too slow for
+// that, so we paint these panes ourselves. On a 120x40 screen, we need 0.4 ms of CPU time, and Ink needs 15 ms.
 //
-// Ink draws a single placeholder row for all these panes, and `ScreenCanvas` replaces that row with the painted rows.
-// This happens for every Ink frame, and also between frames when new records arrive.
+// Ink draws one placeholder row in place of the panes. `ScreenCanvas` replaces the placeholder with our rows. It does
+// so after every Ink frame, and whenever new records arrive between frames.
 
 /** The data for painting the rows at one moment. */
 type PaintInput = { readonly state: State; readonly facts: RunFacts; readonly panes: LivePanes };

@@ -172,15 +172,13 @@ function paintMessage(
 }
 
 /**
- * Summarizes a multi-slot accept message by its slot range. Listing the values would take many rows, repeated for each
- * receiver. Returns null for other messages.
+ * For an accept message with several slots, returns just the slot range. Listing all values, once per receiver, would
+ * take too many rows. Returns null for other messages.
  */
 const briefValue = (message: Message): string | null =>
   message.type === 'slot-accept' && message.values.length > 1 ? slotWords(message.first, message.values.length) : null;
 
-/**
- * Keeps the highlighted message visible. If the message would scroll off the top, it is pinned to the top of the pane.
- */
+/** Returns the messages to show. If `marked` would scroll off the top of the pane, it is pinned there. */
 function withHighlightedMessage(
   items: readonly MessageView[],
   marked: MessageView,
@@ -196,7 +194,7 @@ function withHighlightedMessage(
   return lastHidden === -1 && marked.id >= (items[0]?.id ?? 0) ? items : [marked, ...newer.slice(lastHidden + 1)];
 }
 
-/** Returns true if the record is the step that sent the message, or reports the message's fate at the receiver. */
+/** Whether the record is about this message: its sending, or what happened to it at the receiver. */
 function isEventOfMessage(record: TraceRecord, { key, to }: MessageView): boolean {
   if (record.node === null) return false;
   if (key.from === record.node && key.incarnation === record.incarnation && record.kind === 'step') {

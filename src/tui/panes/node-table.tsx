@@ -94,9 +94,10 @@ const nodesTitle: Column = { title: 'nodes', width: 6, text: () => '', look: () 
 const cellWidthOf = ({ columns, nodeTable }: Layout): number => Math.floor(columns / nodeTable.cellsPerRow);
 
 /**
- * In a large cluster, several nodes share one row of the table. Each of them shows its name, its state and its progress
- * (such as the last applied slot). If a running node has faults, the worst fault replaces the state. On a wide screen,
- * there is room for a long state such as "retries in 6 s".
+ * The columns of a small cell. In a large cluster, each node gets such a cell instead of a whole row.
+ *
+ * A cell shows the node's name, state and progress (such as the last applied slot). A running node with faults shows
+ * its worst fault instead of its state. Wide cells fit a long state such as "retries in 6 s".
  */
 const cellColumns = columnsByScreen(
   [0, 36],

@@ -33,23 +33,24 @@ export class PastView {
   readonly #live: LivePanes;
   panes: LivePanes;
   /**
-   * The state at the past event being viewed; null while the screen shows the present. `requestedEvent` is the event
-   * that the user asked for. That event may be outside the timeline, and the state then belongs to the nearest
-   * available event.
+   * The state at the past event on the screen; null while the screen shows the present. If the user asked for an event
+   * that is unavailable, `requestedEvent` is that event, and `event` is the nearest available one.
    */
   #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
   #row: SelectedRow | null = null;
   #line: ExpandedLine | null = null;
   #why: { readonly key: string; readonly why: DecisionReasons } | null = null;
 
-  /** `told` is the event log whose lines describe the diagram's rows. */
+  /** `told` is the event log that supplies the text beside each diagram row. */
   constructor(feed: RecordFeed, told: RowSources['log'] = feed.eventLog) {
     this.#feed = feed;
     this.#live = createLivePanes(feed.eventLog, feed.messages, feed.turns, told);
     this.panes = this.#live;
   }
 
-  /** Returns the data for the screen. `isStill` is true if a simulation is stopped at its newest event. */
+  /**
+   * Returns the data for the screen. Pass `isStill` if a simulation is paused; its newest event is then highlighted.
+   */
   shownState(state: State, isStill: boolean): ShownState {
     const { cluster, judge, timeline, slots, traffic } = this.#feed;
     const decisionReasons = this.#whyFor(state);
@@ -70,8 +71,8 @@ export class PastView {
         chosenProposal: chosenProposalIn(this.#feed.turns.turningPoints, cluster),
       };
     }
-    // While a recording is still loading, the requested event may not have been read yet. An earlier event is shown
-    // instead, and the view catches up as more events are read.
+    // While a recording loads, the requested event may be missing, so we show the newest loaded event. Recompute the
+    // state when more events have loaded.
     const isEarlier = this.#moment !== null && this.#moment.event < Math.min(state.atEvent, timeline.total);
     if (this.#moment === null || isEarlier || this.#moment.requestedEvent !== state.atEvent) {
       this.#moment = { ...timeline.momentAt(state.atEvent), requestedEvent: state.atEvent };
@@ -84,9 +85,8 @@ export class PastView {
     const viewedEvent = describeMoment(moment, moment.cluster, true);
     return {
       ...moment,
-      // At a past event, we normally list only the violations up to that event. But while the user is inspecting a
-      // violation, we list all violations of the run. Otherwise their numbers on the screen could change when the user
-      // jumps back in time.
+      // At a past event, we normally list only the violations found so far. While the user inspects a violation, list
+      // all violations of the run, so that their numbering stays the same at every event.
       ...(state.evidence !== null || state.overlay?.type === 'violation'
         ? { verdict: { ...judge.verdict(), stuck: moment.verdict.stuck } }
         : {}),
@@ -148,8 +148,7 @@ function describeMoment(place: ShownMoment, cluster: ClusterView, isPast: boolea
   if (record === null) {
     return { event, atMs: 0, nodeLabel: '', text: 'nothing has happened yet', hasNoLogLine: true, isPast };
   }
-  // Take the lines that this event added to the event log. They begin at `firstLineId`, and go to the end of
-  // `eventLog`.
+  // The lines that this event added to the event log: all lines from `firstLineId` on.
   const lines = eventLog.lines.slice(Math.min(eventLog.lines.length, firstLineId - eventLog.dropped));
   const label = (node: NodeId): string => cluster.nodes.get(node)?.label ?? `n${node}`;
   const { atMs } = record;
@@ -162,8 +161,8 @@ function describeMoment(place: ShownMoment, cluster: ClusterView, isPast: boolea
 }
 
 /**
- * Describes the event with the same wording as the diagram. In single-decree Paxos we omit the phrase about a chosen
- * value, since the dashboard's header already shows that value.
+ * Describes the event in the same words as the diagram. In single-decree Paxos, the text does not mention that a value
+ * was chosen, because the header already says so.
  */
 function momentText(
   { event, messages, turns }: ShownMoment,

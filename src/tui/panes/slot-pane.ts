@@ -191,8 +191,8 @@ export function updateSlots(window: ListWindow<ListedSlot>, state: State, facts:
   const length = lastSlot === null ? 0 : lastSlot - firstSlot + 1;
   const slots = Array.from({ length }, (_, index) => ({ id: firstSlot + index }));
   const words = state.eventLog.filter.toLowerCase();
-  // The window filters its slots again only when its key changes. Any new record can change a slot's text, and so
-  // whether the slot matches the filter. That is why the key includes the number of events.
+  // `window` reruns the filter only when the key changes. Any new event can change which slots match, so the key
+  // includes the event count.
   const key = words === '' ? '' : `${facts.events.total} ${words}`;
   window.update(slots, `${state.atEvent} ${key}`, ({ id }) => words === '' || slotHasWords(id, words, facts));
 }
@@ -204,9 +204,11 @@ export const slotHasWords = (slot: number, words: string, facts: RunFacts): bool
 export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSlot ?? facts.slots.lastSlot;
 
 /**
- * Returns the slot that the `y` key explains. If the user has selected a slot on a page or in the slot pane, returns
- * that slot. Otherwise returns the selected node's last applied slot. Proposers and acceptors apply no slots, so for
- * them we return the cluster's last decided slot. For a client, the result is null.
+ * Returns the slot that the `y` key explains. That is the selected slot, if a slot page is open or the slot pane has
+ * the focus. Otherwise it depends on the selected node:
+ * - A node that applies slots: its last applied slot.
+ * - A proposer or acceptor: the cluster's last decided slot.
+ * - A client: null.
  */
 export function slotToExplain(state: State, facts: RunFacts): number | null {
   if (state.overlay?.type === 'slot') return state.overlay.slot;

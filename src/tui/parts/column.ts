@@ -17,8 +17,8 @@ export type Column = {
   readonly grows?: boolean;
   readonly alignRight?: boolean;
   /**
-   * Whether only clients or learners have a value in this column. On a crowded screen, those nodes get no table rows,
-   * so the column is hidden.
+   * Whether this column applies only to clients or learners. It is hidden if the screen is too small to give those
+   * nodes whole rows.
    */
   readonly isForClientsOrLearners?: boolean;
   /** Returns the text of the cell. `width` is the width of the column. */
@@ -85,10 +85,7 @@ export const faultsColumn = textColumn(
   () => looks.warn,
 );
 
-/**
- * A column with one word for the node's state. For a node that is up but waiting, the column shows what the node is
- * waiting for.
- */
+/** The column for a node's state, such as "up". If a running node is waiting for something, that is shown instead. */
 export const stateColumn = (wordOf: FormatCell): ColumnContent =>
   textColumn(
     'state',
@@ -101,8 +98,8 @@ export const stateColumn = (wordOf: FormatCell): ColumnContent =>
   );
 
 /**
- * A column that shows a node's state followed by its most serious fault. It is for screens too narrow for two columns.
- * If the combined text is too long and the node is up, the column shows only the fault.
+ * For narrow screens: one column with a node's state and its worst fault. If both do not fit, a node that is up shows
+ * only the fault.
  */
 export const stateAndFaultColumn = (wordOf: FormatCell): ColumnContent =>
   stateColumn((node, facts, width) => {

@@ -52,8 +52,8 @@ export type ListView = {
   /** Number of older items that the list has dropped. */
   readonly droppedCount: number;
   /**
-   * Items that match the filter but are too old to be in the list. They are read again from the timeline. Null if there
-   * is no filter.
+   * Filter matches that the list has already dropped, recovered by replaying the timeline. Null if there is no filter,
+   * and always null for the diagram and the slot view.
    */
   readonly olderItems: OlderItems<unknown> | null;
 };

@@ -117,8 +117,7 @@ export function throughputRows(
     facts.cluster.preset.trace === 'steps';
   const rate = isTold ? `${rateText(now.operationsPerSecond)} operations/s` : `${rateText(now.slotsPerSecond)} slots/s`;
   const rates = seconds.map(({ answered, decidedSlots }) => (isTold ? answered : decidedSlots));
-  // `rates` covers only completed seconds. The peak must also include the current rate, or the screen could show a rate
-  // above its own peak.
+  // `rates` has only completed seconds. Include the current rate too, so that it never exceeds the displayed peak.
   const peak = Math.max(0, Math.round(isTold ? now.operationsPerSecond : now.slotsPerSecond), ...rates);
   const most = peak === 0 ? '' : `peak ${formatThousands(peak)}/s`;
   const throughput = sparklineRow('throughput', rate, sparkline(rates, columns, glyphs), most, width);
@@ -198,7 +197,7 @@ export function throughputSummary({ traffic, elapsedMs }: RunFacts, isShort: boo
   const { operationsPerSecond, p50Us, p99Us } = traffic.currentTraffic(elapsedMs);
   if (p50Us === null || p99Us === null) return '';
   const rate = rateText(operationsPerSecond);
-  // The 99th percentile says nothing about a handful of operations.
+  // Omit the 99th percentile if there are too few operations for it to be meaningful.
   const p99 = operationsPerSecond < 100 ? '' : `, p99 ${latencyText(p99Us)}`;
   return `${rate} ${isShort ? 'ops/s,' : 'answers/s, median'} latency ${latencyText(p50Us)}${p99}`;
 }

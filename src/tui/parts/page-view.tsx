@@ -54,7 +54,7 @@ function PageRowView({ name, text, look }: PageRow & { readonly look: Look }) {
 
 type ScrollingRowsProps = Omit<PageViewProps, 'page'> & {
   readonly title: string;
-  /** A row between the title and the scrolling rows. */
+  /** A fixed row below the title. It does not scroll. */
   readonly head?: ReactNode;
   readonly offset: number;
   /** A hint that lists the keys for scrolling. Empty if the footer shows them already. */

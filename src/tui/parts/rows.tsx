@@ -1,6 +1,6 @@
 /**
- * Small components that many screens use. Text from external sources is sanitized with `printable`, since Ink prints
- * escape codes and line breaks unchanged.
+ * Small components that many screens use. Ink would print escape codes and line breaks as they are, so these components
+ * clean external text with `printable`.
  */
 import { Box, Text } from 'ink';
 import { memo } from 'react';

@@ -62,7 +62,7 @@ const columns = columnsByScreen(
   [[8,  8,  8,     8,     8], textColumn(...broadcastCells.ballot, () => looks.accent)],
   [[9,  9,  9,     9,     9], textColumn(...broadcastCells.promised)],
   [[0,  7,  7,     8,     8], numberColumn(...broadcastCells.known)],
-  // This column is hidden on narrower screens, since it usually shows the same number as the column before it.
+  // The "top" column usually equals the "known" column, so narrow screens hide it.
   [[0,  0,  0,     7,     7], numberColumn(...broadcastCells.top)],
   [[0, 10, 10,    10,    10], clientOrLearnerColumn(...broadcastCells.submitted)],
   [[6,  6,  6,     7,     7], clientOrLearnerColumn(...broadcastCells.acked, () => looks.good)],
@@ -119,10 +119,7 @@ function leaderOrRole({ isLeader, roles }: NodeView): string {
   return isLeader ? 'leader' : (roles[0] ?? '');
 }
 
-/**
- * Returns the process state, such as "up" or "crashed". For a running node, it may return "preparing" (in phase 1) or
- * "catching up" instead.
- */
+/** Returns the text of the state column: "up", "crashed", "preparing" (in phase 1), "catching up", and so on. */
 function stateText(node: NodeView, facts: RunFacts): string {
   const { processState, replica, roles } = node;
   if (processState !== 'up' || replica === null) return processState;
@@ -312,8 +309,10 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
   };
 }
 
-// The pane that checks the learners' output, shown below the node table. There are three checks: the order is the same
-// at all learners, only proposed values are learned, and all values are learned.
+// The pane below the node table shows three checks of the learners' output:
+// 1. All learners print the values in the same order.
+// 2. Only proposed values are learned.
+// 3. All values are learned.
 
 const learnerOutputUnknownText = "the learners' output is not recorded; start the run with --set trace=steps";
 const nameColumnWidth = 15;

@@ -57,7 +57,7 @@ const columns = columnsAround([
   [[ 12,   12,   14,    14,    14], textColumn(...decreeCells.accepted)],
 ]);
 
-/** A client's row has one wide column for its request, so that the request is not mistaken for an accepted value. */
+/** Clients get one wide column for their request. In the usual columns, a request would look like an accepted value. */
 const clientColumns = columnsAround([[[28, 28, 30, 30, 42], textColumn(...clientRequestCell, () => looks.dim)]]);
 
 export const decreesScreen: ProtocolScreen = {
@@ -94,7 +94,7 @@ export const decreesScreen: ProtocolScreen = {
   slotPane: logScreen.slotPane,
 };
 
-/** Dims a node's role until the winner of the initial election has assigned that role to the node. */
+/** An election at startup picks a node that assigns the roles. A node's role is dim until it has been assigned. */
 function assignedRoleLook({ hasAssignedRole }: NodeView) {
   return hasAssignedRole ? looks.plain : looks.dim;
 }

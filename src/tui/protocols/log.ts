@@ -157,8 +157,8 @@ function stateText(node: NodeView, facts: RunFacts, width = 0): string {
   }
   if (replica.state === 'scouting') return 'preparing';
   const isFetching = replica.isCatchingUp && slotsBehind(replica, logViewOf(facts)) > 0;
-  // While an election timer runs, the user should see its countdown rather than "catching up". We return "up" in that
-  // case, because `stateColumn` shows a countdown only for a node whose state is "up".
+  // The countdown of an election timer matters more than "catching up". `stateColumn` shows countdowns only for the
+  // state "up", so return "up" while that timer runs.
   return isFetching && electionWaits(node, facts).length === 0 ? 'catching up' : 'up';
 }
 
@@ -293,7 +293,7 @@ function extraCommandVerbs(facts: RunFacts): readonly string[] {
   return appVerbs(logViewOf(facts).settings.app);
 }
 
-/** Matches the app's reply to a malformed operation, meaning one that would fail whatever the app's state. */
+/** Matches the app's replies to malformed operations. These operations fail in every state of the app. */
 const invalidOperationPattern = /^(not understood|no: (an amount|a value has|an account's name|nothing was said))/;
 
 /** Parses the text typed after the `p` key. In the chat app, ordinary text becomes a chat message. */

@@ -20,7 +20,7 @@ export type ProtocolScreen = {
   /** The current decree (instance of single-decree Paxos); null for protocols that fill log slots instead. */
   openDecree(facts: RunFacts): Decree | null;
 
-  /** The node table's columns at this width. Clients have their own columns. */
+  /** The columns of the node table for a screen of this width. Rows of clients use `clientColumns` instead. */
   columns(width: number): readonly Column[];
   clientColumns(width: number): readonly Column[];
   /**
@@ -73,7 +73,7 @@ export type ProtocolScreen = {
     readonly executedTitles: readonly [whole: string, short: string];
     isVoter(node: NodeView): boolean;
     isExecutor(node: NodeView): boolean;
-    /** An operation as the user typed it. */
+    /** Converts a stored operation back to the text that the user typed. */
     operationText(operation: string): string;
   };
 };

@@ -173,9 +173,8 @@ export const faultKinds: readonly FaultKindRow[] = [
 ];
 
 /**
- * Names of the faults that act inside a node, such as a crash at a given step or a disk that lies about its writes.
- * These faults are not offered for hosted (external) programs: paxos-tui can only kill such a program, and the
- * program's disk is a plain folder.
+ * Names of the faults inside a node, such as a crash at a given step or a disk that lies about its writes. We cannot
+ * inject these into an external ("hosted") program. We can only kill it, and its disk is a plain folder.
  */
 const nodeFaultKindNames: ReadonlySet<string> = new Set(nodeFaultPanelLines.flat().map(([name]) => name));
 const hostedFaultKinds = faultKinds
@@ -237,8 +236,8 @@ function paintHeldMessages(page: ListPage, options: PaneOptions): readonly strin
 }
 
 /**
- * The heading of the list of held messages. While a past event is shown, the heading omits "until you release them",
- * since messages can be released only in the present.
+ * The heading of the list of held messages. At a past event, it does not invite the user to release them, because that
+ * works only in the present.
  */
 function heldMessagesHeading(columns: number, { viewedEvent }: RunFacts): string {
   const what = viewedEvent?.isPast === true ? `Held at event ${viewedEvent.event}` : 'Held until you release them';

@@ -68,8 +68,8 @@ export function HomeScreen({ home, columns, rows, glyphs }: Props) {
 }
 
 /**
- * Width of the name column for the group that contains line `index`. The column fits the group's longest visible name.
- * Names wider than half the available width are ignored; such a name just pushes its own title to the right.
+ * Returns the width of the name column at line `index`: the longest visible name in the same group of entries. Names
+ * that take more than half the available width are not counted, and overflow the column.
  */
 function nameColumnWidth(lines: readonly HomeLine[], index: number, columns: number): number {
   const from = lines.findLastIndex(({ type }, at) => type === 'group' && at <= index) + 1;

@@ -448,8 +448,8 @@ function certificatePage({ columns, overlay }: State, facts: RunFacts, offset: n
   };
 }
 
-// The page that compares two branches of a simulation: the result of each, and the important events after they
-// diverged.
+// The page that compares two branches of a simulation. For each branch, it shows the result and the important events
+// since the branching point.
 
 /** Maximum number of important events listed for each branch of a simulation. Nobody would read more. */
 const branchMilestonesMax = 200;

@@ -1,7 +1,4 @@
-/**
- * Paints the playground's rows: nodes (often named Amy, Ben and so on), messages in flight, timers, and the move
- * history, which the screen calls "Story".
- */
+/** Paints the playground's four lists: nodes, messages in flight, timers, and the history of moves (titled "Story"). */
 import { proposerText, timerActionText } from '../../views/words/play-words.js';
 import type { PlayState, PlayNode, PlayedCommand } from '../../schema/playground.js';
 import { formatQuantity } from '../../views/words/words.js';

@@ -108,7 +108,7 @@ function chosenValuesSegment({ chosenValues, friends }: Pick<PlayState, 'chosenV
 type PlayLayout = {
   /** Number of rows for the nodes, including the title; 0 hides the list. */
   readonly nodeListRows: number;
-  /** Number of rows below the nodes. These rows show the replies that the selected node has counted. */
+  /** Height of the area below the nodes that shows which nodes have replied to a proposer. */
   readonly nodeDetailRows: number;
   readonly lists: readonly { readonly pane: PlayList; readonly rows: number }[];
   readonly listColumns: number;

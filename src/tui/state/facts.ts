@@ -35,13 +35,13 @@ export type ViewedEvent = {
 /** The diagram row under the cursor, and the explanation of that row's event. The explanation may be empty. */
 export type SelectedRow = { readonly row: DiagramRow; readonly explanation: readonly string[] };
 
-/** An item of the event log or message pane, opened on its own page. `explanation` explains the item's `event`. */
+/** A log line or message that the user has opened on its own page, with an explanation of its event. */
 export type ExpandedLine = { readonly event: number; readonly explanation: readonly string[] } & (
   | { readonly type: 'eventLog'; readonly line: EventLogLine }
   | { readonly type: 'message'; readonly message: MessageView }
 );
 
-/** The data of a simulated run that is needed to compare it with another branch (another continuation) of the run. */
+/** The data needed to compare two branches of a simulation. Rewinding and continuing differently creates a branch. */
 export type BranchOutcome = Pick<
   RecordFeed,
   'cluster' | 'judge' | 'eventLog' | 'slots' | 'traffic' | 'turns' | 'timeline'

@@ -95,7 +95,7 @@ const ruleMessageTypeOf = (message: Message): RuleMessageType =>
 export type FaultExample = NodeFaultExample & {
   /** A link that the node uses, such as "p0 -> a3". */
   readonly linkText: string;
-  /** A message type and its link, such as "promise a3 -> p0". */
+  /** The arguments of an example `hold` command, such as "promise a3 -> p0". */
   readonly replyText: string;
   readonly partitionSides: string;
 };

@@ -20,7 +20,7 @@ export function indexAfterMove(
   return Math.max(0, Math.min(length - 1, index + direction * step));
 }
 
-/** Returns the scroll offset that shows the selected lines `from` to `to` and, if there is room, the following line. */
+/** Returns a scroll offset at which lines `from` to `to` are visible. Line `to + 1` is also visible, if it fits. */
 export const firstVisibleLine = (lineCount: number, rows: number, from: number, to = from): number =>
   Math.max(0, Math.min(lineCount - rows, to + 2 - rows, from));
 
@@ -32,30 +32,27 @@ export type WindowPage<Item> = {
   readonly matchCount: number;
 };
 
-/**
- * A paused `ListWindow` shows a copy of the list, and appends new items to the copy when the user scrolls down to them.
- * This is the maximum length of the copy.
- */
+/** Maximum number of items that a paused `ListWindow` keeps. Its copy of the list grows as the user scrolls down. */
 const pausedItemsMax = 50_000;
 
 /**
- * A scrollable window onto the list items that match a filter. The window either follows the end of the list, like
- * `tail -f`, or is paused where the user has scrolled. A paused window has its own copy of the items, so nothing moves
- * when the list drops its oldest items.
+ * A scrollable, filtered view of a list. The window has two modes:
+ * - Following: it shows the end of the list, like `tail -f`.
+ * - Paused: it stays where the user has scrolled. It shows a copy of the items, so nothing moves when the list drops
+ *   old items.
  *
- * When the filter changes, the whole list is filtered again, and a paused window stays at the same item.
+ * When the filter changes, the whole list is filtered again. A paused window stays at the same item.
  */
 export class ListWindow<Item extends { readonly id: number }> {
   /** The matching items of the list. */
   #matching: Item[] = [];
-  /** All items that match the filter, oldest first. */
+  /** All matches, oldest first: `#older`, then `#aged`, then `#matching`. */
   #all: readonly Item[] = this.#matching;
   /** Matching items that are too old to be in the list. A background search of the whole run finds them. */
   #older: readonly Item[] | null = null;
   /**
-   * Matching items that fill the gap between `#older` and `#matching`. For example, the list holds items 100 to 200
-   * when the background search begins, so that search covers items 0 to 99. Later, the list drops items 100 to 120. We
-   * keep the matches among them here.
+   * Matches that the list has dropped since the background search began. Example: the search covers items 0 to 99, and
+   * the list now starts at item 121. This array holds the matches among items 100 to 120.
    */
   #aged: Item[] = [];
   #key = '';
@@ -95,9 +92,8 @@ export class ListWindow<Item extends { readonly id: number }> {
   ): void {
     const firstId = items[0]?.id ?? 0;
     const changed = key !== this.#key || older !== this.#older;
-    // `#aged` holds the matches that the list dropped during the current background search. Clear it if the filter has
-    // changed, or if that search is over or was replaced. (A caller starts a new search by passing a new, empty
-    // `older`.)
+    // `#aged` belongs to one background search. Clear it if the filter has changed, if there is no search (`older` is
+    // null), or if a new search has begun (`older` is a new, empty array).
     if (key !== this.#key || older === null || (changed && older.length === 0)) this.#aged = [];
     else if (changed && this.#older !== null) this.#forget(firstId);
     if (changed) {
@@ -183,14 +179,14 @@ export class ListWindow<Item extends { readonly id: number }> {
   }
 
   /**
-   * Selects the next item above (-1) or below (1) that satisfies `hits`, and scrolls it to the bottom of the page. The
-   * search starts from the bottom of the page. Returns false if there is no such item.
+   * Selects the next item that satisfies `hits`, and scrolls it to the bottom of the page. Searches up (-1) or down (1)
+   * from the last visible item. Returns false if nothing matches.
    */
   findNext(hits: (item: Item) => boolean, direction: Direction): boolean {
     const items = this.#paused?.items ?? this.#all;
     const start = (this.#paused?.pageEnd ?? items.length) - 1;
-    // Start one item past the last visible one, which may be the previous match. If the user has not scrolled or
-    // searched yet, there is no previous match, so an upward search starts at the last visible item itself.
+    // Skip the last visible item, since it may be the previous match. Exception: include it in an upward search if the
+    // user has not scrolled or searched yet.
     let index = this.#paused === null && direction === -1 ? start : start + direction;
     while (index >= 0 && index < items.length) {
       const item = items[index];
@@ -245,7 +241,7 @@ export class ListWindow<Item extends { readonly id: number }> {
     return this.#all.length - low;
   }
 
-  /** Appends newly arrived items to the copy in `#paused`, and drops the oldest beyond `pausedItemsMax`. */
+  /** Appends new items to `#paused.items`. If that exceeds `pausedItemsMax`, drops the oldest items. */
   #extend(): void {
     if (this.#paused === null) return;
     const { pageEnd, cursorIndex } = this.#paused;
@@ -280,8 +276,8 @@ export class ListWindow<Item extends { readonly id: number }> {
 type VisibleLine<Item> = { readonly item: Item; readonly line: string };
 
 /**
- * Returns at most `room` lines for `items`. If there are too many lines, we normally cut them from the top. If that
- * would hide `chosen`, we cut from the bottom instead. Spare room is filled from `itemsBelow`.
+ * Returns at most `room` lines for `items`. Excess lines are cut from the top, or from the bottom if that is needed to
+ * keep `chosen` visible. Any spare room is filled with `itemsBelow`.
  */
 export function visibleLines<Item>(
   { items, itemsBelow }: Pick<WindowPage<Item>, 'items' | 'itemsBelow'>,

@@ -67,12 +67,12 @@ export type ShownEntries = {
  * Returns the entries that the home screen lists for the typed filter.
  *
  * - An empty filter gives all entries, in the order of the sections.
- * - The name of a section gives the entries of this section.
- * - Any other text is searched word by word, and the best entries come first.
- * - If that search finds nothing, we suggest the first group of the "Questions" section.
+ * - A section's name gives that section's entries.
+ * - Any other text is searched word by word, and the best matches come first.
+ * - If nothing matches, we suggest the first group of the "Questions" section.
  *
- * While entries are still loading, a filter of several words must appear as a whole phrase in a name or title. A
- * word-by-word search would show weak matches just because the best entry has not loaded yet.
+ * While entries are still loading, several words are matched only as a whole phrase. The best entry may not have loaded
+ * yet, and a word-by-word search would show poor matches in its place.
  */
 export function searchHome({ entries, filter, isLoaded }: Home): ShownEntries {
   const ordered = sectionNames.flatMap((name) => entries.filter(({ section }) => section === name));
@@ -172,8 +172,8 @@ export type HomeTarget =
    */
   | { readonly type: 'preset'; readonly name: string; readonly isSimulated: boolean; readonly set?: readonly string[] }
   /**
-   * The playground, where the user delivers messages by hand. `scenario` is the name or file of a scenario to load, or
-   * null for free play. A single-decree scenario is replayed step by step.
+   * The playground, where the user delivers messages by hand. `scenario` names a scenario or its file; null opens free
+   * play. A scenario of single-decree Paxos is shown step by step.
    */
   | { readonly type: 'play'; readonly scenario: string | null }
   /** A deliberately broken version of Paxos, by its name. */
@@ -185,8 +185,8 @@ export type HomeTarget =
    */
   | { readonly type: 'step'; readonly name: string; readonly film?: string }
   /**
-   * An entry of the "Questions" section, which opens an example run. If `withoutRule` is 0, the nodes follow all Paxos
-   * rules. If it is 1, they break the first rule that the question lists; if it is 2, the second; and so on.
+   * An example run from the "Questions" section. Each question lists some Paxos rules. `withoutRule` says which of them
+   * the nodes break: 0 for none, 1 for the first, and so on.
    */
   | { readonly type: 'question'; readonly number: number; readonly withoutRule: number }
   /** A lecture. `file` is a path, or the name of a shipped lecture. Steps count from 0. */

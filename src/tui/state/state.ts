@@ -96,7 +96,9 @@ type Overlay =
       readonly type: 'certificate';
       readonly decree: Decree | null;
       readonly offset: number;
-      /** Whether to use the whole run, not only the events up to `atEvent`. True when explaining a violation. */
+      /**
+       * Whether the explanation also uses events later than the one on the screen. True when explaining a violation.
+       */
       readonly isOfWholeRun?: boolean;
     };
 
@@ -157,7 +159,7 @@ export type UndoableChange = { readonly undoneText?: string } & (
 
 /** Changes to the network faults that the dashboard has requested, but that the trace may not show yet. */
 export type PendingFaults = {
-  /** The settings that were in effect before the first pending request. */
+  /** The fault settings before any of these requests was sent. */
   readonly previousFaultSettings: FaultSettings | null;
   /** The faults that the network should have after each pending request, oldest request first. */
   readonly expectedFaults: readonly NetworkFaults[];
@@ -171,15 +173,15 @@ export type Tour = {
   readonly isDone: boolean;
   /** The value (a film title) that the student chose for the node Amy to propose. */
   readonly film: string;
-  /** Says why the task can no longer be completed, and how to get back on track. Null if the task is still possible. */
+  /** Set if the student has made the task impossible. The text says why, and how to recover. */
   readonly offTrackReason: string | null;
   /** The student's answer, typed as `:answer ...`; empty until then. */
   readonly answer: string;
 };
 
 /**
- * A step-by-step walkthrough of a finished run: a lecture, a scenario, or a question with its answer. Rows at the top
- * of the terminal explain each step.
+ * A step-by-step walkthrough of a finished run. Lectures, scenarios and the "Questions" section use guides. The text of
+ * the current step appears at the top of the terminal.
  */
 export type Guide = {
   /** The title, shown before the number of the step. */
@@ -187,14 +189,11 @@ export type Guide = {
   /** The steps. There is at least one. */
   readonly steps: readonly GuideStep[];
   readonly index: number;
-  /**
-   * Whether this guide is a lecture. A stray key must not interrupt a lecture, so the only way out is to quit the
-   * program.
-   */
+  /** Whether this guide is a lecture. To protect against stray keys, a lecture can be left only by quitting. */
   readonly isLecture: boolean;
   /**
-   * The event at which the walkthrough starts. The events up to and including this one only set up the run, so the
-   * diagram shows just their major changes, such as a new leader.
+   * The last event of the run's setup. The walkthrough starts here. From the setup, the diagram shows only major
+   * events, such as a new leader.
    */
   readonly firstEvent?: number;
   /** What the keys ] (next) and [ (previous) open. By default, they open the adjacent entries of the home screen. */
@@ -222,21 +221,21 @@ export type PlayView = {
   /** Number of rows by which the move history is scrolled back from its end. */
   readonly historyScrollRows: number;
   /**
-   * Whether the user has left the scenario for free play. A flag is needed, since the user's own moves might happen to
-   * match the scenario.
+   * Whether the user has switched from following the scenario to choosing moves freely. The moves alone do not tell us,
+   * since they might happen to match the scenario.
    */
   readonly isFreePlay: boolean;
 };
 
 export type State = {
   readonly columns: number;
-  /** Height of the screen without the rows of the tour. */
+  /** Height of the terminal minus `tourRows`. */
   readonly rows: number;
   readonly tour: Tour | null;
   readonly guide: Guide | null;
   /**
-   * Set while the user inspects violations, and then shown instead of the regular `guide`. Each step presents one
-   * violation, and the diagram contains only the events that prove it.
+   * A walkthrough of the run's violations, one per step. While it is set, it is shown instead of `guide`, and the
+   * diagram shows only the events that prove the current violation.
    */
   readonly evidence: Guide | null;
   /** Number of rows at the top of the terminal that are reserved for the text of `tour`, `guide` or `evidence`. */
@@ -301,7 +300,9 @@ export type SaveRequest = {
 
 /** A command in the playground. */
 export type PlayCommand =
-  /** Makes the move `command`, in scenario file syntax. `inputLine` is set if the user typed it, to show errors. */
+  /**
+   * Makes a move. `command` is a line in scenario file syntax. If the user typed it, errors are shown in `inputLine`.
+   */
   | { readonly type: 'play'; readonly command: string; readonly inputLine: InputLine | null }
   | { readonly type: 'unplay'; readonly commandCount: number }
   | { readonly type: 'replay' };
@@ -519,8 +520,7 @@ export function currentListPage({ overlay }: State): ListPage | null {
 }
 
 /**
- * Opens an input line with the initial text `proposed`. For the home screen's filter, `proposed` is ignored, and the
- * line starts with the current filter text.
+ * Opens an input line prefilled with `proposed`. The home screen's filter is prefilled with its current text instead.
  */
 export function openInput(
   state: State,
