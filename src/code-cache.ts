@@ -15,19 +15,20 @@ import { Script } from 'node:vm';
 const cacheFilesMax = 12;
 
 /**
- * We save the code cache this long after the start: late enough for V8 to have compiled the start-up code, but before
- * V8 discards any compiled code.
+ * Delay before we save V8's code cache. By then V8 has compiled the start-up code, and has not yet discarded any of it.
  */
 const cacheSaveDelayMs = 10_000;
 /**
- * We overwrite the cache file only if our cache is more than 10% larger. Several paxos-tui commands share the file, and
- * a command that runs little code should not replace a more complete cache.
+ * We overwrite the cache file only if the new cache is over 10% larger. Several commands share the file, and a short
+ * command must not replace a more complete cache.
  */
 const worthwhileGrowth = 1.1;
 
 /**
- * Runs the bundle `name` from this folder, using V8's code cache. The name must change whenever the content does.
- * Otherwise V8 could accept a stale cache, since V8 checks only the length of the source.
+ * Runs the JavaScript bundle `name` from this folder, with V8's code cache.
+ *
+ * The name must change whenever the bundle's content does. V8 compares only the source's length, so it could accept a
+ * stale cache.
  */
 export function runCached(name: string): void {
   const file = join(__dirname, name);
@@ -42,8 +43,8 @@ export function runCached(name: string): void {
 }
 
 /**
- * Chooses the code cache for this command line. A cache holds only code that has run, so each kind of command needs a
- * separate cache. For example, the home screen would take almost twice as long to start with the cache from `--help`.
+ * Classifies the command line, so that each kind of command gets its own cache file. A cache holds only code that has
+ * run. With the cache from `--help`, the home screen would take almost twice as long to start.
  */
 function startKind(words: readonly string[]): string {
   if (words.length === 0) return 'bare';
@@ -51,16 +52,15 @@ function startKind(words: readonly string[]): string {
 }
 
 /**
- * Saves V8's code cache after `cacheSaveDelayMs`. If the program exits before then, we save only if there is no cache
- * yet, since saving delays the exit by 40 ms.
+ * Saves V8's code cache after `cacheSaveDelayMs`. If the program exits sooner, we save at exit, but only if no cache
+ * exists yet: saving takes 40 ms.
  */
 function saveCacheAfterStartup(script: Script, cacheFile: string, storedBytes: number): void {
   const writtenBefore = fileModifiedAtMs(cacheFile);
   const save = (): void => {
     clearTimeout(timer);
     process.off('exit', saveFirst);
-    // Skip if another process has written the cache since we started. All workers of a cluster get here at about the
-    // same time.
+    // All workers of a cluster try to save at about the same time. Skip if another process has saved since we started.
     if (fileModifiedAtMs(cacheFile) !== writtenBefore) return;
     const cache = script.createCachedData();
     if (cache.length > storedBytes * worthwhileGrowth) saveCache(cacheFile, cache);

@@ -182,7 +182,7 @@ function createProgram(version: string): Command {
     )
     .option('--json', 'no dashboard: print each event as a line of JSON, and the verdict on stderr')
     .option('--set <key=value>', 'change a setting of the preset for this run; may be repeated', collect)
-    .setOptionValueWithSource('set', [], 'default') // Set here, so that --help does not print this default.
+    .setOptionValueWithSource('set', [], 'default') // Unlike `.default([])`, not shown in --help.
     .addOption(
       new Option(
         '--pace <pace>',
@@ -216,7 +216,7 @@ function createProgram(version: string): Command {
     .helpOption('-h, --help', 'print this help')
     .helpCommand(false)
     .exitOverride()
-    .configureOutput({ outputError: () => {} }); // Errors are printed by this program instead, as one sentence.
+    .configureOutput({ outputError: () => {} }); // We print errors ourselves, as one sentence.
 }
 
 /**

@@ -130,7 +130,7 @@ function bindSocket(socket: Socket, at: BindOptions): Promise<void> {
   });
 }
 
-/** Whether a datagram to the group arrives. Rejects if it cannot be sent. */
+/** Multicasts a test datagram to the group, and resolves to whether `receiver` gets it. Rejects if sending fails. */
 function receivesOwnDatagram(sender: Socket, receiver: Socket, { address, port }: MulticastGroup): Promise<boolean> {
   const token = randomBytes(16);
   let again: NodeJS.Timeout | undefined;

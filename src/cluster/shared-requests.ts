@@ -1,6 +1,6 @@
 /**
- * Handles the user's requests that concern client operations, network faults, held messages and slow motion. The code
- * serves two kinds of cluster: those started by paxos-tui, and those whose nodes the user starts by hand.
+ * Handles the user's requests for client operations, network faults, slow motion and the release of held messages. The
+ * same code works whether paxos-tui or the user started the nodes.
  */
 import type { NodeId } from '../paxos/ballot.js';
 import { type ClusterLayout, labelOf } from '../paxos/configuration.js';
@@ -17,7 +17,7 @@ import {
 import type { HeldMessageView } from '../views/trace/message-index.js';
 import type { RuntimeSettings } from './workers/conditions.js';
 
-/** A cluster whose nodes receive the requests. */
+/** The interface through which we pass the user's requests on to the nodes. */
 export type RequestReceivers = {
   readonly configuration: ClusterLayout;
   /** Tells the user how to start a client. Appended to the error "no client is up". */

@@ -24,7 +24,7 @@ export function missingRoles(text: string): readonly GroupName[] {
 }
 
 /**
- * Replaces only the addresses and ports in a configuration. All other characters stay, even spaces, since some programs
+ * Replaces the addresses and ports in the text of a paxos.conf. Keeps everything else, even spaces, since some programs
  * parse the file strictly.
  */
 export const confWithAddresses = (text: string, { group, ports }: Pick<ProgramAddress, 'group' | 'ports'>): string =>
@@ -50,8 +50,8 @@ export type ProgramConventions = {
   readonly fixedConfPath: string | null;
   readonly confTextFor: (address: GroupAddress, acceptorsMax: number) => string;
   /**
-   * Returns the pattern by which the course's test harness finds and stops a program's processes. Each process must
-   * have this text in its command line.
+   * Returns the text that the course's test harness passes to `pkill` to stop a program. The command line of each of
+   * the program's processes must contain this text.
    */
   readonly pkillPattern: (conf: string) => string;
   readonly clientListenGroup: GroupName;

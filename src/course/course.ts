@@ -1,11 +1,13 @@
 /**
- * Tests and grades the Paxos programs that students write for the multicast course (docs/multicast.md). The commands
- * `paxos-tui host --course` and `paxos-tui grade` use this folder. For `paxos-tui course`, which runs our own nodes
- * instead of a student's, see src/cli/course.
+ * Runs the Paxos programs that students write for a university course (docs/multicast.md). Used by `paxos-tui host
+ * --course` and `paxos-tui grade`. Our own solution, `paxos-tui course`, is in src/cli/course.
  *
- * Read plan.ts (the settings of a run) first, then folder.ts and conf.ts (a submission), then session.ts (the run). All
- * datagrams pass through a relay process: relay.ts starts it, relay-main.ts is its program, and frames.ts is the format
- * between the two.
+ * Suggested reading order:
+ * - plan.ts: the settings of a run.
+ * - folder.ts, conf.ts: a student's submission.
+ * - session.ts: the run.
+ * - relay.ts, relay-main.ts: the relay, a process that forwards all datagrams between the programs.
+ * - frames.ts: the messages between paxos-tui and the relay.
  */
 export { readCourseFolder } from './folder.js';
 export { type CoursePlan, harnessClusterPlan, randomValues } from './plan.js';

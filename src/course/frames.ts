@@ -14,20 +14,19 @@ export type ProgramAddress = {
   readonly node: NodeId;
   readonly group: string;
   readonly ports: { readonly [Name in GroupName]: number };
-  /** The program listens on `ports[own]`. */
+  /** The program's own role, such as 'acceptors'. The program listens on `ports[own]`. */
   readonly own: GroupName;
 };
 
 /**
- * Returns the multicast address of a program's own role. The program both listens and sends there: for example, a
- * proposer sends to this address to reach the other proposers. The relay has to forward those messages, so the relay
- * listens on this address, too.
+ * Returns the multicast address on which a program listens. The program also sends there to reach its own role, for
+ * example from a proposer to all proposers. So the relay must listen on this address, too.
  */
 export const relayAddressOf = ({ group, ports, own }: ProgramAddress): string => `${group}:${ports[own]}`;
 
 export type RelayCommand =
   | { readonly type: 'open'; readonly places: readonly ProgramAddress[] }
-  /** The node's process is about to start, or has exited. */
+  /** 'begin': the node's process is about to start. 'end': it has exited. */
   | { readonly type: 'begin' | 'end'; readonly node: NodeId };
 
 export type RelayEvent =
@@ -38,8 +37,8 @@ export type RelayEvent =
   /** The node's process now listens on its multicast address. */
   | { readonly type: 'listens'; readonly node: NodeId }
   /**
-   * The node's messages to its own role (say, from proposer to proposers) will be lost. The node sends them to the same
-   * multicast port that it listens on. The relay must share that port to pick them up, but failed to bind it.
+   * The relay failed to bind the multicast port that the node listens on. So the node's messages to its own role (from
+   * a proposer to all proposers, say) will be lost.
    */
   | { readonly type: 'deaf'; readonly node: NodeId }
   /** Datagrams for this node were dropped, since its program did not read them in time. */
@@ -47,8 +46,7 @@ export type RelayEvent =
 
 const frameKinds = { text: 0, datagram: 1 } as const;
 /**
- * Special `roleIndex` for a unicast datagram, which goes to one process instead of a whole role. The relay delivers
- * such a datagram to the address from which the receiver last sent.
+ * The `roleIndex` of a unicast datagram. The relay delivers it to the source address of the receiver's latest datagram.
  */
 export const directDatagramRoleIndex = 255;
 

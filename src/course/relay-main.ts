@@ -29,11 +29,11 @@ type RelayedProgram = ProgramAddress & {
    */
   readonly proxySocket: Socket;
   /**
-   * Receives the messages that the program sends to its own role, for example from a proposer to all proposers. Stays
-   * null if one of the `inheritedSockets` already does this job.
+   * Receives the program's messages to its own role, for example from a proposer to all proposers. Null if one of the
+   * `inheritedSockets` receives them instead.
    *
-   * This socket shares the program's port, so we open it only once the program is listening. The program must bind
-   * first: unless it enables port sharing, it cannot bind a port that we already hold.
+   * This socket uses the same port as the program, so we open it only after the program is listening. If we bound the
+   * port first, a program without port sharing would fail to bind.
    */
   ownRoleSocket: Socket | null;
   /** The source address of the program's latest datagram. Unicast replies to the program go there. */
@@ -51,8 +51,8 @@ const pollIntervalMs = 40;
 /** If the system does not list open sockets, we assume that a program needs this long to start listening. */
 const assumedStartDurationMs = 1_500;
 /**
- * The most datagrams that we send to a program before we check again how full its receive buffer is. The buffer holds
- * only about 200 small datagrams, so we queue the rest of a burst. A program that keeps reading loses no datagrams.
+ * We send a program at most this many datagrams between two checks of its receive buffer, and queue the rest. The
+ * buffer holds only about 200 small datagrams, so a burst could overflow it.
  */
 const socketCapacityMax = 60;
 /** We fill a program's receive buffer up to this many bytes. */
@@ -71,8 +71,8 @@ const proxyPorts = new Set<number>();
 let isCapacityCheckScheduled = false;
 
 /**
- * Maps a program's address to the file descriptor of our socket on the same port. Sharing a port may need SO_REUSEPORT,
- * which Node.js 20 cannot set. So a Perl script opens these sockets, and this process inherits them (see relay.ts).
+ * Sockets that share a port with a program, as a map from the address to our file descriptor. A Perl script opens them
+ * before we start (see relay.ts), since Node.js 20 cannot set SO_REUSEPORT.
  */
 const inheritedSockets = new Map(
   process.argv.slice(2).map((word): [string, number] => {
@@ -114,8 +114,8 @@ async function openRoleSocket(program: RelayedProgram, name: GroupName): Promise
   socket.on('message', (bytes, { address, port }) => {
     // Ignore datagrams that the relay itself has forwarded.
     if (proxyPorts.has(port)) return;
-    // We opened this socket for `program`, so `program` is normally the sender. But another program may have learned
-    // the address from a message and replied to it. We recognize that case by the source port.
+    // Normally only `program` sends to this socket. But another program may have seen this address in a message, and
+    // replied to it. The source port then identifies that sender.
     const from = nodeListeningOn(port) ?? program.node;
     lastSenderByPort.set(port, from);
     const sender = programs.get(from);
@@ -129,8 +129,8 @@ const nodeListeningOn = (port: number): NodeId | undefined =>
   [...programs.values()].find(({ ports, own }) => ports[own] === port)?.node;
 
 /**
- * Passes a unicast reply on to `node`. The relay forwards the datagrams of `node` from a dedicated socket, so every
- * reply that arrives at that socket is meant for `node`.
+ * Forwards a unicast reply that arrived at the `proxySocket` of `node`. We send only that node's datagrams from the
+ * socket, so the reply is meant for `node`.
  */
 function forwardReply({ node }: RelayedProgram, bytes: Buffer, port: number): void {
   const from = nodeListeningOn(port) ?? lastSenderByPort.get(port);
@@ -303,13 +303,11 @@ type UdpListener = {
 };
 
 /**
- * Options for a socket that shares its port with a program's socket. Sharing works only if both sockets set the same
- * option. A program may choose SO_REUSEADDR or SO_REUSEPORT, so we set both where we can.
+ * Options for sharing a port with a program's socket. Both sockets must set the same option, and a program may use
+ * SO_REUSEADDR or SO_REUSEPORT. So we set both.
  *
- * `reusePort` is not always available:
- * - On macOS, Node.js refuses the option, so we leave it off.
- * - Node.js before 22.12 lacks the option. So with any version, we prefer sockets that a Perl script has opened
- *   (`inheritedSockets`).
+ * Node.js refuses `reusePort` on macOS, and lacks it before version 22.12. We therefore prefer `inheritedSockets`,
+ * which a Perl script opens.
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });
 

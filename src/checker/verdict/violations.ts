@@ -24,12 +24,12 @@ export class Violations {
   /** Never changed in place: each new violation creates a new array. So a verdict can use it without a copy. */
   violations: readonly Violation[] = [];
   violationCount = 0;
-  /** Sentences about what the run could not test, as in `Verdict`. */
+  /** Things that this run could not test, one sentence each. Copied to `Verdict.limits`. */
   limits: readonly string[] = [];
   readonly #unknown = new Set<string>();
   #unknownCount = 0;
   #unwatchedCount = 0;
-  /** Descriptions of suspected violations that a lost trace record could explain. */
+  /** Descriptions of possible false alarms: each looks like a violation, but a lost trace record could explain it. */
   readonly #unexplained = new Set<string>();
   #lostCauseOf: (origin: EvidenceRecord) => NodeId | null = () => null;
   readonly #labels = new Map<NodeId, string>();
@@ -62,9 +62,7 @@ export class Violations {
     this.#checked = new Set(checked);
   }
 
-  /**
-   * Adds a violation whose proof is a contradiction between records. The proof stands even if other records are lost.
-   */
+  /** Reports a violation in which records contradict each other. Lost records cannot make this a false alarm. */
   addViolation(
     property: PropertyName,
     text: string,
@@ -82,8 +80,8 @@ export class Violations {
   }
 
   /**
-   * Sets the lookup behind `followsLostStep`. Given a record, the lookup returns the killed node whose unreported step
-   * causally precedes the record, or null if there is no such node.
+   * A killed node may not have reported its last steps. `lostBefore(record)` returns the node if one of those steps
+   * causally precedes `record`, and null otherwise. `followsLostStep` uses this function.
    */
   setLostCauseLookup(lostBefore: (origin: EvidenceRecord) => NodeId | null): void {
     this.#lostCauseOf = lostBefore;
@@ -95,11 +93,10 @@ export class Violations {
   }
 
   /**
-   * Reports that the trace lacks a required event. For example, a value was applied, but a vote for that value is
-   * missing.
+   * Reports a missing event. Example: a value was applied, but the trace has no vote for the value.
    *
-   * Normally this is a violation. But the event may have happened and only its record was lost, for example because a
-   * process was killed. If that is possible, the verdict is 'unknown' instead.
+   * This is a violation, unless the event's record may have been lost, as when a process is killed. In that case the
+   * verdict is 'unknown'.
    */
   addMissingEvent(property: PropertyName, text: string, first: Evidence, second: Evidence): void {
     const lost = this.#lostCauseOf(second);
@@ -111,10 +108,10 @@ export class Violations {
   }
 
   /**
-   * Reports that a required event never happened. Call this only after waiting for all records that could show the
-   * event.
+   * Reports a violation: a required event never happened. The caller must first wait for all records that could show
+   * the event.
    *
-   * Reports nothing if the trace is known to be incomplete (`addUnknownReason`), since the event's record may be lost.
+   * Does nothing after a call to `addUnknownReason`, since the event's record may then be lost.
    */
   addNeverReportedEvent(
     property: PropertyName,
@@ -127,8 +124,8 @@ export class Violations {
   }
 
   /**
-   * Adds a reason for an unknown verdict. `isUnwatched` is true if the reason is about the time before this dashboard
-   * attached.
+   * Adds a reason why the verdict is 'unknown'. Set `isUnwatched` if the checker attached late and missed the start of
+   * the run.
    */
   addUnknownReason(reason: string, isUnwatched = false): void {
     this.#unknownCount++;
@@ -180,7 +177,7 @@ export function missingReportsText(
   return `the recording is missing ${what} of ${label}${earlierRestartsText(label, incarnation)}`;
 }
 
-/** Returns an added sentence that says how often the node had restarted. It is empty for the first incarnation. */
+/** Returns a suffix such as ". This gap came after r0 had restarted once". Empty if the node had not restarted. */
 export function earlierRestartsText(label: string, incarnation: number): string {
   if (incarnation <= 1) return '';
   return `. This gap came after ${label} had restarted ${incarnation === 2 ? 'once' : `${incarnation - 1} times`}`;
@@ -191,10 +188,7 @@ export const unreportedNodeText = (violations: Violations, node: NodeId): string
   `the first steps of ${violations.label(node)} were not recorded. ` +
   'The checker can infer only part of them, from messages that other nodes received';
 
-/**
- * Returns a sentence saying that the causes of some events are missing from the recording. `waiting` is the number of
- * those events.
- */
+/** Tells the user that `waiting` events depend on earlier events that are missing from the recording. */
 export const missingCauseText = (waiting: number): string =>
   'the recording is missing what happened just before ' +
   `${waiting === 1 ? 'one of its events' : `${waiting} of its events`}`;
@@ -202,7 +196,7 @@ export const missingCauseText = (waiting: number): string =>
 /** Operations and results are cut to this many characters when a sentence for the user quotes them. */
 const shownLengthMax = 60;
 
-/** Describes a slot's value for the user, such as "put a 1". If `text` is null, shows the digest instead. */
+/** Formats a slot's value, such as "put a 1". If the value's `text` is unknown (null), formats its checksum. */
 export function batchOrDigestText(digest: number, text: string | null): string {
   if (text === null) return `a value with checksum ${digest.toString(16).padStart(8, '0')}`;
   const words = shortenedText(batchWords(text));
@@ -214,7 +208,10 @@ export function batchOrDigestText(digest: number, text: string | null): string {
 export const slotProposalText = (value: string, slot: number, ballot: string): string =>
   `${value} for slot ${slot} in ballot ${ballot}`;
 
-/** Explains why the proposer `who` may not propose `what`. `hasQuorum` tells whether `who` has enough promises. */
+/**
+ * Explains why a proposal is unsafe. Either the proposer lacks a quorum of promises, or it ignored a vote reported in a
+ * promise.
+ */
 export const forbiddenProposalText = (who: string, what: string, hasQuorum: boolean): string =>
   hasQuorum
     ? `${who} proposes ${what}, but a promise reported a vote for a different value. ${who} must reuse the ` +
@@ -237,7 +234,7 @@ function configurationWords(violations: Violations, configuration: MemberConfigu
   );
 }
 
-/** Returns evidence that describes a configuration. `start` begins the sentence, as in "r0 has". */
+/** Describes a membership configuration, as evidence for a violation. `start` is the first words, such as "r0 has". */
 export const configurationEvidence = (
   violations: Violations,
   origin: EvidenceRecord,

@@ -1,14 +1,14 @@
 /** The exit codes of the program. docs/commands.md explains them in a table. */
 export const exitCodes = {
-  /** The run went as its preset expects, even if the preset expects that nothing is decided. */
+  /** The run had the outcome that its preset expects. For some presets, the expected outcome is "no decision". */
   success: 0,
   propertyViolated: 1,
   badInput: 2,
   notInTime: 3,
   verdictUnknown: 4,
   /**
-   * Used only by `check`: replaying a recording gave different steps, although this same version of the program
-   * recorded it. No property is violated.
+   * Only for `check`. No property is violated, but replaying the recording through the same version of our Paxos code
+   * gave different results.
    */
   coreMismatch: 5,
   /** The program had an internal error. */

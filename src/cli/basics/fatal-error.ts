@@ -12,10 +12,10 @@ export function exitOnFatalError(): void {
   process.on('uncaughtException', exitWithError);
   process.on('unhandledRejection', exitWithError);
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    // The stream does not keep its errors, so we remember the first one.
+    // Remember the first write error for `exitAfterFlush`. Node's stdout does not store it.
     stdoutError ??= error;
-    // A running cluster adds a second error listener, which stops the nodes and then exits. We leave the exit to that
-    // listener if it exists.
+    // Exit only if ours is the sole error listener. A running cluster adds its own listener, which stops the nodes
+    // before it exits.
     if (process.stdout.listenerCount('error') === 1) exitOnOutputError(error, signalExitCodes.SIGPIPE);
   });
   // Ignore errors on stderr, such as a closed pipe. The output that the user asked for goes to stdout and can still be
@@ -46,8 +46,9 @@ export function exitWithError(error: unknown): never {
 }
 
 /**
- * Runs the exit listeners and exits with `code`. If the terminal is closed or closing, the process kills itself with
- * SIGHUP instead, since Node would abort during a normal exit.
+ * Runs the exit listeners and exits with `code`.
+ *
+ * Node aborts during a normal exit if the terminal is closed or closing. In that case we kill ourselves with SIGHUP.
  */
 export function exitProcess(code: number): never {
   process.once('exit', () => {
@@ -65,8 +66,8 @@ export function exitProcess(code: number): never {
  */
 export function exitAfterFlush(code: number): void {
   const { stdout, stderr } = process;
-  // The flush below blocks forever if nobody reads the pipe. These handlers let the user end the process anyway. They
-  // exit at once, since no cluster is left to shut down.
+  // If nobody reads our output pipe, the writes below never finish. Let the user exit with a signal such as ctrl-c. We
+  // can exit at once, since the cluster has already stopped.
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => exitProcess(signalExitCodes[signal]));
   }

@@ -1,4 +1,4 @@
-/** Parses `--quirk`. A quirk is a deliberate bug in Paxos; a run with one begins with a warning. */
+/** Parses `--quirk`, which switches on a deliberate bug in Paxos. Warns the user at the start of a run with a bug. */
 import { type BugName, bugNames } from '../../paxos/bugs.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import type { Preset } from '../../schema/preset.js';

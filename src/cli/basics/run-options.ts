@@ -49,8 +49,8 @@ export type SimOptions = {
   readonly merge?: readonly string[];
   readonly swarm?: true;
   /**
-   * Set by --strokes, which tests with a random walk: a random sequence of steps, without a clock. The default is a
-   * timed simulation with random faults.
+   * Whether to run random protocol steps with no clock (a random walk). The default is a simulation with a clock and
+   * random faults.
    */
   readonly strokes?: true;
   /** Whether to use few replicas, commands and slots, so that rare cases happen sooner. Only for a replicated log. */

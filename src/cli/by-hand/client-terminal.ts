@@ -224,7 +224,7 @@ function createPromptOutput(options: RunOptions) {
   };
 }
 
-// Shows the chat messages of other users, by polling for messages newer than the last one shown.
+// Chat: we poll the replicas for new messages from other users.
 
 const chatPollIntervalMs = 500;
 /** Number of earlier chat messages that are shown when the client starts. */
@@ -246,9 +246,8 @@ function followChat(client: StandaloneClient, show: (message: string) => void): 
   let lastMessageNumber: number | null = null;
   const ownMessageNumbers = new Set<number>();
   const poll = (): void => {
-    // We do not poll for new chat messages while a request is pending, since that request may be the user's own post.
-    // We can recognize the post as ours only after its answer arrives. A poll before that answer would show the post as
-    // somebody else's.
+    // Do not poll while a request is pending. The request may be the user's own post, and we learn the post's number
+    // only from the answer. An earlier poll would show the post as another user's message.
     if (client.requestLog.hasBackgroundRequest || client.requestLog.pendingRequests.size > 0) return;
     client.submitInBackground(lastMessageNumber === null ? 'messages' : `messages after ${lastMessageNumber}`);
   };

@@ -219,8 +219,8 @@ export type ReplicaOutput = {
 const slotsPerHistoryHash = 2;
 
 /**
- * While this replica is forming the cluster, it answers each `join` with a `bootstrap-probe`. A peer that runs version
- * 0.1.0 never replies to the probe. After this many unanswered probes, we warn that the peer may run an old version.
+ * We warn that a peer may run an old version after it has ignored this many `bootstrap-probe` messages. Version 0.1.0
+ * ignores them all. While the cluster is forming, we send one probe in reply to each `join`.
  */
 const unansweredJoinsMax = 5;
 
@@ -247,7 +247,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
         'Start all replicas with the same version',
     ];
   };
-  /** The ballot of the candidate that this replica supports with a promise. Null once the election is won. */
+  /** The ballot that this replica has promised to another replica in an election. Null once the election is won. */
   let candidate: Ballot | null = null;
   /** This replica's disk id; null until it has started. */
   let disk: string | null = null;
@@ -305,8 +305,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
     }
   };
   /**
-   * Returns a line that announces the new leader when the candidate that this replica supports has won. Only a leader
-   * sends heartbeats and accept messages, so either message with the candidate's ballot proves the win.
+   * Announces the new leader once the ballot in `candidate` has won. A heartbeat or accept message with this ballot
+   * proves the win, since only a leader sends them.
    */
   const newLeaderLines = (input: Input): string[] => {
     if (candidate === null || input.type !== 'message') return [];
@@ -344,8 +344,8 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
 /**
  * Returns the line that lists the members.
  *
- * `isTold` means that this replica knows the list only second-hand: it read the list from its disk, or it is not a
- * voting member. The replica then cannot know who is running, so the line does not claim "all members are running".
+ * Set `isTold` if this replica read the list from its disk, or is not a voting member. Such a replica cannot know who
+ * is running, so the line omits "all members are running".
  */
 function membersLine({ number, from, members }: MemberConfiguration, isTold: boolean): string {
   const keep = `${replicaNames(members.map(({ node }) => node))} ${members.length === 1 ? 'stores' : 'store'} the log`;
@@ -387,8 +387,8 @@ const noOpLine = (first: number, last: number): string =>
   first === last ? `slot ${first}: no-op` : `slots ${first} to ${last}: no-op`;
 
 /**
- * Joins the lines of consecutive no-ops into one line. A leader may propose many no-ops in a row, to reach the slot at
- * which a membership change takes effect.
+ * Merges consecutive no-op lines into one, such as "slots 4 to 9: no-op". A leader may fill many slots with no-ops so
+ * that a membership change takes effect.
  */
 function mergeNoOpLines(lines: readonly string[]): string[] {
   const rows: string[] = [];
@@ -403,7 +403,7 @@ function mergeNoOpLines(lines: readonly string[]): string[] {
 }
 
 /**
- * Tells the user how to read the output of `historyLine`. That format comes from a Python chat service (see
+ * Explains the "EXECUTION HISTORY" lines to the user. Their format is copied from a Python chat service (see
  * docs/your-files.md).
  */
 const historyLineLegend =

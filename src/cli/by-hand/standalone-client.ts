@@ -51,7 +51,7 @@ export type StandaloneClient = {
   submitLine(line: string): void;
   /** Sends an operation that the user did not type, such as a poll for chat messages. */
   submitInBackground(operation: string): void;
-  /** Ends the session, so that replicas forget it, and stops the node. */
+  /** Asks the replicas to delete this client's session, and then stops the client. */
   close(): Promise<void>;
 };
 
@@ -155,8 +155,8 @@ export type AnsweredRequest = {
 export type ClientListener = {
   onAnswered(answer: AnsweredRequest): void;
   /**
-   * Called when a replica does not answer and the client tries another one. Further timeouts of the same replica cause
-   * no call until the client has received an answer again.
+   * Called when replica `from` times out and the client switches to replica `to`. Between two answers, it is called at
+   * most once for each `from`.
    */
   onFailover(from: NodeId, to: NodeId): void;
   /** Called if the operation cannot be sent. */
@@ -176,7 +176,7 @@ export type ClientRequestLog = {
   readonly pendingRequests: ReadonlyMap<number, PendingRequest>;
   /** The waiting time of the oldest request; 0 if there is none. */
   oldestWaitMs(): number;
-  /** Whether replicas remember a session of this client. */
+  /** Whether the replicas hold an open session for this client. */
   readonly hasSession: boolean;
   /** Whether a background request is still unanswered. */
   readonly hasBackgroundRequest: boolean;
@@ -271,8 +271,8 @@ export function createClientRequestLog(
 }
 
 /**
- * Creates a filter that recognises the operations of the load generator. While the generator runs, every operation that
- * the user did not type counts as generated.
+ * Creates a filter that tells generated load from the user's operations. While the load generator runs, every operation
+ * counts as load unless the user typed it.
  */
 function createWorkloadFilter() {
   let isLoaded = false;

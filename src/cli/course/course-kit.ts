@@ -6,7 +6,7 @@ import type { Installation } from '../basics/installation.js';
 import { exitWithUsageError } from '../basics/say.js';
 import { errorReason } from '../../schema/system/system-reason.js';
 
-/** The first words of the course kit's main file. If a folder has this file, we wrote it and may overwrite it. */
+/** Identifies a kit that we wrote earlier and may overwrite: the folder has `file`, which begins with `opening`. */
 const courseKitMarker = { file: 'paxos.cjs', opening: '// The course kit of paxos-tui' };
 
 /** Writes the kit. Resolves to the exit code. */

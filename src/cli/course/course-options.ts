@@ -20,7 +20,7 @@ export type CourseOptions = {
   readonly interface: string | null;
   readonly timeToLive: number | null;
   readonly lossRatio: number;
-  /** Seed of the random numbers. Null: random. */
+  /** Seed for the random number generator. If null, we pick a seed at random. */
   readonly seed: number | null;
   /**
    * A name that tells this run apart from others on the same network. If null, runs are told apart by their multicast
@@ -38,10 +38,7 @@ type CourseArgumentsResult =
   | { readonly ok: 'help'; readonly role: CourseRole | null };
 
 type CourseFlag = {
-  /**
-   * The environment variable that sets this option for all processes of a run. Null if each process needs its own
-   * value.
-   */
+  /** The environment variable that can also set this option. Null if the option must differ from process to process. */
   readonly environmentVariable: string | null;
   readonly placeholder: string;
   readonly about: string;

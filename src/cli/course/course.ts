@@ -71,7 +71,7 @@ export function createValueFeed(options: {
 }): ValueFeed {
   const { input, valueBytesMax, submit } = options;
   const splitter = createLineSplitter(valueBytesMax);
-  /** Lengths of undecided values, by sequence number. */
+  /** Maps the sequence number of each undecided value to the value's length. */
   const waiting = new Map<number, number>();
   let waitingBytes = 0;
   let submitted = 0;
@@ -168,8 +168,7 @@ export function createLineSplitter(lengthMax: number): LineSplitter {
   };
 }
 
-// The log that a course program writes to standard error. Depending on the log level, it shows only warnings or all
-// events.
+// Logging to standard error.
 
 export type CourseLog = {
   logRecord(record: NodeRecord): void;
@@ -180,8 +179,8 @@ export type CourseLog = {
 const warningsMax = 40;
 
 /**
- * Creates the log. Level `warning` prints only warnings, and never the same text twice. The more detailed levels print
- * the trace, beginning with `runRecord`.
+ * Creates the log. At level `warning`, it prints each distinct warning once. At more detailed levels, it prints the
+ * node's events. `runRecord` is the first trace record, which describes the run.
  */
 export async function createCourseLog(options: {
   readonly level: CourseOptions['logLevel'];
@@ -213,10 +212,10 @@ const noAnswerText = (role: string, request?: string): string =>
   'and that all processes use the same version of paxos-tui';
 
 /**
- * The expected replies to each type of request, and the warning to print if no reply comes.
+ * For each type of request: the replies that we expect, and the warning to print if none arrives.
  *
- * We need the warning because a node with another version or other multicast groups drops our requests without
- * replying. The reason appears only in that node's terminal.
+ * A peer drops our requests if it has a different version or different multicast groups. Only the peer's terminal shows
+ * why, so without our warning this node would just hang.
  */
 const expectedReplies: { readonly [type in Message['type']]?: ExpectedReply } = {
   'acceptor-probe': { replyTypes: ['acceptor-status'], noReplyText: noAnswerText('acceptor') },

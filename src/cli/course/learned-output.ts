@@ -74,9 +74,9 @@ const newline = 0x0a;
 const quoteLengthMax = 40;
 
 /**
- * Opens the --out file of a learner. A restarted learner learns all values again, so we skip the bytes that the file
- * already has and append the rest, even in the middle of a line. If the file differs from the learned values, we call
- * `fail` and stop writing.
+ * Opens a learner's --out file. After a restart, the learner learns all values again from the start. We compare them
+ * with the file's bytes and append only what is missing, even half a line. On a mismatch, we call `fail` and stop
+ * writing.
  */
 export function openLearnedValuesFile(path: string, fail: (reason: string) => void): OpenValuesFileResult {
   let file: number;
@@ -136,8 +136,8 @@ function countLines(bytes: Buffer): number {
 }
 
 /**
- * Compares the first `known` bytes of `learned` with the bytes at `position` in the file. Returns the first line that
- * differs, or null if all are equal.
+ * Checks that the file, from offset `position`, matches the first `known` bytes of `learned`. Returns the first
+ * differing line, or null on a match.
  */
 function findDifference(
   file: number,

@@ -14,15 +14,18 @@ import { printNotice } from '../basics/say.js';
 
 export type DashboardTargetOpener = {
   open(to: HomeTarget): Promise<OpenTargetResult>;
-  /** Returns the `key=value` overrides for `to`, except pace and seed. Only presets have overrides. */
+  /**
+   * Returns the `key=value` settings that the user changed for a preset, except pace and seed. Returns [] if `to` is
+   * not a preset.
+   */
   runOverridesOf(to: HomeTarget): readonly string[];
   /** Prints where recordings were saved. Returns `code`, or an error code if a recording is incomplete. */
   reportRecordings(code: number): number;
 };
 
 /**
- * Creates the object that opens the entries of the home screen. If the command line named a preset (`named`), the
- * overrides in `options` apply only to that preset. Otherwise they apply to all presets.
+ * Creates the object that opens the entries of the home screen. Command-line settings such as --set apply only to the
+ * preset `named`, or to every preset if `named` is null.
  */
 export function createTargetOpener(
   named: string | null,

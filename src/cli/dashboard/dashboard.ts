@@ -59,7 +59,7 @@ export const showPlayground = (
   installation: Installation,
 ): Promise<number> => startDashboard({ playground }, null, options, installation);
 
-/** Starts the dashboard. The parameter `named` holds the preset name from the command line, or null. */
+/** Starts the dashboard. `named` is the preset given on the command line, or null. */
 async function startDashboard(
   initialContent: InitialContent,
   named: string | null,

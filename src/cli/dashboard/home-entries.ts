@@ -8,8 +8,7 @@ import { searchByWords } from '../../views/words/word-search.js';
 import type { Installation } from '../basics/installation.js';
 
 /**
- * The presets in teaching order. The first one is a replicated log, which many users know from other systems. Each
- * later one teaches one new idea.
+ * The presets in teaching order, one new idea each. We begin with a replicated log, since many users already know one.
  */
 const lessonPresets = [
   ...['replicas', 'run', 'run3', 'run2', 'duel', 'minority', 'crash-phase-1'],
@@ -232,8 +231,8 @@ export async function loadAllEntries(
 }
 
 /**
- * Returns the home screen's entry for a glossary term. The entry opens `shown`, the question that best explains the
- * term. A term without such a question gets no entry.
+ * Returns the home screen's entry for a glossary term. `shown` is the question that best explains the term, and the
+ * entry opens it. Returns [] if `shown` is undefined.
  */
 function glossaryEntries(term: GlossaryTerm, shown: Question | undefined): readonly HomeEntry[] {
   if (shown === undefined) return [];

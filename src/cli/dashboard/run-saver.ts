@@ -48,7 +48,7 @@ const diagramColumns = 120;
 
 type ExportResult = { readonly text: string; readonly note: string } | { readonly problem: string };
 
-/** Creates the function that saves a run. `runOverridesOf` returns the settings that were changed only for this run. */
+/** Creates the function that saves a run. `runOverridesOf` returns the preset settings that the user changed. */
 export function createRunSaver(
   installation: Installation,
   runOverridesOf: (to: HomeTarget) => readonly string[] = () => [],
@@ -208,7 +208,8 @@ async function presetWithManualFaults(
   }
   const title = String(document.get('title'));
   document.set('title', title.endsWith(playedTitleSuffix) ? title : `${title}${playedTitleSuffix}`);
-  // The preset needs the run's pace. Faults are scheduled by time, so at another pace they would hit other messages.
+  // Save the run's speed (its pace) too. Faults fire at fixed times, so at a different speed they would hit different
+  // messages.
   const pace = clock.paceAt(earliest.atMs);
   document.set('pace', pace);
   if (pace !== 'full') document.set('headless', pace);
@@ -232,8 +233,8 @@ function writeOverrides(document: Document, changes: readonly string[]): void {
 
 type PresetClock = {
   /**
-   * Converts a record's timestamp to the `at` time of a fault in a preset. In a preset, time starts when all nodes are
-   * ready, and runs at normal speed. So 10 seconds in tenfold slow motion count as 1 second.
+   * Converts a record's timestamp to the time used in a preset's `at` field. That time counts from when all nodes are
+   * ready, and undoes slow motion: 10 s in tenfold slow motion count as 1 s.
    */
   toPresetMs(atMs: number): number;
   paceAt(atMs: number): PaceName;

@@ -75,8 +75,8 @@ const courseTests = {
 type CourseTestName = keyof typeof courseTests;
 
 /**
- * Tests that inject no faults. If such a test fails in a way that suggests two leaders, we retry with a longer start-up
- * delay. The proposers may just need more time to elect a single leader.
+ * Tests that inject no faults. If one of them fails with one of the `twoLeaderViolations`, we retry it and start the
+ * clients later. The proposers may just need more time to elect a single leader.
  */
 const faultFreeTests: readonly string[] = [
   'run',

@@ -177,8 +177,8 @@ async function runTest(
       return { attempt: result, busyTime: cluster.busyTime() ?? (await measureOtherLoad()) };
     },
   });
-  // A failure that a slow machine could explain normally gets a retry. If time is up or a signal has arrived, we cannot
-  // retry, so we discard such a failure. A pass or a conclusive failure still counts.
+  // Discard a failure that deserves a retry if we cannot retry, because time is up or a signal has arrived. The failure
+  // may only mean that the machine was slow.
   const isOpen = last !== null && shouldStop() && last.state !== 'passed' && !isConclusiveCause(last.cause);
   if (isOpen) removeRecording();
   return isOpen ? null : last;
@@ -246,8 +246,8 @@ export type RetryOptions = {
 type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
 
 /**
- * We blame a failure on the machine only if other software kept the machine busy for longer than this. We assume that a
- * shorter delay does not trigger the nodes' timeouts, and so cannot explain a failure.
+ * If other software loaded the machine for longer than this, the load may have caused a failure. We assume that a
+ * shorter load triggers no timeouts in the nodes.
  */
 const toleratedBusyMs = 1_500;
 const busyRetriesMax = 3;

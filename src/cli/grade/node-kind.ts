@@ -27,8 +27,8 @@ const nodeTests = {
 
 const timeLimitMs = 15_000;
 /**
- * Causes of failure that a correct but slow program can also produce. `late` is a timeout. `nothing-lost` and
- * `right-sum` check each node's state at the end of the run, when a slow node may not have caught up yet.
+ * A correct program can fail in these ways if it is slow. `late` is a timeout. `nothing-lost` and `right-sum` check
+ * each node's final state, and a slow node may not have caught up by then.
  */
 const slownessViolations: readonly Attempt['cause'][] = ['late', 'nothing-lost', 'right-sum'];
 

@@ -30,8 +30,8 @@ export const countPassed = ({ results }: Grade): number =>
   [...results.values()].filter(({ state }) => state === 'passed').length;
 
 /**
- * Whether each of a submission's tests either passed or got no result because the machine was too busy. A submission
- * that passed every test also meets this condition, so check for that case first.
+ * Whether a busy machine is the only reason why tests did not pass. Also true if all tests passed, so callers must rule
+ * that out first.
  */
 export const isInconclusive = ({ problem, results }: Grade): boolean =>
   problem === null && [...results.values()].every(({ state }) => state === 'passed' || state === 'too busy');

@@ -95,7 +95,7 @@ function adaptedOption(option: Option): Option {
 /** Maelstrom's logging flags. We accept them, and map each one to a log level. */
 type LogOptions = { readonly logStderr?: true; readonly logNetSend?: true; readonly logNetRecv?: true };
 
-/** Options that are valid only with --bin, and options that are valid only with --course. */
+/** Options that are valid only with --bin. */
 const binOnlyOptions = [
   ...['bin', 'workload', 'nodeCount', 'nodes', 'concurrency', 'topology', 'availability', 'cwd'],
   ...['consistencyModels', 'keyCount', 'maxTxnLength', 'maxWritesPerKey'],

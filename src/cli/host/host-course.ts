@@ -17,7 +17,7 @@ import { runHostedCluster } from './run-cluster.js';
 export type HostCourseOptions = {
   readonly course: string;
   readonly config?: string;
-  /** Number of values of each client. */
+  /** Number of values that each client submits. */
   readonly values: number;
   readonly acceptors: CoursePlan['acceptors'];
   /** Time in seconds for the proposers to agree on a leader. */

@@ -199,8 +199,8 @@ async function startVirtualClient(
 }
 
 /**
- * Converts a harness request to a command of our key-value store, or returns null for an unsupported request. Each key
- * and value is encoded as JSON and then quoted, so that it forms one word of the command.
+ * Converts a request from the test harness to a command for our key-value store, such as `put KEY VALUE`. KEY and VALUE
+ * are JSON, quoted as one word each. Returns null for an unsupported request.
  */
 function storeOperationOf({ type, key, value, from, to }: MessageBody): string | null {
   if (type === 'read') return `get ${quoteJsonWord(key)}`;

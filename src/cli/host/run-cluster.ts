@@ -22,10 +22,10 @@ import { type SessionWatch, watchSession } from '../output/watch.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import type { SeenFaults } from './harder-test.js';
 
-/** If the checker receives no record for this long, we assume that it has caught up. */
+/** We stop waiting for the checker once it has received no new record for this long. */
 const judgeIdleTimeoutMs = 2_000;
 
-/** The name of the JUnit report, and its file if the user wants one. */
+/** `name` is the title of the JUnit report. `junitFile` is undefined if the user wants no report. */
 type JunitTarget = { readonly name: string; readonly junitFile: string | undefined };
 
 type HostedRunReport = JunitTarget & {
@@ -95,8 +95,8 @@ async function judgeCluster(
   const start = await Promise.race([cluster.ready, interruption.firstSignal]);
   const isStarted = typeof start !== 'string' && start.ok;
   const end = isStarted ? await Promise.race([cluster.finishedAtMs, cluster.ended, interruption.firstSignal]) : null;
-  // The checker must process the whole run before we close the cluster. Closing deletes the recording, unless the user
-  // passed --record or the checker has found a violation by then.
+  // Let the checker finish before we close the cluster. Without --record, closing deletes the recording unless a
+  // violation has already been found.
   if (typeof end === 'number')
     await waitForJudge(watch, () => watch.lastRecordMs() >= end || interruption.receivedSignal() !== null);
   isEnding = true;

@@ -25,7 +25,7 @@ export type CheckReport = {
   readonly nodes: number;
   readonly trace: TraceLevel;
   readonly cutShort: boolean;
-  /** The decided values of each decree. A decree with more than one value violates agreement. */
+  /** The values decided in each decree (instance of Paxos). Two values in one decree violate agreement. */
   readonly decided: readonly { readonly decree: number; readonly values: readonly string[] }[];
   readonly violationCount: number;
   readonly unknown: readonly string[];
@@ -43,14 +43,11 @@ export type CheckReport = {
 };
 
 /**
- * Result of a replay: we feed the recorded inputs to our Paxos code, and compare the effects with the recorded ones.
- * This result does not affect the verdict.
+ * Result of a replay, which feeds the recorded inputs to our Paxos code and compares the outputs with the recording. A
+ * replay does not affect the verdict.
  */
 export type ReplayFinding = {
-  /**
-   * Whether the recording was made with the same version of our Paxos code as the replay. If so, the replay must match
-   * the recording.
-   */
+  /** Whether our current version of the Paxos code made the recording. If so, the replay must match the recording. */
   readonly isSame: boolean;
   readonly steps: number;
   /**
@@ -80,8 +77,8 @@ export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFin
 
 export function propertyFindings(verdict: Verdict): readonly PropertyFinding[] {
   const { checked, notChecked } = verdict;
-  // The state of a property that has no entry in `verdict.violations`. Even a truncated list keeps the first violation
-  // of each property, so no entry means that the checker found no violation.
+  // The state of every property that is absent from `verdict.violations`. That list is capped, but it always keeps each
+  // property's first violation. So an absent property had no violation.
   const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
   const words = propertySentencesOf([...checked, ...notChecked]);
   const judged = checked.map((property): PropertyFinding => {

@@ -11,7 +11,7 @@ import { createEventLog } from '../../views/sentences/event-log.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
 import { createMessagesView } from '../../views/trace/messages.js';
 
-/** Draws the selected part. Returns an empty text if there is nothing to draw. */
+/** Draws the nodes and the time range in `selection`. Returns '' if there is nothing to draw. */
 export function textDiagramOf(
   { preset: { configuration } }: RunStartRecord,
   records: readonly TraceRecord[],

@@ -25,8 +25,8 @@ export function createLogPrinter(options: {
   readonly level: SentenceLevel;
   readonly isColoured: boolean;
   /**
-   * Whether the records come from a running cluster, and so may arrive out of order. We hold each record back until all
-   * earlier records have arrived, or until the stream has been quiet for a while.
+   * Whether the records come from a running cluster. A record that arrives out of order waits for the earlier ones. If
+   * `isLive` is true, the wait also ends when nothing has arrived for a while.
    */
   readonly isLive: boolean;
   write(text: string): void;

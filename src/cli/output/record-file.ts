@@ -44,8 +44,8 @@ export async function writeOutput(text: string, out: string | undefined): Promis
 }
 
 /**
- * Returns the final exit code of a recorded run. If writing the recording failed, prints `problem` and returns
- * `badInput` instead of `code`. A violation matters more, so the code `propertyViolated` is always kept.
+ * Returns `code`, unless writing the recording failed. In that case prints `problem` and returns `badInput`. Exception:
+ * `propertyViolated` is never replaced, since a violation matters more.
  */
 export function exitCodeWithRecording(problem: string | null, code: number): number {
   if (problem === null) return code;

@@ -37,7 +37,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
   ]);
   const unchecked =
     notChecked.length === 0 ? [] : [`not checked: ${notChecked.join(', ')} (${notCheckedReason(notChecked)})`];
-  // A violation may well explain why the run is stuck. So if we print one, we omit `noReasonFoundText`.
+  // Do not say that we found no reason for a stuck run if we print a violation. The violation may be the reason.
   const hasNoReason = result.stuck === null || (verdict.state === 'violated' && result.stuck === noReasonFoundText);
   const reason = hasNoReason ? [] : [`why: ${result.stuck}`];
   printLines(
@@ -47,7 +47,7 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
       ...unchecked,
       ...(verdict.limits ?? []),
       ...(result.checks ?? []).map(courseCheckText),
-      // If safety was violated, omit the words "as expected": they would read like a success.
+      // After a violation, do not print "the outcome is as expected". It would read like a success.
       verdict.state === 'violated' && result.expectation.state === 'held'
         ? result.expectation.text
         : expectationText(result.expectation),
@@ -62,13 +62,13 @@ export function printResult(verdict: Verdict, result: RunResult, seedText: strin
 export const isSafetyViolated = (violations: readonly Violation[]): boolean =>
   violations.some(({ property }) => property !== 'progress');
 
-/** Sums up a run with violations. A cluster that only got stuck is not called unsafe. */
+/** Summarizes the violations in one line. Says "safety is VIOLATED" unless the cluster merely got stuck. */
 export const violatedText = (violations: readonly Violation[], violationCount: number): string =>
   isSafetyViolated(violations)
     ? `safety is VIOLATED: ${formatQuantity(violationCount, 'violation')}`
     : 'progress is VIOLATED: the cluster got stuck. No safety violation was found';
 
-/** Returns the seed of a run of real processes. Unlike in a simulation, the seed does not fix the whole run. */
+/** Formats the seed of a run of real processes, with a note that the same seed gives only a similar run. */
 export const liveSeedText = (seed: number): string =>
   `${seed} (--seed ${seed} gives a similar run: same random choices, different timing)`;
 
@@ -80,8 +80,8 @@ export const notCheckedReason = (names: readonly string[]): string =>
     : 'the recording has too little detail, or the property does not apply to this run';
 
 /**
- * Formats the result of a check like the course's own script, which knows only "OK" and "Failed!". We therefore print
- * "Failed!" for an unclear result, too.
+ * Formats a check as the course's own script does. That script prints only "OK" or "Failed!", so an unclear result
+ * becomes "Failed!".
  */
 function courseCheckText({ name, state, text }: LearnerOutputCheck): string {
   return `${name}: ${state === 'OK' ? 'OK' : 'Failed!'} (${text})`;

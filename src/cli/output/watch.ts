@@ -20,8 +20,9 @@ import type { RunOptions } from '../basics/run-options.js';
 export type SessionWatch = {
   verdict(): Verdict;
   /**
-   * Returns the result so far. After the run has ended, returns the result from just before the shutdown.
-   * `elapsedMs` is the time since all nodes were ready; pass null to use the time of the latest record.
+   * Returns the result so far. Once a real cluster has shut down, returns the result from just before the shutdown.
+   *
+   * `elapsedMs` is the time since all nodes became ready. Null means the time of the latest record.
    */
   result(elapsedMs: number | null): RunResult;
   /** Prints the records that were held back for reordering. */
@@ -48,11 +49,11 @@ export type RunResult = {
 export type WatchContext = {
   /** Whether this process exit is part of the run's final shutdown. Such exits are left out of the log. */
   readonly isTeardown: (record: ProcessRecord) => boolean;
-  /** Whether the end of the recording is missing. The caller may find out only after the last record. */
+  /** Whether the end of the recording is missing. The caller may set this as late as after the last record. */
   readonly isCutShort: boolean;
   /**
-   * Whether the records come from a file. We buffer records to print them in order. A live run flushes the buffer when
-   * no record arrives for a while. With a file, such a pause means nothing: earlier records may still be unread.
+   * Whether the records come from a file. In a live run, we stop waiting for an out-of-order record after a short
+   * silence. With a file we keep waiting, since the record may just not have been read yet.
    */
   readonly isRecorded?: boolean;
   /** Whether to print nothing. */
@@ -96,11 +97,10 @@ export function watchSession(
     result(elapsedMs) {
       const last = resultAt(elapsedMs ?? lastAtMs);
       if (!watchContext.isCutShort) return (isOver && url !== null ? beforeEnd : null) ?? last;
-      // The recording was cut off, so we do not count a missed deadline as a failure. To ignore deadlines, we ask for
-      // the state of the expectation at time 0, when no deadline has passed yet.
+      // The recording is truncated, so a missed deadline is not a failure. Passing time 0 ignores all deadlines.
       const inTime = expectation.state(0);
-      // A cut during the final shutdown can make a successful run look unfinished. So we use the result from before the
-      // shutdown if it was a success and nothing has failed since.
+      // A recording that ends in mid-shutdown can make a successful run look unfinished. So prefer a success from
+      // before the shutdown, unless something has failed since.
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
     },
@@ -113,9 +113,8 @@ export function watchSession(
   session.subscribe((records) => {
     for (const record of records) {
       if (record.node === null && record.kind !== 'end') {
-        // Save the run's result in `beforeEnd` whenever nodes are asked to stop (one `ending` record per node). We
-        // cannot tell yet whether this is the final shutdown or a stop in mid-run. If it is a stop in mid-run, the
-        // final shutdown will overwrite the saved result.
+        // An `ending` record means that a node was asked to stop. This may be the final shutdown, so save the result in
+        // `beforeEnd`. If the run goes on, the real shutdown overwrites `beforeEnd`.
         const isEnding = record.kind === 'process' && record.event.type === 'ending';
         if (isEnding) beforeEnd = preferExpectedResult(wasEnding ? beforeEnd : null, resultAt(lastAtMs));
         wasEnding = isEnding;
@@ -134,7 +133,7 @@ export function watchSession(
   return watch;
 }
 
-/** Picks the result that meets the expectation. If both do or neither does, picks `before` (unless it is null). */
+/** Returns `before`, unless `before` is null or only `now` has the expected outcome. */
 const preferExpectedResult = (before: RunResult | null, now: RunResult): RunResult =>
   before === null || (before.expectation.state !== 'held' && now.expectation.state === 'held') ? now : before;
 

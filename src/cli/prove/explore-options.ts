@@ -79,7 +79,7 @@ function replicatedLogSubject(options: ExploreOptions, quirks: readonly BugName[
     const name = options.loss === true ? '--loss' : '--duplicate';
     return `leave out ${name}. For a replicated log (--log), "explore" always tries lost and duplicated messages`;
   }
-  // The model of a replicated log has no retransmission timers: it assumes that any message can be resent at any time.
+  // The log model needs no retransmission timers, since it can resend any message at any time.
   if (options.timers !== undefined) return 'leave out --timers: this option does not apply to a replicated log (--log)';
   const { leaders, rounds: roundsMax, crashes } = logBoundsMax;
   for (const [name, value, max] of [

@@ -42,8 +42,8 @@ async function playScenario(
   }
   const replay = replayScenario(read.text, createMachine);
   if (!replay.ok) {
-    // Prints the output up to the invalid scenario command. That output lists the messages in flight, so the user can
-    // see which commands would be valid.
+    // Print the output of the commands before the invalid one. It lists the messages in flight, which helps the user to
+    // fix the command.
     if (options.quiet !== true && replay.text.includes('----')) process.stdout.write(printableText(replay.text));
     return exitWithUsageError(`${name}:${replay.line}: ${printable(replay.reason)}`);
   }
@@ -93,8 +93,8 @@ function writeAnswers(file: string, before: string, after: string, what: string)
 }
 
 /**
- * Overwrites the file in place. If the write fails, restores the old text. That works even on a full disk: we truncate
- * only after a successful write, so the file still has its old disk space.
+ * Overwrites the file in place, and restores the old text if the write fails. Restoring works even on a full disk,
+ * since a failed write never shrinks the file.
  */
 function overwriteOrRestore(file: string, text: string): void {
   const descriptor = openSync(file, 'r+');

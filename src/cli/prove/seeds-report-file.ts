@@ -21,7 +21,7 @@ const reportFileSchema = v.object({
   core: v.nullable(textSchema),
   /** The command line of the run. With `--seed N` added, this command repeats one seed. */
   command: textSchema,
-  /** Name of the preset in summaries. */
+  /** The preset's name, as printed in the summary. */
   name: textSchema,
   slotWord: v.picklist(['decrees', 'slots']),
   /** First seed of the whole range. The range may be split among several machines. */
@@ -36,7 +36,7 @@ const reportFileSchema = v.object({
   repeated: countSchema,
   /** Names of the coverage goals ("sometimes" assertions). */
   sights: textsSchema,
-  /** How often each goal was reached, summed over all seeds. */
+  /** How often each coverage goal was reached, summed over all seeds. */
   sightings: v.record(textSchema, countSchema),
   failed: countSchema,
   /** The failures with the lowest seed numbers, each with the lines to print. */
@@ -213,7 +213,8 @@ export function summaryLines(kept: SeedsReportFile, { first, last }: SeedRange =
   const held = failed === 0 ? 'no property was violated' : `${formatThousands(failed)} FAILED`;
   const unseen = sights.filter((sight) => sightings[sight] === undefined);
   const isTame = unseen.length > 0 && seeds > seedsForFullCoverage;
-  // With only a few seeds, most coverage goals are missed. Listing them all would push the result off the screen.
+  // After only a few seeds, shorten the list of missed coverage goals. The full list would push the result off the
+  // screen.
   const missing = unseen.slice(0, isTame ? undefined : missingGoalsShownMax).map(describeCoverageGoal);
   const more = unseen.length > missing.length ? [`and ${unseen.length - missing.length} more`] : [];
   return [

@@ -67,12 +67,10 @@ async function mergeReportFiles(
 }
 
 /**
- * Loads the preset. Any random settings in the preset are drawn with a fixed seed, so that --seed changes the run but
- * not the settings.
+ * Loads the preset. Random settings in the preset use a fixed seed, so --seed does not change them.
  *
- * In some replicated-log presets, the clients send only what a user types. A simulation has no user, so we give these
- * clients sample input; otherwise the log would stay empty. --seeds and --swarm generate their own requests and need no
- * sample input.
+ * Some replicated-log presets wait for a user to type commands. A simulation has no user, so we add sample commands.
+ * --seeds and --swarm need none, since they generate their own requests.
  */
 async function loadSimulatedPreset(
   nameOrPath: string,
@@ -186,8 +184,8 @@ async function shrinkOneSeed(preset: Preset, options: SimCommandOptions): Promis
 }
 
 /**
- * Maximum number of operations of all clients together. Each operation causes about five events. With more operations,
- * the simulation would reach its event limit.
+ * Limit on the total number of client operations. At about five events per operation, more would exceed the
+ * simulation's event limit.
  */
 const operationsMax = 200_000;
 

@@ -38,7 +38,7 @@ class TextTrafficFormatter implements TrafficFormatter {
   #ballotText: BallotFormatter = formatBallot;
   /** The text of each sent message, by its key. */
   readonly #sent = new Map<string, string>();
-  /** Notes such as ", late by 30 ms", each kept until we print the arrival of its message. */
+  /** Suffixes such as ", late by 30 ms" for messages in flight. We print the suffix when the message arrives. */
   readonly #notes = new Map<string, string>();
 
   formatRecord(record: TraceRecord): readonly string[] {

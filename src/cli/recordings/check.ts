@@ -103,8 +103,8 @@ class RecordingCheck {
 }
 
 /**
- * Whether this process can repeat the steps. This is impossible for hosted programs, and for a state machine whose code
- * is missing.
+ * Whether we have the code to replay the recorded steps. We lack it for the user's own programs (`paxos-tui host`), and
+ * for a custom state machine that is not loaded.
  */
 const canRepeatSteps = (configuration: ClusterLayout): boolean =>
   !isHosted(configuration) && (configuration.log === undefined || hasCodeOf(configuration.log.app));

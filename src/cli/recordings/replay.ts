@@ -27,8 +27,8 @@ export async function replayRecording(
 /** Number of records that are printed and checked per batch. In a live run, a worker sends batches of the same size. */
 const recordsPerBatch = 500;
 /**
- * If more than this many records follow a request to stop a node, `TeardownDetector` concludes that the run went on. A
- * final shutdown never produces that many records.
+ * A final shutdown produces fewer records than this. If more records follow a request to stop a node, the request was
+ * not part of the final shutdown.
  */
 const heldRecordsMax = 20_000;
 /** Limit on the output that is buffered for a slow consumer. Above it, we pause reading the recording. */
@@ -45,7 +45,7 @@ async function printRecording(file: string, options: RunOptions): Promise<number
   };
   const watch = watchSession({ subscribe }, options, watchContext, () => {});
   const hear = (record: TraceRecord): null => {
-    // Prints the notice only after the first valid record, so that an invalid file produces just its error message.
+    // Print "no terminal" only after the first valid record. An invalid file should print nothing but its error.
     if (record.kind === 'run') reportHeadlessFallback(options);
     teardownDetector.add(record);
     if (teardownDetector.readyRecords.length >= recordsPerBatch) tell(teardownDetector.takeReady());
@@ -65,14 +65,14 @@ async function printRecording(file: string, options: RunOptions): Promise<number
   return reportResult(watch, options);
 }
 
-/** Pauses if a slow reader has let the output pile up. */
+/** Waits for stdout to drain if too much output is buffered. */
 async function waitForDrain(): Promise<void> {
   if (process.stdout.writableLength > unwrittenBytesMax) await once(process.stdout, 'drain');
 }
 
 /**
- * Finds the final shutdown in a recording. A request to stop a node may begin the shutdown, or may occur in mid-run. So
- * this class buffers the records after each request until it knows whether the run goes on.
+ * Finds where the final shutdown begins in a recording. Nodes can also be stopped in mid-run, which looks the same at
+ * first. So after each request to stop a node, we buffer the records until we know which case it is.
  */
 class TeardownDetector {
   /** Records that are ready to be printed, in order. */
@@ -89,7 +89,7 @@ class TeardownDetector {
   add(record: TraceRecord): void {
     if (record.node === null) {
       const isEnding = record.kind === 'process' && record.event.type === 'ending';
-      // The supervisor begins to stop nodes. This may be the final shutdown, so we hold back the records until we know.
+      // Nodes are being stopped. Buffer the records until we know whether this is the final shutdown.
       if (isEnding && !this.#wasEnding) {
         this.#release();
         this.#held = [];
@@ -102,9 +102,8 @@ class TeardownDetector {
   }
 
   finish(isCutShort: boolean): void {
-    // `#held` buffers the records since the latest request to stop nodes, and becomes null if the run clearly goes on.
-    // So if the recording ends while `#held` is not null, that request began the final shutdown. We cannot conclude
-    // this from a truncated recording, since the run may have gone on after the cut.
+    // If we are still buffering at the end of the recording, the last request to stop nodes began the final shutdown. A
+    // truncated recording proves nothing, since the run may have continued.
     this.#isTeardownKnown = !isCutShort && this.#held !== null;
     this.#release();
   }

@@ -92,9 +92,8 @@ class DecisionSearch {
   }
 
   /**
-   * Passes a record to the checkers only. Use this instead of `fold` for the artificial `end` record that we append to
-   * a truncated recording. `fold` would also pass it to `#finalReason`, which would wrongly conclude that the run had
-   * ended with a regular shutdown.
+   * Like `fold`, but updates only the checkers. Use it for the fake `end` record that we append to a truncated
+   * recording. With `fold`, `#finalReason` would mistake that record for a regular shutdown.
    */
   judge(record: TraceRecord): void {
     this.#certifier.fold(record);
@@ -111,7 +110,7 @@ class DecisionSearch {
   }
 }
 
-/** Returns the decree that the record opens, or the highest slot that it applies. Defaults to `firstDecree`. */
+/** Returns the highest decree or slot number that the record starts or applies; `firstDecree` if there is none. */
 function highestDecreeIn(record: TraceRecord): number {
   if (record.kind === 'decree') return record.decree;
   if (record.kind !== 'step') return firstDecree;

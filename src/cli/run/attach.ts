@@ -65,8 +65,8 @@ export async function followSession(
 }
 
 /**
- * Prints the verdict of a run that has ended, and returns the exit code. If the last records of the run are missing,
- * `missed` says why.
+ * Prints the verdict of a finished run, and returns the exit code. `missed` explains why the run's last records are
+ * missing; it is null if all arrived.
  */
 export function reportResult(watch: SessionWatch, options: RunOptions, missed: string | null = null): number {
   const preset = watch.preset();

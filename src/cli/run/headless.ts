@@ -57,7 +57,7 @@ async function judgeCluster(
   cluster: OwnedClusterSession,
   { preset, pace, options, interruption }: HeadlessRun,
 ): Promise<number> {
-  // This code is loaded while the workers start.
+  // Import these modules only now, so that loading them overlaps with the workers' start-up.
   const [{ watchSession }, { exitCodeOf, liveSeedText, printExpectation, printResult }] = await Promise.all([
     import('../output/watch.js'),
     import('../output/verdict-lines.js'),

@@ -120,7 +120,7 @@ async function playRun(
     if (!read.ok) return `${file}: ${read.reason}`;
     const replay = replayScenario(read.text, createMachine);
     if (!replay.ok) return `${file}:${replay.line}: ${replay.reason}`;
-    // Scenario files have no title, so use the title of the lecture that shows this run.
+    // Give the run the lecture's title, since a scenario's trace has no title of its own.
     return [...replay.trace, endRecordOf(replay.trace)].map((record) =>
       record.kind === 'run' ? { ...record, preset: { ...record.preset, name: 'lecture', title } } : record,
     );

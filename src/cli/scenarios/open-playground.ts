@@ -45,8 +45,8 @@ export async function openPlayground(scenario: string | null, installation: Inst
 }
 
 /**
- * Opens a trace with step-by-step explanations. `onViolation` does nothing, since the trace may violate a property on
- * purpose.
+ * Opens a trace with step-by-step explanations. A lesson may violate a property on purpose, so `onViolation` does
+ * nothing.
  */
 const openRecords = (trace: readonly TraceRecord[], guide: Guide): OpenTargetResult => ({
   ok: true,
@@ -56,8 +56,8 @@ const openRecords = (trace: readonly TraceRecord[], guide: Guide): OpenTargetRes
 });
 
 /**
- * Builds the step-by-step explanation of a scenario, with one step for each command that caused events. A step's text
- * is the scenario's comments since the previous step, followed by a sentence about the command.
+ * Builds the step-by-step explanation of a scenario. Each command that caused events becomes a step. The step shows the
+ * scenario's comments since the previous step, and then a sentence about the command.
  */
 function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const shown: GuideStep[] = [];
@@ -79,8 +79,8 @@ function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly T
 }
 
 /**
- * Returns a function that summarises the events from `first + 1` to `last`. The summary says who became leader and
- * which values were chosen. If neither happened, the summary is the last line that these events added to the event log.
+ * Returns a function that summarises events `first + 1` to `last`: who became leader, and which values were chosen. If
+ * neither happened, the function returns the last log line of these events.
  */
 function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, last: number) => string | null {
   const turns = new TurningPointFold(Number.POSITIVE_INFINITY);
@@ -108,10 +108,10 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
 }
 
 /**
- * Opens the example run for a question of `paxos-tui ask`, shortly before the decisive moment.
+ * Opens the example run for a question of `paxos-tui ask`, shortly before the event that answers the question.
  *
- * Each question lists the Paxos rules that its answer relies on. `withoutRule` selects a rule to turn off: 1 for the
- * first rule, 2 for the second, and so on. 0 runs correct Paxos.
+ * Each answer relies on a list of Paxos rules. `withoutRule: 2` shows a run that breaks the second rule in the list.
+ * `withoutRule: 0` shows correct Paxos.
  */
 export async function openQuestion(
   { number, withoutRule }: Extract<HomeTarget, { type: 'question' }>,
@@ -202,14 +202,14 @@ export async function openBrokenVersion(text: string, installation: Installation
 }
 
 /**
- * Turns a gallery file (a scenario that demonstrates a bug) into the steps of a guide. Each comment in the file
- * describes the commands below it. The guide shows the comment just before those commands run, as "Coming next: ...".
+ * Builds the step-by-step explanation of a scenario that demonstrates a bug. A comment in the scenario describes the
+ * commands below it, so we show the comment one step early, as "Coming next: ...".
  */
 function brokenVersionSteps(script: ScenarioScript, trace: readonly TraceRecord[]): readonly GuideStep[] {
   const previews = script.steps.flatMap(({ comment, eventCount }, index) => {
     const event = script.steps[index - 1]?.eventCount ?? eventCount;
-    // From the file's opening comment, we keep only the last paragraph, which describes the first commands. The other
-    // paragraphs introduce the bug, and the guide has its own introduction.
+    // Keep only the last paragraph of the file's first comment; it describes the first commands. The earlier paragraphs
+    // introduce the bug, and we show a separate introduction instead.
     return (index === 0 ? comment.slice(-1) : comment).map((text) => ({ event, text }));
   });
   const steps = script.steps.map((step) => ({ ...step, comment: [] }));
@@ -257,8 +257,8 @@ export function createTourPlayground(commands: readonly string[], hiddenBug: Bug
 }
 
 /**
- * Hides the verdict until two different values are chosen or the scenario is over. The checker detects the violation
- * earlier, but at that point a student could not yet see any harm.
+ * Hides the verdict until two different values are chosen, or the scenario ends. The checker detects the bug earlier,
+ * before a student could see any harm.
  */
 const hideEarlyVerdict = (state: PlayState): PlayState =>
   state.chosenValues.length > 1 || state.scenarioProgress?.nextCommand === null

@@ -18,7 +18,7 @@ export type PlayScriptResult =
       readonly script: null;
       readonly steps: ScenarioScript;
       readonly trace: readonly TraceRecord[];
-      /** The output of each step's command, as the scenario file shows it. */
+      /** `outputs[i]` holds the lines that command i prints. */
       readonly outputs: readonly (readonly string[])[];
     }
   | { readonly ok: false; readonly reason: string };
@@ -33,8 +33,8 @@ const defaultNames = ['Amy', 'Ben', 'Cal', 'Dan', 'Eva', 'Fay', 'Gus', 'Hal', 'I
 const defaultAcceptors = 5;
 
 /**
- * Creates the script for a playground without a scenario. Nodes are named after people, and their roles overlap: with 5
- * acceptors and 2 proposers, the first two acceptors are also the proposers.
+ * Creates the script for a playground without a scenario. Nodes have names such as Amy and Ben. A node can have two
+ * roles: with 5 acceptors and 2 proposers, the first two acceptors are also the proposers.
  */
 export function createFreePlayScript({ names, acceptors, proposers }: FreePlayOptions): PlayScriptResult {
   const wanted = Math.max(acceptors ?? (names === undefined ? defaultAcceptors : 0), proposers ?? 0);

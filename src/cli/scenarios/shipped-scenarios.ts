@@ -107,7 +107,7 @@ export async function readScenarioText(file: string): Promise<ScenarioTextResult
     if (stats.isDirectory()) return { ok: false, isAbsent: false, reason: 'is a folder, not a scenario' };
     if (!stats.isFile()) return { ok: false, isAbsent: false, reason: 'is not a file' };
     const bytes = await buffer(createReadStream(file, { end: fileBytesMax }));
-    // Checked before the size, since recordings often exceed the limit.
+    // The user may have passed a recording by mistake. Check this first: "too large" would be a less helpful error.
     const advice = recordingAdvice(file, bytes.toString());
     if (advice !== null) return { ok: false, isAbsent: false, reason: advice };
     if (stats.size > fileBytesMax)

@@ -45,7 +45,7 @@ export type HubOptions = {
 const viewersMax = 32;
 /** A viewer with more unsent bytes than this is disconnected, since it reads too slowly. */
 const viewerBufferBytesMax = 32 * 1024 * 1024;
-/** Records are sent to viewers in frames of about this size, far below the frame size limit. */
+/** Approximate size of the frames that carry records to a viewer. It is far below `frameBytesMax`. */
 const viewerFrameBytes = 1024 * 1024;
 const closeTimeoutMs = 300;
 /** The WebSocket code for a normal close. */
@@ -107,14 +107,13 @@ export class WebSocketHub {
     const timer = setInterval(() => {
       for (const socket of this.#sockets.clients) {
         const { bufferedAmount } = socket;
-        // We are waiting for each viewer to receive its last records. Stop waiting in two cases:
-        // - Our send buffer is empty. Disconnecting loses nothing, since the kernel still delivers the bytes that it
-        //   holds.
+        // Disconnect a viewer in either case:
+        // - Our send buffer is empty. The kernel still delivers the last bytes after we disconnect.
         // - Our send buffer has not changed since the last check. The viewer has stopped reading.
         if (bufferedAmount === 0 || bufferedAmount === waiting.get(socket)) socket.terminate();
         waiting.set(socket, bufferedAmount);
       }
-      this.#server.closeAllConnections(); // Connections that never identified as a worker or a viewer.
+      this.#server.closeAllConnections(); // Closes connections that never upgraded to WebSocket.
     }, closeTimeoutMs);
     await closed;
     clearInterval(timer);
@@ -166,7 +165,7 @@ export class WebSocketHub {
       const frame = parseWorkerFrame(text);
       if (frame?.type === 'hello' && hello === null) {
         if (this.options.onHello(frame, link)) hello = frame;
-        else socket.terminate(); // The worker is not expected: its process has just ended, or it connected twice.
+        else socket.terminate(); // The worker's process has just exited, or the worker connected twice.
       } else if (frame?.type === 'records' && areRecordsOfWorker(hello, frame.records))
         this.options.onRecords(frame.records, extractRecordLines(text, frame.records));
       else refuseFrame();
@@ -202,8 +201,8 @@ export class WebSocketHub {
   }
 
   /**
-   * Sends a batch of records to a viewer, and resolves when the batch is sent. The journal awaits this promise only
-   * while it sends the run's history to a new viewer, so that the history does not flood the socket.
+   * Sends a batch of records to a viewer, and resolves when the batch is sent. The promise provides backpressure while
+   * a new viewer catches up on past records. For live records, nobody awaits it.
    */
   async #sendBatch(socket: WebSocket, { lines }: RecordBatch): Promise<void> {
     if (socket.bufferedAmount > viewerBufferBytesMax) {
@@ -232,7 +231,7 @@ export class WebSocketHub {
 }
 
 function refuseUpgrade(socket: Duplex, status: string, reason: string): void {
-  socket.on('error', () => {}); // Ignored: the client may close the connection before it receives the answer.
+  socket.on('error', () => {}); // The client may disconnect before it gets our answer, which is harmless.
   socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Type: text/plain\r\n\r\n${reason}\n`);
 }
 

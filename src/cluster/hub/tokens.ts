@@ -15,7 +15,7 @@ function isSameToken(given: string, expected: string): boolean {
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
-// Admission to the hub. Whether a connection is accepted, and in which role, is decided before any frame is read.
+// We accept or refuse a connection, and choose its role, before reading any frame.
 
 export type AdmissionDecision =
   | { readonly admittedAs: 'worker' }

@@ -62,12 +62,12 @@ export class Journal {
     private readonly zeroMs: number,
     private readonly limits = journalLimits,
   ) {
-    // The saved recording inherits this file's permissions, so use the usual 0o666 (minus the umask). During the run
-    // the file is still private, since only this user can read the run folder.
+    // Use the default mode (0o666 minus the umask), since a saved copy of the recording inherits it. This file is
+    // private anyway: only this user can read its folder.
     this.#file = openSync(path, 'wx', 0o666);
   }
 
-  /** Adds a record of the supervisor. */
+  /** Adds a record that comes from the main process (the supervisor) rather than from a node. */
   add(entry: JournalEntry): void {
     const record = {
       node: null,

@@ -16,7 +16,7 @@ export type KernelDropRule = MulticastGroup & {
 export type PacketLossPlan =
   | {
       readonly ok: true;
-      /** The preset for the workers, without the loss rule that the kernel has taken over. */
+      /** The preset for the workers. It omits the loss rule that iptables applies instead. */
       readonly preset: Preset;
       readonly dropRules: readonly KernelDropRule[];
     }
@@ -24,8 +24,8 @@ export type PacketLossPlan =
   | { readonly ok: false; readonly reason: string };
 
 /**
- * Splits the injection of message loss between the kernel and the workers. The kernel cannot tell links or message
- * types apart. So it gets only a rule such as "drop 10% of all messages", and the workers apply the other rules.
+ * Decides which loss rules iptables applies, and which the workers apply. iptables gets only a uniform rule, such as
+ * "drop 10% of all messages". It cannot select messages by link or by type.
  */
 export function planPacketLoss(preset: Preset): PacketLossPlan {
   const { multicast } = preset.configuration;

@@ -40,11 +40,11 @@ export type RunFolder = {
 };
 
 /**
- * Matches the name of a run folder, in either of two formats:
- * - run-PID-KERNELID-RANDOM, which we create. KERNELID identifies the machine (see `kernelId`). The pid is only a hint
- *   for people, since processes in different containers may share a pid.
- * - run-PID-RANDOM, which version 0.1.0 creates. That version deletes such a folder if no process has the pid. It does
- *   not recognize the longer format, so it leaves our folders alone.
+ * Matches the name of a run folder. There are two formats:
+ * - run-PID-KERNELID-RANDOM is the current one. KERNELID identifies the machine (see `kernelId`). We do not rely on
+ *   PID, since processes in different containers may share a pid.
+ * - run-PID-RANDOM comes from version 0.1.0, which deletes a folder if no process has its PID. Version 0.1.0 ignores
+ *   folders in the current format.
  */
 const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
 const lockFileName = 'alive';
@@ -60,8 +60,8 @@ export function runtimeFolderPath(): string {
 }
 
 /**
- * Chooses the path of a run folder, without creating the folder. The caller first gives the path to a guard process,
- * which removes the folder if we are killed. If we created the folder first, a kill in between would leave it behind.
+ * Chooses the path of a run folder, but does not create the folder. The caller must first pass the path to the clean-up
+ * process. That way the folder is removed no matter when we are killed.
  *
  * Throws if the parent folder (`runtimeFolderPath`) is a symlink or belongs to another user.
  */
@@ -70,8 +70,7 @@ export function planRunFolder(): RunFolder {
   try {
     mkdirSync(runtimeFolder, { recursive: true, mode: 0o700 });
   } catch (error) {
-    // We use our own message, since the system's can mislead: on a read-only file system, the error is "no such file or
-    // directory".
+    // Replace the system's error message. On a read-only file system, it misleadingly says "no such file or directory".
     throw new Error(
       `cannot write to the temporary folder ${tmpdir()}. Set the environment variable TMPDIR to a writable folder`,
       {
@@ -104,11 +103,10 @@ export function makeRunFolder({ path }: RunFolder): () => Promise<void> {
 }
 
 /**
- * Returns an id for this machine's running kernel: eight hex digits derived from the boot id.
+ * Returns eight hex digits that identify this machine, derived from the kernel's boot id.
  *
- * A run folder's name includes this id, because two machines may share the temporary folder. A folder's lock (a Unix
- * socket) shows whether the run is alive, but only on the machine that took the lock. From any other machine, the lock
- * always looks free.
+ * Two machines may share the temporary folder, so we put this id in each run folder's name. Only the machine that
+ * created a folder can check the folder's lock (a Unix socket). To any other machine, the lock looks free.
  */
 function kernelId(): string {
   const name = machineBootId();
@@ -247,8 +245,8 @@ const temporarySocketName = 'new';
 
 /** Takes the lock by listening on a Unix socket. Returns null if that is unsupported or the path is too long. */
 function takeLock(path: string): Lock | null {
-  // Between bind and listen, the socket file exists but refuses connections, so the lock would look abandoned. We
-  // therefore listen under a temporary name, and then rename the file.
+  // Listen under a temporary name, and then rename the socket file. Between bind and listen, a socket refuses
+  // connections, so another process would think that the lock's owner had died.
   const place = socketAddressFor(join(dirname(path), temporarySocketName));
   if (place === null) return null;
   const server = createServer((visitor) => visitor.destroy());

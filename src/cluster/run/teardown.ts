@@ -27,8 +27,8 @@ export class Teardown {
 }
 
 /**
- * Calls `open`, which registers its clean-up steps with a new `Teardown`, and returns the result. If `open` throws,
- * runs the steps registered so far.
+ * Calls `open` with a new `Teardown`, and returns the result of `open`. If `open` throws, runs the clean-up steps that
+ * it has registered so far.
  */
 export async function openOrTearDown<Opened>(open: (teardown: Teardown) => Opened): Promise<Opened> {
   const teardown = new Teardown();

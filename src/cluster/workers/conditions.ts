@@ -5,7 +5,7 @@ import type { FaultSettings } from '../../faults/settings.js';
 import { firstDecree, type Preset } from '../../schema/preset.js';
 import type { Journal } from '../run/journal.js';
 
-/** Keeps the settings and records every change. The caller must send each change to the workers. */
+/** Holds the current settings, and adds each change to the trace. The caller must send each change to the workers. */
 export class RuntimeSettings {
   faultSettings: FaultSettings;
   decree: Decree = firstDecree;

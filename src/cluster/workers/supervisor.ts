@@ -133,8 +133,7 @@ export class Supervisor {
       });
     worker.send({ type: 'faults', settings: this.options.runtimeSettings.faultSettings });
     worker.send({ type: 'pace', pace: this.options.runtimeSettings.pace });
-    // Send the state of each fault even if the fault is off: a reconnecting worker may have missed the frame that
-    // turned it off.
+    // Send faults that are switched off, too. A worker that reconnects may have missed the frame that switched one off.
     for (const fault of Object.values(workerSlot.persistentFaults)) worker.send(fault);
     if (worker.requestedEnd === 'stop') worker.send({ type: 'stop' });
     if (this.#phase === 'begun') this.#sendPeers();
@@ -142,7 +141,10 @@ export class Supervisor {
     return true;
   }
 
-  /** Ends every worker, gracefully if possible. Resolves when all exits are recorded, after two seconds at most. */
+  /**
+   * Asks every worker to stop, and kills any that remain after `workerCloseGraceMs`. Resolves when all exits are
+   * recorded.
+   */
   async close(): Promise<void> {
     process.off('SIGCONT', this.#pauseAgain);
     this.#phase = 'closed';
@@ -223,8 +225,8 @@ export class Supervisor {
   }
 
   /**
-   * Describes the crash point at which a worker crashed on purpose. If the worker had several crash points, we quote
-   * its stderr, the only place that says which was hit.
+   * Describes where a worker crashed on purpose. If several crashes were planned, only the worker's stderr tells which
+   * one happened, so we return that text.
    */
   #crashPointOf({ plannedCrashes }: WorkerProcess, { stderrTail }: WorkerExit): string {
     const [crash, ...others] = plannedCrashes;

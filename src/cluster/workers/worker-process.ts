@@ -1,5 +1,5 @@
 /**
- * The supervisor's handle on one worker (a node's process). It tracks the worker's connection to the hub and its exit.
+ * Controls one worker, the process that runs a node. Tracks whether the worker is connected and whether it has exited.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -97,7 +97,7 @@ export class WorkerProcess {
     this.#subprocess.kill('SIGCONT');
   }
 
-  /** Asks the worker to send its reports and exit. A worker that does not exit is killed. */
+  /** Asks the worker to send its last trace records and exit. Kills the worker if it does not exit in time. */
   stop(): void {
     this.requestedEnd = 'stop';
     this.send({ type: 'stop' });
@@ -144,8 +144,8 @@ function startWorker(workerPath: string): ChildProcess {
 }
 
 /**
- * Reads the remaining messages of an exited worker, and closes the connection once no more arrive. A fixed deadline
- * could cut off messages, since reading can be slow on a busy machine.
+ * Reads the remaining frames from a worker that has exited, and closes the connection once it is idle. We use no fixed
+ * deadline, since reading can be slow on a busy machine.
  */
 async function drainLink(link: WorkerLink): Promise<void> {
   let framesBefore = link.receivedFrameCount();
@@ -176,7 +176,7 @@ export type WorkerSlot = {
   /** Resolves when the exit of this node's most recent worker is recorded. */
   exitRecorded: Promise<void>;
   /**
-   * The port and disk id of the node's most recently connected process. We keep both after the process exits, since its
+   * The port and disk id that the node reported when it last connected. We keep them after the node exits, since its
    * messages may still be in flight.
    */
   portAndDisk: { readonly port: number; readonly disk: string } | null;

@@ -21,7 +21,7 @@ const startTimeoutMs = 15_000;
  * would prove nothing, since even an idle process uses a tick now and then.
  */
 const progressTicksMin = 5;
-/** Time limit if progress cannot be measured. */
+/** How long we wait for a worker if we cannot read its CPU time. */
 const unknownProgressTimeoutMs = 60_000;
 
 /** Waits for the workers, and returns a function that stops waiting. */
@@ -80,7 +80,7 @@ function runQueueTicks(pid: number, read: typeof readText): number {
     const [, waitedNs] = read(`/proc/${pid}/schedstat`).split(' ');
     return Number(waitedNs) / 1e7;
   } catch {
-    return 0; // The kernel does not measure the waiting time.
+    return 0; // This kernel does not report run-queue time.
   }
 }
 
